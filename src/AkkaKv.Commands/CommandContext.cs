@@ -12,10 +12,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands;
 
-/// <summary>
-/// What a command handler works with: the request, the reply, the data, and the rules that every access obeys. One object per engine, filled anew
-/// for every command, so nothing of it may be kept beyond the handler's return.
-/// </summary>
+/// <summary>Everything a command handler needs: the request, the reply writer, the data, and key lookups that apply expiry and statistics. Each engine reuses one instance for every command, so a handler must not keep any of it after returning.</summary>
 public sealed class CommandContext
 {
     private Arguments _args;
@@ -25,7 +22,7 @@ public sealed class CommandContext
         Engine = engine;
         ChangedFields = new ChangedFields(this);
 
-        // Until the first command, so that no handler pays for a check.
+        // A placeholder until the first command, so that handlers need no null check.
         Session = new ClientSession(0, new NoHost(), "", "", 0);
         Row = engine.PingRow;
         Database = engine.Store[0];
@@ -43,10 +40,10 @@ public sealed class CommandContext
     /// <summary>The connection that the command came from.</summary>
     public ClientSession Session { get; internal set; }
 
-    /// <summary>The command's row.</summary>
+    /// <summary>The command's row in the command table.</summary>
     public CommandRow Row { get; internal set; }
 
-    /// <summary>The request; <c>Args[0]</c> is the command name, in a subcommand <c>Args[1]</c> its name.</summary>
+    /// <summary>The request. <c>Args[0]</c> is the command name; for a subcommand, <c>Args[1]</c> is the subcommand name.</summary>
     public Arguments Args { get => _args; internal set => _args = value; }
 
     /// <summary>Where the reply goes.</summary>
@@ -55,25 +52,25 @@ public sealed class CommandContext
     /// <summary>The database that the session has selected.</summary>
     public Database Database { get; internal set; }
 
-    /// <summary>The time, Unix milliseconds: the same for a whole transaction.</summary>
+    /// <summary>The current time in Unix milliseconds, constant for a whole transaction.</summary>
     public long NowMs { get; internal set; }
 
-    /// <summary>How many changes the running command has made. Nothing changed, nothing propagated.</summary>
+    /// <summary>How many changes the running command has made. A command without changes is not propagated.</summary>
     public long Changes { get; internal set; }
 
     /// <summary>For a command on a hash: the fields that it changes.</summary>
     internal ChangedFields ChangedFields { get; }
 
-    /// <summary>Whether the running command may still remove fields that have expired when it looks at a hash: once, because it may have spans of that hash afterwards.</summary>
+    /// <summary>Whether a hash lookup may still remove expired fields. Allowed once per command, because the command may hold spans into the hash afterwards.</summary>
     internal bool MayDropFields { get; set; }
 
-    /// <summary>Whether the command comes from this server's master, whose word on expiry and read-only counts.</summary>
+    /// <summary>Whether the command comes from this server's master. Such commands ignore local expiry and read-only mode.</summary>
     public bool IsFromMaster => Session.Kind == SessionKind.Master;
 
     /// <summary>Whether the command repeats what another server has executed: this server's master, the source of a slot move, or the source of an import. Only that server decides what has expired.</summary>
     internal bool IsReplicated => IsFromMaster || Session.Import is not null || (Session.ReplaysStream && IsFromImportTool);
 
-    /// <summary>Whether another server decides what has expired: also for a tool in <c>import-mode</c>, whose commands are otherwise those of any client.</summary>
+    /// <summary>Whether another server decides what has expired. Also true for a tool in <c>import-mode</c>, which is otherwise an ordinary client.</summary>
     internal bool IgnoresExpiry => IsReplicated || IsFromImportTool;
 
     private bool IsFromImportTool => Session.IsImportSource && Settings.ImportMode;
@@ -84,7 +81,7 @@ public sealed class CommandContext
     /// <summary>Whether the command is called by a script.</summary>
     public bool IsInScript { get; internal set; }
 
-    /// <summary>Whether the command may make its connection wait: not inside a transaction or script, and never the link from a master.</summary>
+    /// <summary>Whether the command may block: not in a transaction or script, and never on the link from a master.</summary>
     public bool MayWait => !IsInTransaction && !IsInScript && !IsFromMaster;
 
     /// <summary>Sets the connection, the request and the database. Most stay the same from command to command, and a comparison is cheaper than the collector's write barrier.</summary>
@@ -122,7 +119,7 @@ public sealed class CommandContext
     /// <summary>For EXISTS, TYPE and TTL, which do not touch the access clock. At redis-version 8.8 they count a hit or a miss.</summary>
     public Entry LookupAbout(ReadOnlySpan<byte> key) => Settings.RepliesAsRedis8 ? LookupCounted(key) : Lookup(key);
 
-    /// <summary>The entry at <paramref name="key"/> for a command that will write: as <see cref="LookupRead"/>, but not counted.</summary>
+    /// <summary>Looks up <paramref name="key"/> for a write: as <see cref="LookupRead"/>, but counts no hit or miss.</summary>
     public Entry LookupWrite(ReadOnlySpan<byte> key)
     {
         Entry entry = Lookup(key);
@@ -156,22 +153,17 @@ public sealed class CommandContext
         return IsOrMissing(entry, type);
     }
 
-    /// <summary>Removes a key whose collection has become empty, with its event: Redis has no empty collections. The handler has signalled the change already.</summary>
+    /// <summary>Removes a key whose collection has become empty and publishes its event; Redis has no empty collections. The handler has already signalled the change.</summary>
     public void RemoveEmptied(ReadOnlySpan<byte> key)
     {
         Database.Remove(key);
         NotifyKeyspaceEvent(KeyspaceEvents.Generic, "del"u8, key);
     }
 
-    /// <summary>
-    /// For commands of many keys, before the lookup of the one at argument <paramref name="first"/>: what it and the following ones will touch is loaded at the same
-    /// time. The keys stand <paramref name="step"/> arguments apart. Returns the argument before which to call this again.
-    /// </summary>
+    /// <summary>For multi-key commands: prefetches the key at argument <paramref name="first"/> and the following ones, which are <paramref name="step"/> arguments apart. Returns the argument before which to call this again.</summary>
     internal int LookAhead(int first, int step) => Engine.LookAhead(Database, Args, first, step);
 
-    /// <summary>
-    /// <paramref name="key"/> of the selected database was created, changed or removed: whoever watches or awaits it must know, and the command will be propagated.
-    /// </summary>
+    /// <summary>Reports that <paramref name="key"/> was created, changed or removed in the selected database. Notifies watching and blocked clients, and makes the command propagate.</summary>
     public void SignalModified(ReadOnlySpan<byte> key) => SignalModified(Database, key);
 
     /// <summary>As <see cref="SignalModified(ReadOnlySpan{byte})"/>, in another database.</summary>
@@ -186,10 +178,10 @@ public sealed class CommandContext
         Engine.KeyChanges.KeyChanged(Session, database, key);
     }
 
-    /// <summary>Something changed that is not one key (FLUSHALL, SWAPDB): the command will be propagated.</summary>
+    /// <summary>Reports a change that is not tied to one key (FLUSHALL, SWAPDB), so that the command is propagated.</summary>
     public void SignalChanged(long count = 1) => Changes += count;
 
-    /// <summary>Publishes a keyspace event where the configuration asks for it; costs one comparison where it does not.</summary>
+    /// <summary>Publishes a keyspace event if that class of events is enabled; otherwise costs one comparison.</summary>
     public void NotifyKeyspaceEvent(KeyspaceEvents kind, ReadOnlySpan<byte> name, ReadOnlySpan<byte> key) =>
         NotifyKeyspaceEvent(kind, name, key, Database);
 
@@ -218,16 +210,13 @@ public sealed class CommandContext
     /// <summary>The running command is not propagated, whatever it changed.</summary>
     public void PropagateNothing() => Engine.Propagation.Suppress();
 
-    /// <summary>The running command is propagated as it came, although it changed no key (FLUSHALL of nothing).</summary>
+    /// <summary>Propagates the running command unchanged even though it changed no key (FLUSHALL on an empty store).</summary>
     public void PropagateVerbatim() => Engine.Propagation.Force();
 
-    /// <summary>The running command goes to replicas as it came, and to no file: it is not about data (PUBLISH).</summary>
+    /// <summary>Sends the running command unchanged to replicas but not to the AOF, because it changes no data (PUBLISH).</summary>
     public void PropagateToReplicas() => Engine.Propagation.ForceToReplicas();
 
-    /// <summary>
-    /// Instead of the running command another one of <paramref name="argumentCount"/> arguments is propagated, the name included; give them by
-    /// <see cref="PropagateArgument(ReadOnlySpan{byte})"/>. May be called several times: the commands then stand in one transaction. Call it only when something changed.
-    /// </summary>
+    /// <summary>Propagates another command instead of the running one. Add its <paramref name="argumentCount"/> arguments, including the name, with <see cref="PropagateArgument(ReadOnlySpan{byte})"/>. Several calls form one transaction. Call it only if something changed.</summary>
     public void PropagateInstead(int argumentCount) => PropagateInstead(Database, argumentCount);
 
     /// <summary>As <see cref="PropagateInstead(int)"/>, in another database.</summary>
@@ -237,10 +226,10 @@ public sealed class CommandContext
         Engine.Propagation.Add(database.Index, argumentCount);
     }
 
-    /// <summary>The next argument of what <see cref="PropagateInstead(int)"/> began.</summary>
+    /// <summary>Adds an argument to the command started by <see cref="PropagateInstead(int)"/>.</summary>
     public void PropagateArgument(ReadOnlySpan<byte> argument) => Engine.Propagation.AddArgument(argument);
 
-    /// <summary>The next argument of what <see cref="PropagateInstead(int)"/> began, in decimal digits.</summary>
+    /// <summary>Adds a decimal argument to the command started by <see cref="PropagateInstead(int)"/>.</summary>
     public void PropagateArgument(long argument) => Engine.Propagation.AddArgument(argument);
 
     /// <summary>Propagates <paramref name="command"/> on <paramref name="key"/> instead of the running command.</summary>
@@ -298,17 +287,14 @@ public sealed class CommandContext
         return -1;
     }
 
-    /// <summary>The error of a command whose number of arguments its arity cannot express.</summary>
+    /// <summary>Replies with the arity error, for argument counts that the row's arity cannot rule out.</summary>
     public void WrongArgumentCount() => Reply.Error($"ERR wrong number of arguments for '{Row.FullName}' command");
 
-    /// <summary>The error of a subcommand that cannot be read with the arguments it was given; both words are repeated as they were written.</summary>
+    /// <summary>Replies that the subcommand or its argument count is invalid, quoting the command and subcommand.</summary>
     public void WrongSubcommand() =>
         Reply.Error($"ERR unknown subcommand or wrong number of arguments for '{ErrorText.Shown(Args[1])}'. Try {ErrorText.Container(Args)} HELP.");
 
-    /// <summary>
-    /// Notes that <paramref name="entry"/> was written now. A new entry has its clock already; the use of one that was there is counted by the lookup
-    /// before, and not once more here.
-    /// </summary>
+    /// <summary>Updates the access clock of a written <paramref name="entry"/>. Under LFU it does nothing: a new entry has its counter already, and the lookup has counted the use of an existing one.</summary>
     public void Touch(Entry entry)
     {
         if (!Session.IsNoTouch && !Settings.MaxMemoryPolicy.CountsUses)
@@ -317,7 +303,7 @@ public sealed class CommandContext
         }
     }
 
-    /// <summary>Notes one use of <paramref name="entry"/> that no lookup has counted: when, or how many there were, as the policy of maxmemory wants to know.</summary>
+    /// <summary>Records an access to <paramref name="entry"/> that no lookup has counted: its time (LRU) or frequency (LFU), depending on maxmemory-policy.</summary>
     public void CountUse(Entry entry)
     {
         if (Session.IsNoTouch || Settings.MaxMemoryPolicy.IgnoresReads)
@@ -334,7 +320,7 @@ public sealed class CommandContext
     /// <summary>Whether the running command removes a key, or fields of it, that it finds expired. A write must, even while the slot is handed over.</summary>
     internal bool MayExpire(ReadOnlySpan<byte> key) => Engine.ExpiresKeys(NowMs) && (Row.Has(CommandFlags.Write) && !ReadsCopy() ? Engine.Owns(key) : Engine.Expiry.Decides(key));
 
-    /// <summary>A reader of a copy must remove nothing: the source may have renewed the key already.</summary>
+    /// <summary>In import-mode a read must remove nothing: the source may already have extended the key's expiry.</summary>
     private bool ReadsCopy() => Settings.ImportMode && ReadingForms.OnlyReads(Row, Args);
 
     private bool IsOrMissing(Entry entry, DataType type)
@@ -382,14 +368,14 @@ public sealed class CommandContext
 
         if (MayExpire(key) || (Engine.Replication.IsReplica && Row.Has(CommandFlags.Write)))
         {
-            // Also on a writable replica nothing may be written over what is not there any more.
+            // On a writable replica too, a write must not build on an expired value.
             Engine.Expiry.Remove(database, key);
         }
 
         return default;
     }
 
-    /// <summary>A hash after some of its fields that have expired were removed, on a master; the rest is hidden by <see cref="HashLookup.ReadHash"/>.</summary>
+    /// <summary>On a master, removes some expired fields and returns the hash. <see cref="HashLookup.ReadHash"/> hides the remaining ones.</summary>
     private Entry WithoutExpiredFields(Database database, Entry entry)
     {
         if (!MayDropFields || IgnoresExpiry || NowMs <= database.NextFieldExpiryMs || !MayExpire(entry.Key))

@@ -19,10 +19,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Commands;
 
-/// <summary>
-/// Executes requests against a store, and holds what that needs: the data, the settings, the connections, the statistics. <see cref="Dispatcher"/> takes one request
-/// through its steps. An engine belongs to one thread at a time, knows no socket and no clock, and takes no memory for a plain GET or SET.
-/// </summary>
+/// <summary>Executes requests against a store, and owns the data, settings, sessions and statistics. <see cref="Dispatcher"/> handles each request. One thread at a time uses an engine. It has no socket or clock of its own, and allocates nothing for a plain GET or SET.</summary>
 public sealed class CommandEngine : IDisposable
 {
     private static readonly KeyGrouping SlotGrouping = new(KeySlot.Count, KeySlot.Of);
@@ -85,40 +82,40 @@ public sealed class CommandEngine : IDisposable
         _lookAhead = new LookAhead(this);
     }
 
-    /// <summary>The commands by Redis's names; what clients call them is <see cref="ServerSettings.Commands"/>.</summary>
+    /// <summary>The commands under their Redis names. <see cref="ServerSettings.Commands"/> has the names after rename-command.</summary>
     public CommandTable Table { get; } = CommandTable.Default;
 
     /// <summary>The data.</summary>
     public Store Store { get; }
 
-    /// <summary>What the store took when the engine was made, in bytes.</summary>
+    /// <summary>The store's memory usage when the engine was created, in bytes.</summary>
     internal long StartupMemory { get; }
 
     /// <summary>The settings in force.</summary>
     public ServerSettings Settings { get; }
 
-    /// <summary>The users and what they may do.</summary>
+    /// <summary>The ACL users and their permissions.</summary>
     internal AccessControl Access { get; }
 
-    /// <summary>The process around the engine.</summary>
+    /// <summary>The server process that hosts the engine.</summary>
     public IServerControl Server { get; }
 
-    /// <summary>The replication side.</summary>
+    /// <summary>The node's replication state and controls.</summary>
     public IReplicationControl Replication { get; }
 
     /// <summary>The open connections.</summary>
     public SessionRegistry Sessions { get; } = new();
 
-    /// <summary>What INFO counts.</summary>
+    /// <summary>The counters that INFO reports.</summary>
     public ServerStatistics Statistics { get; }
 
-    /// <summary>What was slow, by kind.</summary>
+    /// <summary>Latency spikes by event, for LATENCY.</summary>
     public LatencyMonitor LatencyMonitor { get; } = new();
 
     /// <summary>Slow commands.</summary>
     public CommandLog SlowLog { get; }
 
-    /// <summary>Records what commands have cost.</summary>
+    /// <summary>Records the time and traffic of each command.</summary>
     internal CallRecorder Calls { get; }
 
     /// <summary>Channels and their listeners.</summary>
@@ -133,10 +130,10 @@ public sealed class CommandEngine : IDisposable
     /// <summary>Keys that sessions wait for.</summary>
     internal AwaitedKeys AwaitedKeys { get; }
 
-    /// <summary>Keys on their way to other servers.</summary>
+    /// <summary>Keys that MIGRATE is sending to other servers.</summary>
     internal MigratingKeys MigratingKeys { get; }
 
-    /// <summary>MONITOR's audience.</summary>
+    /// <summary>The clients in MONITOR mode.</summary>
     public Monitors Monitors { get; } = new();
 
     /// <summary>CLIENT PAUSE.</summary>
@@ -159,7 +156,7 @@ public sealed class CommandEngine : IDisposable
         }
     }
 
-    /// <summary>Tells sessions and keys of slots that come and go.</summary>
+    /// <summary>Applies changes of slot ownership to sessions and keys.</summary>
     public SlotOwnership Slots { get; }
 
     /// <summary>Keys of slots that this shard does not have.</summary>
@@ -168,28 +165,28 @@ public sealed class CommandEngine : IDisposable
     /// <summary>Which writes of the replication stream belong to a slot move.</summary>
     internal MoveMarks MoveMarks { get; }
 
-    /// <summary>The cluster as a client sees it: whoever comes by a router takes what he talks to for a single server. Null: the node itself looks.</summary>
+    /// <summary>The cluster as a session sees it: null for a router's client, which expects a single server. Pass a null session for the node's own view.</summary>
     internal ClusterState? VisibleCluster(ClientSession? session) => session is { IsRouted: true } ? null : Cluster;
 
-    /// <summary>What goes to replicas.</summary>
+    /// <summary>Writes executed commands to the replication stream.</summary>
     public Propagation Propagation { get; }
 
     /// <summary>Freeing of large values and of whole databases.</summary>
     internal LazyFree LazyFree { get; }
 
-    /// <summary>Eviction: keeps maxmemory.</summary>
+    /// <summary>Evicts keys to enforce maxmemory.</summary>
     internal MemoryLimit MemoryLimit { get; }
 
-    /// <summary>Client eviction: keeps maxmemory-clients.</summary>
+    /// <summary>Disconnects clients to enforce maxmemory-clients.</summary>
     internal ClientEviction ClientEviction { get; }
 
-    /// <summary>Moves keys together.</summary>
+    /// <summary>Compacts fragmented key memory.</summary>
     internal Defragmentation Defragmentation { get; }
 
     /// <summary>Removal of expired keys.</summary>
     public ExpiryPolicy Expiry { get; }
 
-    /// <summary>What has to keep pace with the requests.</summary>
+    /// <summary>Background work that must keep pace with the requests.</summary>
     internal Upkeep Upkeep { get; }
 
     /// <summary>Scripts and functions.</summary>
@@ -198,13 +195,13 @@ public sealed class CommandEngine : IDisposable
     /// <summary>Closes connections.</summary>
     public SessionClosing Closing { get; }
 
-    /// <summary>What routers must learn when they connect again.</summary>
+    /// <summary>Session changes that routers must learn about when they reconnect.</summary>
     public RouterSessions Routers { get; }
 
     /// <summary>The work between requests.</summary>
     public Housekeeping Housekeeping { get; }
 
-    /// <summary>Reports changed keys to what depends on them.</summary>
+    /// <summary>Reports changed keys to WATCH, blocked clients, client-side caches and indexes.</summary>
     public KeyChanges KeyChanges { get; }
 
     /// <summary>The search indexes.</summary>
@@ -213,25 +210,25 @@ public sealed class CommandEngine : IDisposable
     /// <summary>Runs long queries in slices.</summary>
     internal QueryScheduler Queries { get; }
 
-    /// <summary>What the host reports about replication, the disk and other servers.</summary>
+    /// <summary>Receives the host's events about replication, the disk and other servers.</summary>
     public HostEvents Events { get; }
 
-    /// <summary>Users, functions, scripts and settings, for files and other nodes.</summary>
+    /// <summary>Exports and imports users, functions, scripts and settings, for files and other nodes.</summary>
     public Definitions Definitions { get; }
 
     /// <summary>For commands that choose at random, and for eviction.</summary>
     internal RandomSequence Random { get; }
 
-    /// <summary>Sessions whose commands wait.</summary>
+    /// <summary>The blocked sessions.</summary>
     internal WaitingSessions Waiting { get; }
 
-    /// <summary>What operators have set for the whole shard.</summary>
+    /// <summary>Users and parameters that operators have set for the whole shard.</summary>
     internal ShardSettings ShardSettings { get; }
 
     /// <summary>The clients that are disconnected when the server stops being a master.</summary>
     internal FormerClients FormerClients { get; }
 
-    /// <summary>Requests that the new master executes in this server's place.</summary>
+    /// <summary>Requests forwarded to the new master after a handover.</summary>
     internal LateRequests LateRequests { get; }
 
     /// <inheritdoc cref="CommandRunner.EndedAtNanoseconds"/>
@@ -241,7 +238,7 @@ public sealed class CommandEngine : IDisposable
 
     internal CommandRow PingRow { get; }
 
-    /// <summary>Closes the states of Lua and frees the search indexes. The store belongs to the host.</summary>
+    /// <summary>Closes the Lua states and frees the search indexes. The store belongs to the host.</summary>
     public void Dispose()
     {
         Scripts.Dispose();
@@ -259,7 +256,7 @@ public sealed class CommandEngine : IDisposable
         return session;
     }
 
-    /// <summary>The connection is gone: forgets the session and everything it held.</summary>
+    /// <summary>Removes the session of a closed connection and releases everything it held.</summary>
     public void Disconnect(ClientSession session)
     {
         session.IsClosing = true;
@@ -290,20 +287,17 @@ public sealed class CommandEngine : IDisposable
         session.Output.Clear();
     }
 
-    /// <summary>Whether <paramref name="session"/> must authenticate first, so that the parser allows it little.</summary>
+    /// <summary>Whether <paramref name="session"/> still has to authenticate, so that the parser applies stricter size limits.</summary>
     public bool MustAuthenticate(ClientSession session) => !session.IsAuthenticated && !Access.Default.IsOpen;
 
-    /// <summary>
-    /// Looks ahead at the requests of <paramref name="session"/> that are executed next, one after the other: what their keys will touch is loaded at the same time.
-    /// Worth it from two requests on; changes nothing.
-    /// </summary>
+    /// <summary>Prefetches the memory that the next requests of <paramref name="session"/> will touch. Useful from two requests on; changes nothing.</summary>
     /// <param name="session">The connection.</param>
-    /// <param name="batch">What it has sent.</param>
-    /// <param name="first">The number of the next request.</param>
-    /// <returns>The number of the request before which to look ahead again.</returns>
+    /// <param name="batch">The connection's pending requests.</param>
+    /// <param name="first">The index of the next request.</param>
+    /// <returns>The index of the request before which to prefetch again.</returns>
     public int LookAhead(ClientSession session, RequestBatch batch, int first) => _lookAhead.At(Store[session.DatabaseIndex], session.Commands, batch, first);
 
-    /// <summary>The same for requests of several connections that use the database of <paramref name="session"/>; at most as many as <see cref="UpcomingRequests"/> holds.</summary>
+    /// <summary>Prefetches for requests of several connections that use the database of <paramref name="session"/>; at most as many as <see cref="UpcomingRequests"/> holds.</summary>
     public void LookAhead(ClientSession session, ReadOnlySpan<Arguments> requests) => _lookAhead.At(Store[session.DatabaseIndex], session.Commands, requests);
 
     /// <inheritdoc cref="Execution.LookAhead.AtKeys"/>
@@ -313,9 +307,7 @@ public sealed class CommandEngine : IDisposable
     /// <param name="session">The connection.</param>
     /// <param name="request">The request; it is not kept, so its buffer may be reused afterwards.</param>
     /// <param name="nowMs">The time, Unix milliseconds.</param>
-    /// <param name="follows">
-    /// Whether this is directly behind another request that was executed: its time then begins where that one's ended, which spares one of two looks at the clock.
-    /// </param>
+    /// <param name="follows">Whether this request directly follows another executed one. Its timing then starts at that one's end, which saves one of two clock reads.</param>
     public ExecutionResult Execute(ClientSession session, in Arguments request, long nowMs, bool follows = false)
     {
         if (session.IsClosing)
@@ -345,7 +337,7 @@ public sealed class CommandEngine : IDisposable
             traffic.ReplyBytes += Math.Max(0, session.Output.Length - replied);
             if (AwaitedKeys.HasReady)
             {
-                // Time stands still inside a transaction or script. A key that expired meanwhile must not serve a waiting client.
+                // The clock is frozen inside a transaction or script. A key that expired meanwhile must not serve a blocked client.
                 ServeAwaitedKeys(nowMs + _runner.ElapsedMs);
             }
 
@@ -362,10 +354,7 @@ public sealed class CommandEngine : IDisposable
         }
     }
 
-    /// <summary>
-    /// Executes a request while a script runs that is answered BUSY to everybody else; only from inside <see cref="IServerControl.ServeWhileBusy"/>. Little is allowed
-    /// then: ending the script, transactions' brackets, logging in.
-    /// </summary>
+    /// <summary>Executes a request while a long-running script makes the server answer BUSY. Call it only from <see cref="IServerControl.ServeWhileBusy"/>. Few commands are allowed: killing the script, transaction control and logging in.</summary>
     public ExecutionResult ExecuteWhileBusy(ClientSession session, in Arguments request, long nowMs)
     {
         if (session.IsClosing)
@@ -384,7 +373,7 @@ public sealed class CommandEngine : IDisposable
         return session.Kind == SessionKind.Replica && !session.Output.IsEmpty ? EndReplica(session) : result;
     }
 
-    /// <summary>A connection that carries the stream to a replica has no room for replies: one inside of it would be taken for a part of it. Redis disconnects such a client, too.</summary>
+    /// <summary>Disconnects a replica whose command produced a reply, as Redis does. The reply would corrupt the replication stream on that connection.</summary>
     private ExecutionResult EndReplica(ClientSession session)
     {
         Server.Log(3, $"Replica generated a reply to command '{session.LastCommand?.FullName ?? "<unknown>"}', disconnecting it: {session.Address}");
@@ -392,7 +381,7 @@ public sealed class CommandEngine : IDisposable
         return ExecutionResult.Close;
     }
 
-    /// <summary>Something was done in so much time: remembered if it was long.</summary>
+    /// <summary>Records the duration of an event if it reaches latency-monitor-threshold.</summary>
     public void ObserveLatency(string name, long nanoseconds, long nowMs)
     {
         if (Settings.LatencyMonitorThresholdMs > 0 && nanoseconds / 1_000_000 >= Settings.LatencyMonitorThresholdMs)
@@ -404,9 +393,7 @@ public sealed class CommandEngine : IDisposable
     /// <summary>The text of INFO EVERYTHING, outside of any command.</summary>
     public string Describe(long nowMs) => InfoCommand.Everything(new CommandContext(this) { NowMs = nowMs });
 
-    /// <summary>
-    /// The running command leaves its session waiting for <paramref name="state"/>; the handler writes no reply. Inside a transaction nothing may wait.
-    /// </summary>
+    /// <summary>Blocks the session on <paramref name="state"/>; the handler writes no reply. Not allowed inside a transaction.</summary>
     internal void Block(ClientSession session, BlockedState state)
     {
         session.Blocked = state;
@@ -414,27 +401,22 @@ public sealed class CommandEngine : IDisposable
         _runner.HasBlocked = true;
     }
 
-    /// <summary>Ends a wait: the reply has been written to the session's output. Its host hears of it when the running command is done.</summary>
+    /// <summary>Unblocks a session whose reply has been written. Its host is notified when the running command ends.</summary>
     internal void Unblock(ClientSession session) => Waiting.Finish(session);
 
-    /// <summary>
-    /// Whether replicas are told what is outside of the data. A replica says nothing of its own; while the role is given away the stream must stand still, and without a lease somebody else may have it.
-    /// </summary>
+    /// <summary>Whether commands that change no data may be sent to replicas. Not on a replica, which only relays; not during a handover, when the stream must not advance; and not without a lease, when another node may be the master.</summary>
     internal bool TellsReplicas => !Replication.IsReplica && !Replication.IsFailingOver && !Replication.IsFenced && !Pause.IsForFailover;
 
-    /// <summary>
-    /// Whether this server removes expired keys by itself: masters do, unless a pause wants the data untouched, or they are being loaded. That includes the time in which it is not known
-    /// yet whether the node is a master: what it removed then would stand in a history that is another node's.
-    /// </summary>
+    /// <summary>Whether this server removes expired keys itself. Masters do, unless they are fenced, paused or loading. Loading includes the time until the node knows its role: a removal then would be written into another node's replication history.</summary>
     internal bool ExpiresKeys(long nowMs) => !Replication.IsReplica && !Replication.IsFenced && !Pause.IsActive(nowMs) && Server.Loading is null;
 
     /// <summary>Whether a key belongs to this node's shard. Only such keys expire or are evicted here; in a slot that is being imported, the source decides.</summary>
     internal bool Owns(ReadOnlySpan<byte> key) => Cluster is not { } cluster || cluster.Owns(KeySlot.Of(key));
 
-    /// <summary>Runs the queued commands; what they propagate belongs together.</summary>
+    /// <summary>Runs the queued commands and propagates them as one transaction.</summary>
     internal void RunTransaction(Transaction transaction) => _runner.RunTransaction(transaction);
 
-    /// <summary>Serves the sessions that wait for keys which became ready, in the order of both.</summary>
+    /// <summary>Serves the sessions blocked on ready keys: keys in the order they became ready, sessions in the order they blocked.</summary>
     internal void ServeAwaitedKeys(long nowMs)
     {
         while (AwaitedKeys.TryTakeReady(out AwaitedKey awaited))
@@ -445,12 +427,12 @@ public sealed class CommandEngine : IDisposable
 
     internal bool IsForeign(ReadOnlySpan<byte> key) => MoveMarks.IsMarked || ForeignKeys.Hides(key);
 
-    /// <summary>What new keys remember of their use, as the policy of maxmemory wants to have it.</summary>
+    /// <summary>The initial access clock of a new key under the current maxmemory-policy.</summary>
     private uint EntryClockAt(long nowMs) => Settings.MaxMemoryPolicy.CountsUses ? UseCounter.New(nowMs) : AccessClock.At(nowMs);
 
-    /// <summary>What the access clocks of keys mean now, for RDBs.</summary>
+    /// <summary>Converts access clocks to and from the idle times and frequencies in an RDB file.</summary>
     public KeyUse KeyUseAt(long nowMs) => new(Settings.MaxMemoryPolicy, Settings.LfuDecayMinutes, nowMs);
 
-    /// <summary>Sees to it that keys which are created from now on begin with the right clock.</summary>
+    /// <summary>Sets the initial access clock for keys created from now on.</summary>
     internal void SetEntryClock(long nowMs) => Store.NewEntryClock = EntryClockAt(nowMs);
 }

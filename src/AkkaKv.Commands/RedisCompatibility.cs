@@ -11,7 +11,7 @@ public enum RedisVersion
     Redis88,
 }
 
-/// <summary>The version numbers that clients are told.</summary>
+/// <summary>The Redis version numbers reported to clients.</summary>
 public static class RedisCompatibility
 {
     /// <summary>The version that is reported by default.</summary>

@@ -3,13 +3,10 @@ using AkkaKv.Commands.Table;
 
 namespace AkkaKv.Commands.Access;
 
-/// <summary>
-/// Commands and categories of Redis 8's arrays, and of modules beyond what is built in. They are not served, but the users of a Redis 8 name them: such rules are accepted
-/// and kept, and allow nothing.
-/// </summary>
+/// <summary>Commands and ACL categories that AkkaKv does not implement: Redis 8's arrays and modules that are not built in. ACL rules from Redis 8 may name them, so such rules are accepted and stored, but allow nothing.</summary>
 internal static class AbsentCommands
 {
-    /// <summary>The one of these categories that Redis 8 has without modules.</summary>
+    /// <summary>The only unimplemented category that Redis 8 has without modules.</summary>
     public const string ArrayCategory = "array";
 
     private static readonly FrozenSet<string> Categories = FrozenSet.Create(StringComparer.OrdinalIgnoreCase, ArrayCategory, "timeseries");
@@ -18,7 +15,7 @@ internal static class AbsentCommands
         StringComparer.OrdinalIgnoreCase,
         "arcount", "ardel", "ardelrange", "arget", "argetrange", "argrep", "arinfo", "arinsert", "arlastitems", "arlen", "armget", "armset", "arnext", "arop", "arring", "arscan", "arseek", "arset");
 
-    /// <summary>What stands before the dot in the names of the modules' commands. Other versions of the built-in modules have more commands, and stored rules may name them.</summary>
+    /// <summary>The prefixes (before the dot) of module commands. Other versions of the built-in modules have more commands, and stored rules may name them.</summary>
     private static readonly FrozenSet<string> Modules = BuiltInModule.All.SelectMany(module => module.Rows)
         .Where(row => row.Name.Contains('.'))
         .Select(row => row.Name.Split('.')[0])
@@ -27,7 +24,7 @@ internal static class AbsentCommands
 
     public static bool HasCategory(string name) => Categories.Contains(name);
 
-    /// <summary>Whether it is such a command, with or without a subcommand.</summary>
+    /// <summary>Whether the name is an unimplemented command, with or without a subcommand.</summary>
     public static bool Has(string name) =>
         name.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '.' or '_' or '-' or '|')
         && (Commands.Contains(name.Split('|')[0]) || (name.Split('.', 2) is [var module, { Length: > 0 }] && Modules.Contains(module)));

@@ -7,7 +7,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Access;
 
-/// <summary>The users, and the question whether one may run a command.</summary>
+/// <summary>The ACL users and the permission checks for commands.</summary>
 internal sealed class AccessControl
 {
     /// <summary>The user of connections that have not logged in.</summary>
@@ -21,9 +21,9 @@ internal sealed class AccessControl
     // Sorted by bytes, as Redis lists them.
     private readonly SortedDictionary<string, AclUser> _users = new(StringComparer.Ordinal);
 
-    /// <summary>The default user alone.</summary>
+    /// <summary>Starts with only the default user.</summary>
     /// <param name="table">The commands.</param>
-    /// <param name="beginsWithAllChannels">Whether users begin with all channels (acl-pubsub-default), the default user after a reset as well; null: they do not.</param>
+    /// <param name="beginsWithAllChannels">Whether new or reset users may use all channels (acl-pubsub-default); null means no.</param>
     /// <param name="defaultChanged">Called when the rules of the default user have changed.</param>
     public AccessControl(CommandTable table, Func<bool>? beginsWithAllChannels = null, Action<AclUser>? defaultChanged = null)
     {
@@ -35,7 +35,7 @@ internal sealed class AccessControl
     }
 
     /// <summary>The users that the settings of a new engine define.</summary>
-    /// <exception cref="ArgumentException">The rules have a mistake, which <see cref="AclFile.Check"/> would have told.</exception>
+    /// <exception cref="ArgumentException">The rules are invalid; <see cref="AclFile.Check"/> reports the same errors.</exception>
     public static AccessControl Of(ServerSettings settings, CommandTable table)
     {
         AccessControl access = new(table, () => settings.AclAllChannelsByDefault, user => settings.IsOpenToAnybody = user.NeedsNoPassword)
@@ -66,7 +66,7 @@ internal sealed class AccessControl
     /// <summary>How many databases the server has.</summary>
     public int DatabaseCount { get; private init; } = 1;
 
-    /// <summary>What was refused.</summary>
+    /// <summary>The log of denied commands and logins.</summary>
     public AclLog Log { get; } = new();
 
     /// <summary>The passwords that come from files.</summary>
@@ -78,7 +78,7 @@ internal sealed class AccessControl
     /// <summary>The user of a name; null if there is none.</summary>
     public AclUser? Find(string name) => _users.GetValueOrDefault(name);
 
-    /// <summary>Makes a user that is not there yet: it may do nothing. It has to be given to <see cref="Put"/>.</summary>
+    /// <summary>Creates a user without permissions. Register it with <see cref="Put"/>.</summary>
     public AclUser Create(string name)
     {
         AclUser user = new(name, _table, _beginsWithAllChannels);
@@ -94,7 +94,7 @@ internal sealed class AccessControl
         return user;
     }
 
-    /// <summary>Gives the user of that name the rules of this one, or adds it.</summary>
+    /// <summary>Adds the user, or replaces the rules of the existing user with that name.</summary>
     public void Put(AclUser user)
     {
         Files.Impose(user);
@@ -124,7 +124,7 @@ internal sealed class AccessControl
         _defaultChanged?.Invoke(Default);
     }
 
-    /// <summary>From now on a user has the passwords of its file. Returns whether it has lost one.</summary>
+    /// <summary>Takes a user's passwords from its password file from now on. Returns whether a password was removed.</summary>
     public bool SetFromFile(string name, SecretPair passwords)
     {
         Files.Set(name, passwords);
@@ -138,7 +138,7 @@ internal sealed class AccessControl
         return before.Except(user.PasswordHashes).Any();
     }
 
-    /// <summary>The user whose password this is; null if there is none or it may not log in.</summary>
+    /// <summary>The user with this name and password; null if there is none or it is disabled.</summary>
     public AclUser? Authenticate(string name, ReadOnlySpan<byte> password) => Find(name) is { } user && user.Accepts(password) ? user : null;
 
     /// <summary>Whether a user may run a request in a database, and if not, why.</summary>
@@ -164,7 +164,7 @@ internal sealed class AccessControl
         return worst.IsAllowed ? worst : worst with { Message = MessageOf(worst.Reason, user, row) };
     }
 
-    /// <summary>Whether a user may run a command on any key, as SORT must know before it reads keys that its patterns name.</summary>
+    /// <summary>Whether a user may run the command and read every key. SORT checks this before it reads the keys named by its patterns.</summary>
     public bool MayReadAllKeys(AclUser user, CommandRow row, in Arguments request, int database)
     {
         foreach (AclSelector selector in user.Selectors.Prepend(user.Root))
@@ -179,7 +179,7 @@ internal sealed class AccessControl
         return false;
     }
 
-    /// <summary>Whether a user may listen to a channel or pattern.</summary>
+    /// <summary>Whether a user may subscribe to a channel or pattern.</summary>
     public static bool MayUseChannel(AclUser user, ReadOnlySpan<byte> channel, bool isPattern)
     {
         foreach (AclSelector selector in user.Selectors.Prepend(user.Root))
@@ -274,7 +274,7 @@ internal sealed class AccessControl
         return false;
     }
 
-    /// <summary>Patterns of channels are allowed word by word only: what else they match nobody can know.</summary>
+    /// <summary>A subscription pattern must equal an allowed pattern literally, because the channels that it will match are unknown.</summary>
     private static bool IsChannelAllowed(AclSelector selector, ReadOnlySpan<byte> channel, bool isPattern)
     {
         foreach (byte[] allowed in selector.Channels)

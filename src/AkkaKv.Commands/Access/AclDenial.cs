@@ -2,35 +2,35 @@ using AkkaKv.Commands.Table;
 
 namespace AkkaKv.Commands.Access;
 
-/// <summary>Why something was refused; the later one says more, and is told when several selectors refuse a command.</summary>
+/// <summary>Why a request was denied. If several selectors deny a command, the highest value is reported.</summary>
 internal enum AclReason
 {
-    /// <summary>It was not.</summary>
+    /// <summary>The request is allowed.</summary>
     None,
 
-    /// <summary>A database.</summary>
+    /// <summary>The user may not access a database.</summary>
     Database,
 
-    /// <summary>The command.</summary>
+    /// <summary>The user may not run the command.</summary>
     Command,
 
-    /// <summary>A key.</summary>
+    /// <summary>The user may not access a key.</summary>
     Key,
 
-    /// <summary>A login.</summary>
+    /// <summary>A password login failed.</summary>
     Login,
 
-    /// <summary>A channel.</summary>
+    /// <summary>The user may not use a channel.</summary>
     Channel,
 
-    /// <summary>A login by a certificate.</summary>
+    /// <summary>A certificate login failed.</summary>
     Certificate,
 }
 
 /// <summary>Where a refused command came from.</summary>
 internal enum AclOrigin
 {
-    /// <summary>A connection.</summary>
+    /// <summary>Directly from a client.</summary>
     TopLevel,
 
     /// <summary>A transaction.</summary>
@@ -40,17 +40,17 @@ internal enum AclOrigin
     Script,
 }
 
-/// <summary>What a check of a command found.</summary>
+/// <summary>The result of an ACL check.</summary>
 /// <param name="Reason">Why it is refused, or <see cref="AclReason.None"/>.</param>
-/// <param name="Argument">The argument that is refused, if it is a key, a channel or a database.</param>
+/// <param name="Argument">The index of the denied argument, if it is a key, a channel or a database.</param>
 internal readonly record struct AclDenial(AclReason Reason, int Argument)
 {
     public bool IsAllowed => Reason == AclReason.None;
 
-    /// <summary>The reason in the words of Redis 8 or Valkey; null where the words of 7.0 apply.</summary>
+    /// <summary>The error text of Redis 8 or Valkey; null where the text of Redis 7.0 applies.</summary>
     public string? Message { get; init; }
 
-    /// <summary>The answer to a client.</summary>
+    /// <summary>The error reply for a client.</summary>
     public string Error(CommandRow row) => Reason switch
     {
         _ when Message is not null => "NOPERM " + Message,
@@ -59,7 +59,7 @@ internal readonly record struct AclDenial(AclReason Reason, int Argument)
         _ => $"NOPERM this user has no permissions to run the '{row.FullName}' command",
     };
 
-    /// <summary>The answer to EXEC about a command that was allowed when it was queued.</summary>
+    /// <summary>The error reply to EXEC for a command that was still allowed when it was queued.</summary>
     public string ErrorInExec() =>
         "NOPERM ACLs rules changed between the moment the transaction was accumulated and the EXEC call. "
         + "This command is no longer allowed for the following reason: "
@@ -71,7 +71,7 @@ internal readonly record struct AclDenial(AclReason Reason, int Argument)
             _ => "no permission to execute the command or subcommand",
         };
 
-    /// <summary>The answer to a script's call.</summary>
+    /// <summary>The error reply for a call from a script.</summary>
     public string ErrorInScript() => Reason switch
     {
         _ when Message is not null => "ERR ACL failure in script: " + Message,

@@ -3,10 +3,10 @@ using AkkaKv.Commands.Table;
 
 namespace AkkaKv.Commands.Access;
 
-/// <summary>The users as a file has them: a line of "user NAME rules…" for each.</summary>
+/// <summary>Reads and writes the ACL file format: one line "user NAME rules…" per user.</summary>
 public static class AclFile
 {
-    /// <summary>What is wrong with the text of a file, in Redis's words; null if nothing is.</summary>
+    /// <summary>Validates the text of an ACL file. Returns Redis's error text, or null if it is valid.</summary>
     /// <param name="name">The file's name for the message.</param>
     /// <param name="text">Its text; each character is one byte.</param>
     public static string? Check(string name, string text)
@@ -15,13 +15,13 @@ public static class AclFile
         return errors.Length == 0 ? null : errors;
     }
 
-    /// <summary>A text of UTF-8 as the names and rules of users are held: each character is one byte.</summary>
+    /// <summary>Encodes text as UTF-8 with one character per byte, the form in which user names and rules are stored.</summary>
     public static string AsBytes(string text) => Encoding.Latin1.GetString(Encoding.UTF8.GetBytes(text));
 
-    /// <summary>What is wrong with a user's rules, one text with blanks between them; null if nothing is.</summary>
+    /// <summary>Validates a user's space-separated rules. Returns the error, or null.</summary>
     /// <param name="name">The user's name.</param>
     /// <param name="rules">The rules.</param>
-    /// <param name="table">The commands that they can name.</param>
+    /// <param name="table">The commands that the rules can name.</param>
     public static string? CheckUser(string name, string rules, CommandTable table)
     {
         if (name.Length == 0 || AclText.HasSpaces(name))
@@ -88,7 +88,7 @@ public static class AclFile
         string.Concat(access.Users.Select(access.Files.ForSaving)
             .Select(user => $"user {user.Name} {UserRules.Describe(user, access.RepliesAsRedis8 ? RuleForm.Given : RuleForm.Portable, access.RepliesAsRedis8)}\n"));
 
-    /// <summary>Rules that name what does not exist are shown; others might be secrets.</summary>
+    /// <summary>A rule is quoted only if it names an unknown command or category; other rules might contain secrets.</summary>
     private static string Describe(string place, string rule, string error) =>
         error == SelectorRules.Unknown ? $"{place}: Error in applying operation '{rule}': {error}. "
         : error.StartsWith("Unmatched", StringComparison.Ordinal) ? $"{place}: Unmatched parenthesis in selector definition."

@@ -1,12 +1,12 @@
 namespace AkkaKv.Commands.Access;
 
-/// <summary>One refusal, or several of the same kind.</summary>
+/// <summary>An ACL LOG entry: one denial, or several identical ones.</summary>
 internal sealed record AclLogEntry(AclReason Reason, AclOrigin Origin, string Object, string User)
 {
-    /// <summary>How often.</summary>
+    /// <summary>How many times the denial occurred.</summary>
     public long Count { get; set; } = 1;
 
-    /// <summary>Its number; a repetition keeps it.</summary>
+    /// <summary>The entry's id, which a repeated denial keeps.</summary>
     public long Id { get; set; }
 
     /// <summary>When it first happened, Unix milliseconds.</summary>
@@ -15,11 +15,11 @@ internal sealed record AclLogEntry(AclReason Reason, AclOrigin Origin, string Ob
     /// <summary>When it last happened, Unix milliseconds.</summary>
     public long AtMs { get; set; }
 
-    /// <summary>The client that it last happened to, as CLIENT LIST shows it.</summary>
+    /// <summary>The client that was last denied, as CLIENT LIST shows it.</summary>
     public string Client { get; set; } = "";
 }
 
-/// <summary>ACL LOG: the latest refused commands and logins, the last one first. Repetitions within a minute are one entry.</summary>
+/// <summary>ACL LOG: the latest denied commands and logins, newest first. Repetitions within a minute share one entry.</summary>
 internal sealed class AclLog
 {
     private const int ComparedEntries = 10;
@@ -29,7 +29,7 @@ internal sealed class AclLog
     private readonly long[] _totals = new long[Enum.GetValues<AclReason>().Length];
     private long _nextId;
 
-    /// <summary>The entries, the last one first.</summary>
+    /// <summary>The entries, newest first.</summary>
     public IReadOnlyList<AclLogEntry> Entries => _entries;
 
     /// <summary>How many refusals had this reason since the start. As in Redis, nothing resets it.</summary>
@@ -37,9 +37,9 @@ internal sealed class AclLog
 
     public void Clear() => _entries.Clear();
 
-    /// <summary>Notes a refusal.</summary>
-    /// <param name="entry">What was refused.</param>
-    /// <param name="client">To whom, as CLIENT LIST shows it.</param>
+    /// <summary>Records a denial.</summary>
+    /// <param name="entry">The denial.</param>
+    /// <param name="client">The denied client, as CLIENT LIST shows it.</param>
     /// <param name="nowMs">When, Unix milliseconds.</param>
     /// <param name="maxLength">acllog-max-len.</param>
     public void Add(AclLogEntry entry, string client, long nowMs, long maxLength)

@@ -4,7 +4,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Access;
 
-/// <summary>What the subcommands of ACL answer, whether a data node asks or a port that has its own commands (<see cref="PortAccess"/>).</summary>
+/// <summary>The ACL subcommands, shared by data nodes and by ports with their own command table (<see cref="PortAccess"/>).</summary>
 internal static class AclReplies
 {
     private const long DefaultPasswordBits = 256;
@@ -79,7 +79,7 @@ internal static class AclReplies
 
         AclUser user = access.Find(name)?.Clone() ?? access.Create(name);
 
-        // A deleted user that is made anew begins with the passwords of its file, or any rule would look like a change of them.
+        // A deleted user that is created again starts with the passwords from its file. Otherwise any rule would look like a password change.
         access.Files.Impose(user);
         List<string> rules = [];
         for (int i = 3; i < request.Count; i++)
@@ -110,7 +110,7 @@ internal static class AclReplies
         return access.Find(name);
     }
 
-    /// <summary>ACL DELUSER name…: how many there were. Returns those that are gone.</summary>
+    /// <summary>ACL DELUSER name…: replies with the number of deleted users, and returns them.</summary>
     public static List<AclUser> DeleteUsers(AccessControl access, in Arguments request, ReplyWriter reply)
     {
         List<AclUser> removed = [];
@@ -178,7 +178,7 @@ internal static class AclReplies
         }
     }
 
-    /// <summary>ACL GENPASS [bits]: hexadecimal digits that nobody can guess.</summary>
+    /// <summary>ACL GENPASS [bits]: a random password in hexadecimal digits.</summary>
     public static void NewPassword(in Arguments request, ReplyWriter reply, Action<byte[]> fillRandom)
     {
         long bits = DefaultPasswordBits;
@@ -206,7 +206,7 @@ internal static class AclReplies
         reply.Bulk(Convert.ToHexStringLower(random)[..(int)((bits + 3) / 4)]);
     }
 
-    /// <summary>ACL DRYRUN user command [argument…]: OK, or why not.</summary>
+    /// <summary>ACL DRYRUN user command [argument…]: replies OK, or the reason for the denial.</summary>
     public static void DryRun(AccessControl access, CommandTable table, in Arguments request, int database, ReplyWriter reply)
     {
         string name = AclText.Of(request[2]);
@@ -261,7 +261,7 @@ internal static class AclReplies
 
     private static RuleForm FormOf(AccessControl access) => access.RepliesAsRedis8 ? RuleForm.Given : RuleForm.Computed;
 
-    /// <summary>Valkey's field on databases is shown only where they are restricted, because Redis has none.</summary>
+    /// <summary>Valkey's "databases" field is shown only if databases are restricted, because Redis has no such field.</summary>
     private static int FieldCount(AclSelector selector) => selector.Databases is null ? 3 : 4;
 
     private static void WriteSelector(ReplyWriter reply, AclSelector selector, RuleForm form)

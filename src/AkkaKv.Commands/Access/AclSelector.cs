@@ -46,7 +46,7 @@ internal sealed class AclSelector
     /// <summary>The patterns of allowed channels.</summary>
     public List<byte[]> Channels { get; } = [];
 
-    /// <summary>Whether it forbids nothing.</summary>
+    /// <summary>Whether the selector allows all commands, keys, channels and databases.</summary>
     public bool AllowsEverything => Commands.IsAll && AllKeys && AllChannels && Databases is null;
 
     public AclSelector Clone() => new(this);

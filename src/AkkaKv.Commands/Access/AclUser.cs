@@ -27,10 +27,10 @@ internal sealed class AclUser
     /// <summary>Whether users and selectors begin with all channels (acl-pubsub-default); null: they do not.</summary>
     public Func<bool>? BeginsWithAllChannels { get; }
 
-    /// <summary>Whether it may log in.</summary>
+    /// <summary>Whether the user may log in.</summary>
     public bool IsEnabled { get; set; }
 
-    /// <summary>Whether any password is right.</summary>
+    /// <summary>Whether any password is accepted (nopass).</summary>
     public bool NeedsNoPassword { get; set; }
 
     /// <summary>sanitize-payload: true, skip-sanitize-payload: false, neither: null. Payloads are always checked here; it is kept because Redis shows it.</summary>
@@ -42,18 +42,18 @@ internal sealed class AclUser
     /// <summary>The rules outside of any parentheses.</summary>
     public AclSelector Root { get; private set; }
 
-    /// <summary>Further sets of rules.</summary>
+    /// <summary>The additional selectors, written in parentheses.</summary>
     public List<AclSelector> Selectors { get; } = [];
 
-    /// <summary>Whether it may do everything, so that nothing has to be checked.</summary>
+    /// <summary>Whether the user has all permissions, so that checks can be skipped.</summary>
     public bool MayEverything { get; private set; }
 
-    /// <summary>Whether a connection that has not logged in acts for it (if it is the default user).</summary>
+    /// <summary>Whether the user is enabled and needs no password. For the default user, this logs new connections in automatically.</summary>
     public bool IsOpen => NeedsNoPassword && IsEnabled;
 
     public AclUser Clone() => new(this);
 
-    /// <summary>Becomes like another user, but for the name.</summary>
+    /// <summary>Copies everything but the name from another user.</summary>
     public void TakeRulesOf(AclUser other)
     {
         IsEnabled = other.IsEnabled;
@@ -66,7 +66,7 @@ internal sealed class AclUser
         RulesChanged();
     }
 
-    /// <summary>Replaces its passwords.</summary>
+    /// <summary>Replaces the user's passwords.</summary>
     public void SetPasswords(IReadOnlyList<string> hashes, bool needsNone)
     {
         NeedsNoPassword = needsNone;
@@ -77,7 +77,7 @@ internal sealed class AclUser
     /// <summary>To be called after rules have changed.</summary>
     public void RulesChanged() => MayEverything = Root.AllowsEverything;
 
-    /// <summary>Whether a password lets it in. Takes as long for a wrong one as for a right one.</summary>
+    /// <summary>Whether the password is valid for this user. The comparison takes constant time.</summary>
     public bool Accepts(ReadOnlySpan<byte> password)
     {
         if (!IsEnabled || NeedsNoPassword)

@@ -3,7 +3,7 @@ using AkkaKv.Commands.Table;
 
 namespace AkkaKv.Commands.Access;
 
-/// <summary>Which commands a selector allows: one bit for each row of the table, and for some commands only with certain first arguments.</summary>
+/// <summary>The commands that a selector allows: one bit per row of the command table. Some commands are allowed only with certain first arguments.</summary>
 internal sealed class AllowedCommands
 {
     private readonly CommandTable _table;
@@ -28,7 +28,7 @@ internal sealed class AllowedCommands
         }
     }
 
-    /// <summary>Whether every command is allowed, so that nothing needs to be looked at.</summary>
+    /// <summary>Whether every command is allowed, so that the check can be skipped.</summary>
     public bool IsAll { get; private set; }
 
     /// <summary>Whether the rules began with all commands, so that commands of later versions are allowed too.</summary>
@@ -38,7 +38,7 @@ internal sealed class AllowedCommands
 
     public bool Contains(CommandRow row) => _bits[row.Id];
 
-    /// <summary>The first arguments with which a command is allowed that otherwise is not.</summary>
+    /// <summary>The first arguments with which an otherwise forbidden command is allowed.</summary>
     public IReadOnlyList<string> FirstArguments(CommandRow row) => _firstArguments.TryGetValue(row.Id, out List<string>? arguments) ? arguments : [];
 
     public void SetAll(bool allowed)

@@ -4,14 +4,14 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Access;
 
-/// <summary>tls-auth-clients-user: a client becomes the first enabled user that its certificate names. Without one it stays the default user, and ACL LOG shows the last name.</summary>
+/// <summary>tls-auth-clients-user: logs a client in as the first enabled user named in its certificate. If there is none, the client stays the default user and ACL LOG shows the last name.</summary>
 public static class CertificateLogin
 {
     /// <summary>Logs a data node's client in, before its first request runs.</summary>
     /// <param name="engine">The node.</param>
     /// <param name="session">The client.</param>
-    /// <param name="names">The names in its verified certificate.</param>
-    /// <param name="first">Its first requests.</param>
+    /// <param name="names">The names in the client's verified certificate.</param>
+    /// <param name="first">The client's first requests.</param>
     /// <param name="nowMs">Unix milliseconds.</param>
     public static void Apply(CommandEngine engine, ClientSession session, IReadOnlyList<string> names, RequestBatch first, long nowMs)
     {

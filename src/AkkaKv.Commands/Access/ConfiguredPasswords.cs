@@ -4,12 +4,8 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Commands.Access;
 
-/// <summary>The passwords in a data node's configuration, and their precedence over those that other nodes remember.</summary>
-/// <remarks>
-/// Nodes hand on what was set through a router for as long as one of them runs, so a rolling restart with a new password would bring the old one back. Each such request therefore follows a
-/// label with the mark of the sender's configured password, and a node whose configuration differs keeps its own. A password that an operator sets right now has no label. The label is an
-/// ACL DELUSER of a name that no user can have, which Redis and earlier releases ignore.
-/// </remarks>
+/// <summary>The passwords in a data node's configuration. They take precedence over passwords received from other nodes.</summary>
+/// <remarks>Nodes pass on settings made through a router for as long as one of them runs, so a rolling restart with a new password would bring the old one back. Each forwarded password is therefore preceded by a label with the fingerprint of the sender's configured password, and a node whose configuration differs keeps its own. A password that an operator sets directly has no label. The label is an ACL DELUSER of an impossible user name, which Redis and earlier releases ignore.</remarks>
 public sealed class ConfiguredPasswords(CommandEngine engine)
 {
     private const string LabelWord = "configured-password";
@@ -22,7 +18,7 @@ public sealed class ConfiguredPasswords(CommandEngine engine)
     private readonly HashSet<string> _logged = new(StringComparer.Ordinal);
     private (string Subject, string Mark)? _label;
 
-    /// <summary>Stands for the default user's passwords as CONFIG REWRITE or ACL SAVE would write them.</summary>
+    /// <summary>The fingerprint of the default user's passwords as CONFIG REWRITE or ACL SAVE would write them.</summary>
     public string SavedDefaultMark => PasswordMark.Of(engine.Access.Files.ForSaving(engine.Access.Default));
 
     /// <summary>Whether the default user has the password of <c>requirepass</c>, or is turned off.</summary>
@@ -38,9 +34,9 @@ public sealed class ConfiguredPasswords(CommandEngine engine)
         }
     }
 
-    /// <summary>Takes note of what the configuration itself says, without what CONFIG REWRITE has kept.</summary>
-    /// <param name="passwordMark">Stands for <c>requirepass</c>; empty: there is none.</param>
-    /// <param name="masterPasswordMark">The same for <c>masterauth</c>.</param>
+    /// <summary>Records the configured passwords, ignoring values saved by CONFIG REWRITE.</summary>
+    /// <param name="passwordMark">The fingerprint of <c>requirepass</c>; empty if it is not set.</param>
+    /// <param name="masterPasswordMark">The fingerprint of <c>masterauth</c>; empty if it is not set.</param>
     /// <param name="userLines">The declared users.</param>
     public void Declare(string passwordMark, string masterPasswordMark, string userLines)
     {
@@ -55,7 +51,7 @@ public sealed class ConfiguredPasswords(CommandEngine engine)
     /// <summary>Makes <c>requirepass</c> the default user's only password.</summary>
     public void ResetDefaultUser() => engine.Access.SetDefaultPassword(engine.Settings.RequirePass);
 
-    /// <summary>A user's password file was read. Clients that are logged in stay. Returns whether the user has lost a password.</summary>
+    /// <summary>Applies the contents of a user's password file. Clients stay logged in. Returns whether a password was removed.</summary>
     public bool SetFromFile(string user, SecretPair passwords)
     {
         string name = AclFile.AsBytes(user);
@@ -68,7 +64,7 @@ public sealed class ConfiguredPasswords(CommandEngine engine)
         return engine.Access.SetFromFile(name, passwords);
     }
 
-    /// <summary>The file of <c>masterauth</c> was read.</summary>
+    /// <summary>Applies the contents of the password file for <c>masterauth</c>.</summary>
     public void SetMasterPasswordFromFile(SecretPair passwords)
     {
         _marks[Setting.MasterPassword.Name] = FileMark;
@@ -76,25 +72,25 @@ public sealed class ConfiguredPasswords(CommandEngine engine)
         engine.Server.ApplySetting(Setting.MasterPassword);
     }
 
-    /// <summary>What a label calls a user's passwords.</summary>
+    /// <summary>The name under which a label refers to a user's passwords.</summary>
     internal static string SubjectOf(string user) => $"user:{user}";
 
-    /// <summary>What a label calls a parameter; null if it is no password.</summary>
+    /// <summary>The name under which a label refers to a parameter; null if the parameter is not a password.</summary>
     internal static string? SubjectOf(ConfigParameter? parameter) => parameter == Setting.RequirePass ? DefaultUser : parameter == Setting.MasterPassword ? parameter.Name : null;
 
     internal static bool IsLabel(byte[][] request) => request is [_, _, var name] && AclText.Of(name).StartsWith(LabelWord + " ", StringComparison.Ordinal);
 
     internal bool IsFromFile(ConfigParameter? parameter) => SubjectOf(parameter) is { } subject && _marks.GetValueOrDefault(subject) == FileMark;
 
-    /// <summary>A request, behind its label if it needs one. An engine without a configuration sends none.</summary>
+    /// <summary>Returns the request, preceded by a password label if it needs one. An engine without a configuration sends no labels.</summary>
     internal byte[][][] Label(string? subject, byte[][] request) => subject is null || _marks.Count == 0
         ? [request]
         : [[[.. "ACL"u8], [.. "DELUSER"u8], AclText.Bytes($"{LabelWord} {subject} {_marks.GetValueOrDefault(subject)}")], request];
 
-    /// <summary>Another node has sent ACL DELUSER with this name.</summary>
+    /// <summary>Parses the password label that another node sent as the user name of an ACL DELUSER.</summary>
     internal void ReadLabel(string name) => _label = name.Split(' ') is [LabelWord, var subject, var mark] ? (subject, mark) : null;
 
-    /// <summary>Whether this node keeps its own password instead of the one that another node sends now. It uses up the label.</summary>
+    /// <summary>Whether this node keeps its own password instead of the one that another node is sending. Consumes the pending label.</summary>
     internal bool Overrules(string subject)
     {
         string own = _marks.GetValueOrDefault(subject, "");

@@ -5,13 +5,13 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Access;
 
-/// <summary>Valkey's rules on databases: <c>alldbs</c>, <c>resetdbs</c> and <c>db=1,2</c>.</summary>
+/// <summary>Valkey's ACL rules for databases: <c>alldbs</c>, <c>resetdbs</c> and <c>db=1,2</c>.</summary>
 /// <remarks>MOVE and COPY need the selected database as well as their target. Valkey 9.1 checks only the target, which lets a user take keys out of a forbidden database.</remarks>
 internal static class DatabaseRules
 {
     public const string Prefix = "db=";
 
-    /// <summary>Replaces the allowed databases by those of a list. Returns what is wrong with it, or null.</summary>
+    /// <summary>Sets the allowed databases from a comma-separated list. Returns an error, or null.</summary>
     public static string? Set(AclSelector selector, string list)
     {
         SortedSet<int> databases = [];
@@ -78,7 +78,7 @@ internal static class DatabaseRules
         return exists;
     }
 
-    /// <summary>A word that names no database is left to the command, which refuses it.</summary>
+    /// <summary>An argument that is not a valid database number passes the ACL check; the command itself rejects it.</summary>
     private static bool NamesForbidden(int[] allowed, ReadOnlySpan<byte> word, int count) => TryRead(word, count, out int database) && Array.BinarySearch(allowed, database) < 0;
 
     private static bool UsesSelected(CommandRow row) =>

@@ -21,9 +21,7 @@ internal sealed class FilePasswords
         }
     }
 
-    /// <summary>
-    /// Whether ACL SETUSER asks for other passwords than the file has. A whole user with hashes, as masters and restores send it, is not refused: it is taken without its passwords.
-    /// </summary>
+    /// <summary>Whether ACL SETUSER tries to set passwords that differ from the file's. A complete user with hashes, as sent by masters and restores, is accepted, but its passwords are ignored.</summary>
     /// <param name="changed">The user with the rules applied.</param>
     /// <param name="rules">The rules.</param>
     public bool Forbids(AclUser changed, List<string> rules) =>

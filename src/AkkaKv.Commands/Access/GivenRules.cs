@@ -2,15 +2,15 @@ using AkkaKv.Commands.Table;
 
 namespace AkkaKv.Commands.Access;
 
-/// <summary>The rules on commands since the last <c>+@all</c> or <c>-@all</c>, in the order given. As in Redis 8, a rule replaces earlier ones on the same name and on its subcommands.</summary>
+/// <summary>The command rules since the last <c>+@all</c> or <c>-@all</c>, in the order given. As in Redis 8, a rule replaces earlier rules for the same name and its subcommands.</summary>
 internal sealed class GivenRules
 {
     private readonly List<string> _rules = [];
 
-    /// <summary>The rules, in small letters.</summary>
+    /// <summary>The rules, in lower case.</summary>
     public IReadOnlyList<string> All => _rules;
 
-    /// <summary>Whether one of them names something of a module or of <see cref="AbsentCommands"/>.</summary>
+    /// <summary>Whether any rule names a command or category of a module or of <see cref="AbsentCommands"/>.</summary>
     public bool GoBeyondCore { get; private set; }
 
     public GivenRules Clone()

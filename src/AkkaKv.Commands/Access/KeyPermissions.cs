@@ -1,26 +1,26 @@
 namespace AkkaKv.Commands.Access;
 
-/// <summary>What may be done with a key.</summary>
+/// <summary>The kinds of access that a user has to a key.</summary>
 [Flags]
 internal enum KeyPermissions
 {
-    /// <summary>Nothing, or no more than to know whether it is there.</summary>
+    /// <summary>No access, except to check whether the key exists.</summary>
     None = 0,
 
-    /// <summary>Its content may be read.</summary>
+    /// <summary>The value may be read.</summary>
     Read = 1,
 
-    /// <summary>It may be changed.</summary>
+    /// <summary>The key may be modified.</summary>
     Write = 2,
 
-    /// <summary>Everything.</summary>
+    /// <summary>Read and write access.</summary>
     All = Read | Write,
 }
 
-/// <summary>A pattern of keys with what may be done with them.</summary>
+/// <summary>A key pattern and the access that it grants.</summary>
 internal readonly record struct KeyPattern(byte[] Pattern, KeyPermissions Permissions)
 {
-    /// <summary>As a rule: ~pattern, %R~pattern, %W~pattern. ~* would be another rule, which Redis writes here, and then cannot read its own file if a pattern follows.</summary>
+    /// <summary>The ACL rule: ~pattern, %R~pattern or %W~pattern. The pattern * is written as %RW~*, because ~* means allkeys. Redis writes ~* here, and then cannot read its own file if another pattern follows.</summary>
     public string Rule => Permissions switch
     {
         KeyPermissions.Read => "%R~",

@@ -4,13 +4,13 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Access;
 
-/// <summary>The keys of a request with what it does to each, and its channels.</summary>
+/// <summary>Finds the keys and channels of a request, and the access that it needs to each key.</summary>
 internal sealed class NeededPermissions
 {
     private readonly List<(int Position, KeySpec Spec)> _found = [];
     private readonly List<(int Position, KeyPermissions Permissions)> _keys = [];
 
-    /// <summary>The keys. The list is filled anew by every call.</summary>
+    /// <summary>The argument positions of the keys, with the access needed. The list is reused by the next call.</summary>
     public List<(int Position, KeyPermissions Permissions)> KeysOf(CommandRow row, in Arguments request)
     {
         _found.Clear();
@@ -22,7 +22,7 @@ internal sealed class NeededPermissions
 
         foreach ((int position, KeySpec spec) in _found)
         {
-            // MIGRATE with KEYS has an empty word in the place of its key.
+            // MIGRATE with KEYS has an empty string as its key argument.
             if (row.Name != "migrate" || !request[position].IsEmpty)
             {
                 _keys.Add((position, PermissionsOf(row, spec, request)));
@@ -32,7 +32,7 @@ internal sealed class NeededPermissions
         return _keys;
     }
 
-    /// <summary>From which argument on, and how many, the request names channels that must be allowed.</summary>
+    /// <summary>The range of arguments that name channels for which the user needs permission.</summary>
     public static (int First, int Count, bool ArePatterns) ChannelsOf(CommandRow row, in Arguments request) => row.Name switch
     {
         "subscribe" or "ssubscribe" => (1, request.Count - 1, false),

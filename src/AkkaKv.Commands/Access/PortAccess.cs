@@ -7,9 +7,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Access;
 
-/// <summary>
-/// The users of a port that runs its commands itself, as a sentinel's does: the same rules, replies and messages as on a data node. Names and passwords are text in UTF-8.
-/// </summary>
+/// <summary>ACL for a port that executes its own commands, such as a sentinel's. Rules, replies and errors are the same as on a data node. Names and passwords are UTF-8 text.</summary>
 public sealed class PortAccess
 {
     private readonly CommandTable _table;
@@ -17,12 +15,12 @@ public sealed class PortAccess
     private readonly ServerSettings _settings;
     private readonly IRandomSource _random;
 
-    /// <summary>The users as they are declared.</summary>
+    /// <summary>Creates the declared users.</summary>
     /// <param name="table">The commands of the port, which rules can name.</param>
-    /// <param name="password">The default user's; empty: it needs none.</param>
+    /// <param name="password">The default user's password; empty for none.</param>
     /// <param name="userLines">Further users, lines of "user NAME rules"; each character is one byte.</param>
     /// <param name="random">For ACL GENPASS.</param>
-    /// <exception cref="ArgumentException">A rule is none; <see cref="AclFile.CheckUser"/> would have told.</exception>
+    /// <exception cref="ArgumentException">A rule is invalid; <see cref="AclFile.CheckUser"/> reports the same error.</exception>
     public PortAccess(CommandTable table, string password, string userLines, IRandomSource random)
     {
         _table = table;
@@ -37,25 +35,25 @@ public sealed class PortAccess
     /// <summary>The zone that HELLO reports; empty: none.</summary>
     public string Zone { get; init; } = "";
 
-    /// <summary>Whether the default user may log in with any password, so that AUTH with nothing but one is a mistake.</summary>
+    /// <summary>Whether the default user needs no password, in which case AUTH with only a password is an error.</summary>
     public bool NeedsNoPassword => _access.Default.NeedsNoPassword;
 
     /// <summary>Whether there is a user of that name.</summary>
     public bool Has(string user) => _access.Find(AclText.Of(Encoding.UTF8.GetBytes(user))) is not null;
 
-    /// <summary>A user's password file was read. Connections that are logged in stay.</summary>
+    /// <summary>Applies the contents of a user's password file. Connections stay logged in.</summary>
     public void SetFromFile(string user, SecretPair passwords) => _access.SetFromFile(AclFile.AsBytes(user), passwords);
 
-    /// <summary>A new connection acts for the default user, if that one needs no password.</summary>
+    /// <summary>The login state of a new connection: authenticated as the default user if that user needs no password.</summary>
     public PortLogin Connect() => new(_access.Default, _access.Default.IsOpen);
 
-    /// <summary>The connection acts for the user whose password this is. False if there is none, which ACL LOG shows.</summary>
-    /// <param name="login">The connection's.</param>
+    /// <summary>Logs the connection in. Returns false, and adds an ACL LOG entry, if the name or password is rejected.</summary>
+    /// <param name="login">The connection's login state.</param>
     /// <param name="command">AUTH or HELLO, as it was written.</param>
     /// <param name="user">The user's name.</param>
     /// <param name="password">The password.</param>
     /// <param name="client">The client as CLIENT LIST shows it.</param>
-    /// <param name="nowMs">Milliseconds of the clock that <see cref="Execute"/> is given, too.</param>
+    /// <param name="nowMs">The time in milliseconds, on the same clock as for <see cref="Execute"/>.</param>
     public bool TryLogIn(PortLogin login, string command, string user, string password, string client, long nowMs)
     {
         string name = AclText.Of(Encoding.UTF8.GetBytes(user));
@@ -82,7 +80,7 @@ public sealed class PortAccess
         }
     }
 
-    /// <summary>Why the connection may not send a request, as the error that it gets, which ACL LOG shows; null if it may. <see cref="PortCommands.Find"/> gives the row.</summary>
+    /// <summary>Checks a request. Returns the error reply and adds an ACL LOG entry if it is denied; otherwise null. <see cref="PortCommands.Find"/> gives the row.</summary>
     public string? Refusal(PortLogin login, CommandRow row, in Arguments request, string client, long nowMs)
     {
         if (login.User.MayEverything)
@@ -101,7 +99,7 @@ public sealed class PortAccess
         return denial.Error(row);
     }
 
-    /// <summary>Whether a connection may live on after users were changed: its user is still there, and may hear everything that it listens to.</summary>
+    /// <summary>Whether a connection may stay open after an ACL change: its user still exists and may use all its subscriptions.</summary>
     public bool MayStay(PortLogin login, IEnumerable<string> channels, IEnumerable<string> patterns) =>
         _access.Find(login.User.Name) == login.User
         && channels.All(channel => AccessControl.MayUseChannel(login.User, Encoding.UTF8.GetBytes(channel), isPattern: false))

@@ -2,12 +2,12 @@ using System.Text;
 
 namespace AkkaKv.Commands.Access;
 
-/// <summary>For whom a connection to a port with <see cref="PortAccess"/> acts.</summary>
+/// <summary>The login state of a connection to a port with <see cref="PortAccess"/>.</summary>
 public sealed class PortLogin
 {
     internal PortLogin(AclUser user, bool isAuthenticated) => (User, IsAuthenticated) = (user, isAuthenticated);
 
-    /// <summary>Whether it may send anything but AUTH and HELLO.</summary>
+    /// <summary>Whether the connection may send commands other than AUTH and HELLO.</summary>
     public bool IsAuthenticated { get; private set; }
 
     /// <summary>The user's name.</summary>

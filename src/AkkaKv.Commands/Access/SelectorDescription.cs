@@ -3,10 +3,7 @@ using AkkaKv.Commands.Table;
 
 namespace AkkaKv.Commands.Access;
 
-/// <summary>
-/// A selector as rules that give the same selector again. Where those of the commands are computed, they are found as Redis 7.0 does: from all or none on, the categories that fit best one after the
-/// other, then what is still wrong command by command.
-/// </summary>
+/// <summary>Formats a selector as equivalent ACL rules. Command rules are computed as in Redis 7.0: start from all or no commands, apply the best-fitting categories, then correct single commands.</summary>
 internal static class SelectorDescription
 {
     private static readonly Version FirstLater = new(7, 1);
@@ -26,10 +23,7 @@ internal static class SelectorDescription
     /// <summary>The channel patterns.</summary>
     public static string Channels(AclSelector selector) => selector.AllChannels ? "&*" : string.Join(' ', selector.Channels.Select(Channel));
 
-    /// <summary>
-    /// The commands. Rules on absent commands cannot be computed, and their place among the others matters to a server that has them. Rules on modules stay as given too: Redis 7.0 has no
-    /// categories for them.
-    /// </summary>
+    /// <summary>The command rules. Rules for unimplemented commands cannot be computed, and their order matters to a server that has those commands, so they stay as given. So do rules for modules: Redis 7.0 has no categories for them.</summary>
     public static string Commands(AclSelector selector, RuleForm form)
     {
         if (form != RuleForm.Given && !selector.Given.GoBeyondCore)
@@ -85,12 +79,12 @@ internal static class SelectorDescription
         return rules.ToString();
     }
 
-    /// <summary>Whether Redis 7.0 does not know a command, so that it does not decide which category fits. Modules count their own versions.</summary>
+    /// <summary>Whether a command is unknown to Redis 7.0, and so is ignored when categories are chosen. Modules have their own version numbers.</summary>
     private static bool IsLater(CommandRow row) => row.Module is not null || Version.Parse(row.Since) >= FirstLater;
 
     private static string Channel(byte[] pattern) => "&" + AclText.Of(pattern);
 
-    /// <summary>The category of which most commands are as wanted and the fewest are not.</summary>
+    /// <summary>Finds the category with the fewest mismatching commands and, among those, the most matching ones.</summary>
     private static bool TryFindBest(
         CommandTable table, AllowedCommands left, bool additive, HashSet<AclCategories> used, out (AclCategories Category, string Name) best)
     {

@@ -2,7 +2,7 @@ using AkkaKv.Commands.Table;
 
 namespace AkkaKv.Commands.Access;
 
-/// <summary>The rules of a selector: commands, categories, keys, channels and databases. Each returns null, or the reason in Redis's words why it is none.</summary>
+/// <summary>Applies ACL rules for commands, categories, keys, channels and databases to a selector. Each method returns null, or Redis's error text for an invalid rule.</summary>
 internal static class SelectorRules
 {
     public const string Syntax = "Syntax error";

@@ -1,17 +1,15 @@
 namespace AkkaKv.Commands.Access;
 
-/// <summary>The rules of a user: those of its root selector, and what concerns the user as a whole.</summary>
+/// <summary>Applies and formats the ACL rules of a user: user-wide rules and those of its root selector.</summary>
 internal static class UserRules
 {
     private const int HashLength = 64;
     private const string InvalidHash = "The password hash must be exactly 64 characters and contain only lowercase hexadecimal characters";
 
-    /// <summary>
-    /// Applies rules in turn. Returns null, or what is wrong with the first that is none: then the user is only partly changed, so give a copy.
-    /// </summary>
+    /// <summary>Applies rules in order. Returns null, or the error for the first invalid rule. An error leaves the user partly changed, so pass a copy.</summary>
     /// <param name="user">The user.</param>
     /// <param name="words">The rules; a selector in parentheses may be several words.</param>
-    /// <param name="invalid">The rule that is none.</param>
+    /// <param name="invalid">The invalid rule.</param>
     public static string? ApplyAll(AclUser user, IEnumerable<string> words, out string invalid)
     {
         invalid = "";
@@ -33,7 +31,7 @@ internal static class UserRules
         return null;
     }
 
-    /// <summary>A user as rules that give the same user again; passwords as hashes.</summary>
+    /// <summary>Formats a user as equivalent ACL rules, with passwords as hashes.</summary>
     public static string Describe(AclUser user, RuleForm form = RuleForm.Computed, bool asRedis8 = false)
     {
         IEnumerable<string> selectors = user.Selectors.Select(selector => $"({SelectorDescription.Of(selector, form)})");
@@ -41,7 +39,7 @@ internal static class UserRules
             ' ', Flags(user, asRedis8).Concat(user.PasswordHashes.Select(hash => "#" + hash)).Append(SelectorDescription.Of(user.Root, form)).Concat(selectors));
     }
 
-    /// <summary>The flags as rules. In Redis 8 every user has one on payloads.</summary>
+    /// <summary>The user's flags as rules. Redis 8 always shows sanitize-payload or skip-sanitize-payload.</summary>
     public static IEnumerable<string> Flags(AclUser user, bool asRedis8)
     {
         yield return user.IsEnabled ? "on" : "off";
@@ -138,7 +136,7 @@ internal static class UserRules
         string? open = null;
         foreach (string word in words)
         {
-            // As in Redis a second opening forgets what the first one began.
+            // As in Redis, a second opening parenthesis discards the unfinished selector.
             if (word.StartsWith('(') && !word.EndsWith(')'))
             {
                 open = opening = word;

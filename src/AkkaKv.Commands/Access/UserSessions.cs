@@ -6,17 +6,17 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Access;
 
-/// <summary>Connections and the users they act for: logging in and out, refusing, and what happens to connections when users change.</summary>
+/// <summary>Logs connections in and out, checks their requests, and closes them when their user changes.</summary>
 internal static class UserSessions
 {
-    /// <summary>The connection acts for the default user again, which need not log in if it has no password.</summary>
+    /// <summary>Resets the connection to the default user. It counts as authenticated if that user needs no password.</summary>
     public static void LogOut(this CommandEngine engine, ClientSession session)
     {
         session.Account = engine.Access.Default;
         session.IsAuthenticated = engine.Access.Default.IsOpen;
     }
 
-    /// <summary>The connection acts for the user whose password this is. False if there is none, which is noted.</summary>
+    /// <summary>Logs the connection in. Returns false, and adds an ACL LOG entry, if the name or password is rejected.</summary>
     public static bool TryLogIn(this CommandContext context, ReadOnlySpan<byte> user, ReadOnlySpan<byte> password)
     {
         string name = AclText.Of(user);
@@ -33,7 +33,7 @@ internal static class UserSessions
         return false;
     }
 
-    /// <summary>Why a connection's user may not run a request, which is noted; or that it may.</summary>
+    /// <summary>Checks a request against the connection's user, and records a denial in ACL LOG.</summary>
     public static AclDenial FirstDenial(this CommandEngine engine, ClientSession session, CommandRow row, in Arguments request, AclOrigin origin)
     {
         if (session.Account is not { } user)
@@ -51,12 +51,12 @@ internal static class UserSessions
         return denial;
     }
 
-    /// <summary>Whether the user of the running command may read whatever key its patterns name, which the check before it cannot know (SORT's BY and GET).</summary>
+    /// <summary>Whether the current user may read every key. SORT's BY and GET need this, because the ACL check cannot know which keys their patterns name.</summary>
     public static bool MayReadAllKeys(this CommandContext context) =>
         context.Session.Account is null or { MayEverything: true } || context.IsFromMaster
         || context.Engine.Access.MayReadAllKeys(context.Session.Account, context.Row, context.Args, context.Database.Index);
 
-    /// <summary>A user was removed: its connections end, the one that did it after its reply.</summary>
+    /// <summary>Closes the connections of a deleted user. The connection that deleted it is closed after its reply.</summary>
     public static void CloseSessionsOf(this CommandEngine engine, AclUser user, ClientSession current)
     {
         engine.Routers.UserRemoved(user.Name);
@@ -81,7 +81,7 @@ internal static class UserSessions
         }
     }
 
-    /// <summary>A user's rules have changed: its connections that listen to what it may not hear any more end.</summary>
+    /// <summary>After an ACL change, closes the user's connections that subscribe to a channel that is now forbidden.</summary>
     public static void CloseRefusedListeners(this CommandEngine engine, AclUser user)
     {
         if (user.MayEverything)
@@ -98,7 +98,7 @@ internal static class UserSessions
         }
     }
 
-    /// <summary>Replaces all users by those of a file. Null, or what is wrong with the file: then nothing has changed.</summary>
+    /// <summary>Replaces all users with those of an ACL file. Returns null, or the file's errors, in which case nothing changes.</summary>
     public static string? ReplaceUsers(this CommandEngine engine, string path, string text, ClientSession current)
     {
         AccessControl access = engine.Access;

@@ -4,7 +4,7 @@ using AkkaKv.Commands.Parameters;
 
 namespace AkkaKv.Commands.Channels;
 
-/// <summary>The channels and payloads of Redis 8.8's events that name the fields of a hash. A list of fields reads <c>1:a,2:bc</c>, each behind its length.</summary>
+/// <summary>The channels and payloads of Redis 8.8's events for hash fields. A field list reads <c>1:a,2:bc</c>: each name is prefixed with its length.</summary>
 internal static class FieldEventMessages
 {
     public static void Publish(PubSubHub hub, KeyspaceEvents configured, ReadOnlySpan<byte> name, ReadOnlySpan<byte> key, List<byte[]> fields, int database)
@@ -20,7 +20,7 @@ internal static class FieldEventMessages
             hub.Publish([.. Prefix("subkeyevent", database), .. name], [.. LengthOf(key), .. key, (byte)'|', .. list]);
         }
 
-        // A line feed divides key and field here, so a key that has one could not be read back.
+        // A line feed separates key and field here, so a key that contains one would be ambiguous.
         if ((configured & KeyspaceEvents.SubkeyspaceItem) != 0 && !key.Contains((byte)'\n'))
         {
             byte[] prefix = Prefix("subkeyspaceitem", database);

@@ -7,7 +7,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Channels;
 
-/// <summary>Who listens to what, and the delivery of messages into the listeners' outputs.</summary>
+/// <summary>Tracks pub/sub subscriptions and writes messages to the subscribers' output buffers.</summary>
 public sealed class PubSubHub
 {
     private readonly Dictionary<byte[], HashSet<ClientSession>> _channels = new(ByteKeyComparer.Instance);
@@ -20,13 +20,13 @@ public sealed class PubSubHub
     /// <param name="isSilent">Whether a key causes no keyspace events here, because the shard that owns it publishes them.</param>
     internal PubSubHub(Func<ReadOnlySpan<byte>, bool> isSilent) => _isSilent = isSilent;
 
-    /// <summary>The channels that have listeners.</summary>
+    /// <summary>The channels that have subscribers.</summary>
     public IReadOnlyCollection<byte[]> Channels => _channels.Keys;
 
-    /// <summary>The shard channels that have listeners.</summary>
+    /// <summary>The shard channels that have subscribers.</summary>
     public IReadOnlyCollection<byte[]> ShardChannels => _shardChannels.Keys;
 
-    /// <summary>How many different patterns are listened to.</summary>
+    /// <summary>The number of distinct subscribed patterns.</summary>
     public int PatternCount => _patterns.Count;
 
     /// <summary>How many sessions listen to <paramref name="channel"/>, patterns not counted.</summary>
@@ -38,7 +38,7 @@ public sealed class PubSubHub
     /// <summary>Delivers <paramref name="message"/> to the listeners of <paramref name="channel"/> and of patterns that match it; returns how many got it.</summary>
     public long Publish(ReadOnlySpan<byte> channel, ReadOnlySpan<byte> message) => Publish(channel, message, isFromElsewhere: false);
 
-    /// <summary>Delivers what was published at another shard. The clients of routers listen at every shard, so they have it from there.</summary>
+    /// <summary>Delivers a message published on another shard. Skips routed clients: they subscribe on every shard and already have it.</summary>
     public void PublishFromElsewhere(ReadOnlySpan<byte> channel, ReadOnlySpan<byte> message) => Publish(channel, message, isFromElsewhere: true);
 
     private long Publish(ReadOnlySpan<byte> channel, ReadOnlySpan<byte> message, bool isFromElsewhere)
@@ -127,7 +127,7 @@ public sealed class PubSubHub
         }
     }
 
-    /// <summary>Keeps the messages for a session until <see cref="EndReply"/>, so that none stands in the middle of its reply.</summary>
+    /// <summary>Buffers a session's messages until <see cref="EndReply"/>, so that none is written into the middle of its reply.</summary>
     internal void BeginReply(ClientSession session) => _replying = session;
 
     internal void EndReply()
@@ -158,7 +158,7 @@ public sealed class PubSubHub
     internal bool UnsubscribeShard(ClientSession session, ReadOnlySpan<byte> channel) =>
         Remove(_shardChannels, SubscriptionsOf(session).ShardChannels, session, channel);
 
-    /// <summary>A channel of a shard is another shard's from now on: its listeners are told that they listen no longer. Routers listen at every shard, and go on.</summary>
+    /// <summary>Unsubscribes and notifies the subscribers of a shard channel whose slot has moved away. Routers subscribe on every shard and stay subscribed.</summary>
     internal void EndShardChannel(byte[] channel)
     {
         if (!_shardChannels.TryGetValue(channel, out HashSet<ClientSession>? listeners))
@@ -181,7 +181,7 @@ public sealed class PubSubHub
         }
     }
 
-    /// <summary>Ends everything that <paramref name="session"/> listens to, without telling it.</summary>
+    /// <summary>Removes all subscriptions of <paramref name="session"/> without notifying it.</summary>
     internal void RemoveSession(ClientSession session)
     {
         if (session.Subscriptions is not { } subscriptions)
@@ -222,7 +222,7 @@ public sealed class PubSubHub
             return;
         }
 
-        // CLIENT REPLY OFF concerns replies, not messages.
+        // CLIENT REPLY OFF suppresses replies, not pub/sub messages.
         ReplyWriter reply = listener.Reply;
         (bool muted, OutputBuffer output) = (reply.Muted, reply.Output);
         (reply.Muted, reply.Output) = (false, listener == _replying ? _held : output);

@@ -2,7 +2,7 @@ using AkkaKv.Commands.Execution;
 
 namespace AkkaKv.Commands.Channels;
 
-/// <summary>What one session listens to.</summary>
+/// <summary>The pub/sub subscriptions of one session.</summary>
 public sealed class Subscriptions
 {
     internal HashSet<byte[]> Channels { get; } = new(ByteKeyComparer.Instance);
@@ -11,7 +11,7 @@ public sealed class Subscriptions
 
     internal HashSet<byte[]> ShardChannels { get; } = new(ByteKeyComparer.Instance);
 
-    /// <summary>What they take in memory.</summary>
+    /// <summary>The memory used by the subscriptions.</summary>
     internal long Bytes { get; set; }
 
     /// <summary>The number of channels.</summary>
@@ -23,6 +23,6 @@ public sealed class Subscriptions
     /// <summary>The number of shard channels.</summary>
     public int ShardChannelCount => ShardChannels.Count;
 
-    /// <summary>All together.</summary>
+    /// <summary>The total number of subscriptions.</summary>
     public int Count => Channels.Count + Patterns.Count + ShardChannels.Count;
 }

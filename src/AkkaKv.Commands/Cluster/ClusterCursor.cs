@@ -6,24 +6,21 @@ using AkkaKv.Slots;
 namespace AkkaKv.Commands.Cluster;
 
 /// <summary>The cursor of CLUSTERSCAN: <c>version.base.table-{tag}-position</c>. The tag hashes to <see cref="Slot"/>, so clients and routers send it to that slot's shard as if it were a key.</summary>
-/// <remarks>
-/// All slots below <see cref="Slot"/> are done. Slots have no index, so one pass over a shard's table returns the keys of all its slots from there on. While the slot map stays the same, that
-/// also completes every shard that has a slot from <see cref="Base"/> up to <see cref="Slot"/>. With another map only the first statement holds, and some keys are returned again.
-/// </remarks>
+/// <remarks>All slots below <see cref="Slot"/> are done. Keys are not indexed by slot, so one pass over a shard's hash table returns the keys of all its slots from <see cref="Slot"/> on. While the slot map is unchanged, every shard that owns a slot from <see cref="Base"/> up to <see cref="Slot"/> is therefore done too. After a map change only the first rule holds, and some keys are returned twice.</remarks>
 /// <param name="Slot">The first slot that is not done.</param>
-/// <param name="MapVersion">The slot map under which the passes since <paramref name="Base"/> were begun; 0: none was.</param>
+/// <param name="MapVersion">The slot map version under which the passes since <paramref name="Base"/> began; 0 if none has begun.</param>
 /// <param name="Base">The slot at which the first of those passes began.</param>
-/// <param name="Table">Stands for the hash table in which <paramref name="Position"/> has a meaning.</param>
+/// <param name="Table">Identifies the hash table in which <paramref name="Position"/> is valid.</param>
 /// <param name="Position">The table's own cursor.</param>
 internal readonly record struct ClusterCursor(int Slot, long MapVersion = 0, int Base = 0, uint Table = 0, ulong Position = 0)
 {
     private const int LengthMax = 128;
 
-    /// <summary>The same for the nodes of a shard that share a hash seed. It does not give the seed away.</summary>
+    /// <summary>An id for a hash table, equal on all nodes of a shard that share a hash seed. It does not reveal the seed.</summary>
     public static uint TableOf(string shardName, ulong hashSeed) =>
         BitConverter.ToUInt32(SHA256.HashData(Encoding.UTF8.GetBytes(string.Create(CultureInfo.InvariantCulture, $"{hashSeed} {shardName}")))) >> 8;
 
-    /// <summary>Reads a cursor. If its first part is not ours, as in Valkey's <c>0-{tag}-0</c>, the scan begins anew at the tag's slot.</summary>
+    /// <summary>Parses a cursor. If its first part has another format, as in Valkey's <c>0-{tag}-0</c>, the scan restarts at the tag's slot.</summary>
     public static bool TryParse(ReadOnlySpan<byte> text, out ClusterCursor cursor)
     {
         cursor = default;
@@ -47,7 +44,7 @@ internal readonly record struct ClusterCursor(int Slot, long MapVersion = 0, int
         return true;
     }
 
-    /// <summary>The cursor with which the shard that has <see cref="Slot"/> goes on. A pass begins anew in another table, or if the slot has arrived since it began.</summary>
+    /// <summary>The cursor from which the owner of <see cref="Slot"/> continues. The pass restarts if the hash table differs or the slot arrived after the pass began.</summary>
     public ClusterCursor Resume(SlotMap map, uint table)
     {
         if (Position != 0 && Table == table && MapVersion <= map.Version && map.SinceOf(Slot) <= MapVersion)

@@ -2,13 +2,10 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Commands.Cluster;
 
-/// <summary>
-/// What a data node of a cluster with several shards knows of that cluster. The host tells it between commands; it is told everything at once, so that a client never reads the half of
-/// a change.
-/// </summary>
+/// <summary>A data node's view of its sharded cluster. The host updates it atomically between commands, so a client never sees a partial change.</summary>
 /// <param name="shardName">The shard that this node belongs to.</param>
 /// <param name="self">This node, as others reach it.</param>
-/// <param name="leaseMaxMs">No master's lease lasts longer.</param>
+/// <param name="leaseMaxMs">The maximum duration of a master's lease.</param>
 public sealed class ClusterState(string shardName, ShardNode self, long leaseMaxMs = 0)
 {
     private readonly SlotRights _rights = new(shardName, leaseMaxMs);
@@ -16,28 +13,28 @@ public sealed class ClusterState(string shardName, ShardNode self, long leaseMax
     /// <summary>The shard that this node belongs to.</summary>
     public string ShardName { get; } = shardName;
 
-    /// <summary>Whether the sentinels decide to which shard this node belongs; empty while it is <see cref="ShardName"/>.</summary>
+    /// <summary>Whether the sentinels assign this node to a shard. <see cref="ShardName"/> is empty until they do.</summary>
     public bool IsArranged { get; init; }
 
     /// <summary>This node, as others reach it.</summary>
     public ShardNode Self => Gathering?.Own.Node ?? self;
 
-    /// <summary>The cluster is put together by hand and has not begun: nobody has any data. Null: it has.</summary>
+    /// <summary>The state of a manual cluster bootstrap, during which no node has data; null if none is in progress.</summary>
     public Gathering? Gathering { get; init; }
 
-    /// <summary>A cluster that was put together by hand: what others must know to join it; null: it is declared.</summary>
+    /// <summary>For a manually bootstrapped cluster, the information that new nodes need to join; null for a cluster declared in the configuration.</summary>
     public FoundedCluster? Founded { get; set; }
 
-    /// <summary>What is known of all shards. While it is not complete, nobody is told anything of it.</summary>
+    /// <summary>The known state of all shards. It is not reported to clients until it is complete.</summary>
     public ClusterView View { get; private set; } = ClusterView.Unknown;
 
-    /// <summary>The node's wait for the cluster's users and settings; null: it has nobody to get them from.</summary>
+    /// <summary>The node's wait for the cluster's users and settings; null if there is no node to fetch them from.</summary>
     public SettingsWait? SettingsWait { get; init; }
 
-    /// <summary>The version of the slot map that the host has on its disk; null: it keeps none.</summary>
+    /// <summary>The version of the slot map that the host has on disk; null if it does not persist the map.</summary>
     public long? DurableMapVersion { get; set; }
 
-    /// <summary>Whether the disk has the map of <see cref="View"/>. Keys are deleted only by such a map, so that sentinels that lose their state can learn who has them now.</summary>
+    /// <summary>Whether the map of <see cref="View"/> is on disk. Keys are deleted only under such a map, so that sentinels that lose their state can learn the new owner.</summary>
     public bool IsMapDurable => !(DurableMapVersion < View.Map?.Version);
 
     /// <summary>Whether the slots and the nodes of all shards are known.</summary>
@@ -49,25 +46,25 @@ public sealed class ClusterState(string shardName, ShardNode self, long leaseMax
     /// <summary>The map by which <see cref="Owns"/> answers; null: none is known.</summary>
     internal SlotMap? NewestMap => _rights.Map;
 
-    /// <summary>Whether a shard that has slots has no master that the sentinels hear.</summary>
+    /// <summary>Whether a shard that owns slots has no master that the sentinels can reach.</summary>
     public bool HasGap { get; private set; }
 
-    /// <summary>The move by which this master gives slots to another shard; null: none.</summary>
+    /// <summary>This master's outgoing slot move; null if there is none.</summary>
     public SlotMove? OwnMove { get; private set; }
 
-    /// <summary>Whether requests for the slots of <see cref="OwnMove"/> wait: the other shard is to have everything, or may have the slots already.</summary>
+    /// <summary>Whether requests for the slots of <see cref="OwnMove"/> are held, because the target is catching up or may already own them.</summary>
     public bool IsHolding { get; private set; }
 
-    /// <summary>Slots that are on their way here; null: none.</summary>
+    /// <summary>The incoming slot import; null if there is none.</summary>
     internal SlotImport? Import { get; private set; }
 
-    /// <summary>What is found out about the load of each slot; null, as mostly: nobody wants to know.</summary>
+    /// <summary>The running measurement of each slot's load; usually null.</summary>
     internal SlotSurvey? Survey { get; set; }
 
-    /// <summary>Whether there are slots of which requests wait; mostly not.</summary>
+    /// <summary>Whether requests for any slot are held; usually false.</summary>
     public bool HoldsAny { get; private set; }
 
-    /// <summary>All nodes, for one that is to join this cluster, in the words of <see cref="Slots.Gathering.Tell"/>.</summary>
+    /// <summary>Lists all nodes for a joining node, in the format of <see cref="Slots.Gathering.Tell"/>.</summary>
     public string Tell()
     {
         if (Gathering is not null)
@@ -79,8 +76,8 @@ public sealed class ClusterState(string shardName, ShardNode self, long leaseMax
             : new GatheredNode(node, BusPortOf(node), version, [], shard.Master.Id, shard.Name))));
     }
 
-    /// <summary>Takes what is known now.</summary>
-    /// <param name="view">All of it.</param>
+    /// <summary>Replaces the cluster view.</summary>
+    /// <param name="view">The new view.</param>
     /// <param name="nowMs">Monotonic milliseconds.</param>
     public void Learn(ClusterView view, long nowMs = 0)
     {
@@ -93,40 +90,38 @@ public sealed class ClusterState(string shardName, ShardNode self, long leaseMax
         LookAtMoves();
     }
 
-    /// <summary>This master begins to move slots, or has ended that.</summary>
+    /// <summary>Sets this master's outgoing slot move, or clears it with null.</summary>
     public void SetOwnMove(SlotMove? move)
     {
         (OwnMove, _rights.OwnMove, IsHolding) = (move, move?.Id, false);
         LookAtMoves();
     }
 
-    /// <summary>Requests for the slots of <see cref="OwnMove"/> wait from now on, or no longer.</summary>
+    /// <summary>Starts or stops holding requests for the slots of <see cref="OwnMove"/>.</summary>
     public void SetHolding(bool holds)
     {
         IsHolding = holds && OwnMove is not null;
         LookAtMoves();
     }
 
-    /// <summary>Slots begin to come, are all here, or do not come any more.</summary>
+    /// <summary>Sets the incoming import when it starts or completes, or clears it with null.</summary>
     internal void SetImport(SlotImport? import)
     {
         Import = import;
         LookAtMoves();
     }
 
-    /// <summary>
-    /// Whether requests for a slot have to wait, because it is decided at this moment who has it: it is given away here, arrives here, or a former master had begun to move it.
-    /// </summary>
+    /// <summary>Whether requests for a slot must wait because its owner is being decided: the slot is being handed over or received, or a former master began to move it.</summary>
     public bool Holds(int slot) => HoldsAny
         && ((IsHolding && OwnMove!.Has(slot)) || (Import is { IsComplete: true } import && import.Move.Has(slot) && !Owns(slot)) || _rights.IsMovedByAnother(slot));
 
-    /// <summary>The moves that a former master of this shard has left behind: they have to end before their slots are served.</summary>
+    /// <summary>The unfinished moves of a former master of this shard. They must end before their slots are served.</summary>
     public IEnumerable<SlotMove> MovesLeftBehind => View.Map?.Moves.Where(move => move.From == ShardName && move.Id != OwnMove?.Id) ?? [];
 
     /// <summary>Whether the slot belongs to this node's shard.</summary>
     public bool Owns(int slot) => _rights.Owns(slot);
 
-    /// <summary>False, as mostly: no slot <see cref="IsAwaited"/>, and nobody has to read the clock for it.</summary>
+    /// <summary>Whether <see cref="IsAwaited"/> can be true for any slot. Usually false, which saves reading the clock.</summary>
     public bool MayAwaitAny => _rights.MayAwaitAny;
 
     /// <summary>Whether the slot was given to this node's shard a moment ago, and another master may still serve it.</summary>

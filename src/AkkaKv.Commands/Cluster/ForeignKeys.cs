@@ -21,10 +21,10 @@ internal sealed class ForeignKeys(CommandEngine engine)
     private bool _isNews = true;
     private long _strayKeysReported;
 
-    /// <summary>Which of them may be deleted.</summary>
+    /// <summary>Tracks which foreign keys may be deleted.</summary>
     public RemovalProofs Proofs { get; } = new();
 
-    /// <summary>Whether keys that are out of date still take memory.</summary>
+    /// <summary>Whether obsolete foreign keys are still being removed.</summary>
     public bool IsRemoving => _isRemoving;
 
     /// <summary>The slots that have stray keys: no import needs them, and nothing proves that their owner has them.</summary>
@@ -32,10 +32,10 @@ internal sealed class ForeignKeys(CommandEngine engine)
         ? Enumerable.Range(0, KeySlot.Count).Where(slot => !cluster.Owns(slot) && !Proofs.AllowsRemoval(slot) && CountOf(slot) > 0 && map.MoveOf(slot)?.To != cluster.ShardName)
         : [];
 
-    /// <summary>False on most masters, which then need not count. A replica can receive such keys at any time.</summary>
+    /// <summary>False on most masters, which can then skip counting foreign keys. A replica can receive them at any time.</summary>
     private bool MayHaveAny => _hasAny || _isNews || engine.Replication.IsReplica;
 
-    /// <summary>The slot map, the role, the proofs or the data set have changed.</summary>
+    /// <summary>Schedules a recheck after a change to the slot map, the role, the removal proofs or the data set.</summary>
     public void LookAgain() => _isNews = true;
 
     /// <summary>The keys of these slots are to be removed.</summary>
@@ -45,9 +45,7 @@ internal sealed class ForeignKeys(CommandEngine engine)
         LookAgain();
     }
 
-    /// <summary>
-    /// On a replica, the master has changed a key. If the key exists, its slot may be returning by a move that this node has not heard of yet.
-    /// </summary>
+    /// <summary>Called on a replica when the master has changed a key. If the key exists, its slot may be returning by a move that this node has not seen yet.</summary>
     public void ChangedByMaster(Database database, ReadOnlySpan<byte> key)
     {
         int slot = KeySlot.Of(key);
@@ -57,10 +55,10 @@ internal sealed class ForeignKeys(CommandEngine engine)
         }
     }
 
-    /// <summary>Whether clients may not see a key.</summary>
+    /// <summary>Whether a key is hidden from clients.</summary>
     public bool Hides(ReadOnlySpan<byte> key) => MayHaveAny && engine.Cluster is { View.Map: not null } cluster && !cluster.Owns(KeySlot.Of(key));
 
-    /// <summary>How many keys of a database clients do not see.</summary>
+    /// <summary>The number of hidden keys in a database.</summary>
     public long CountIn(Database database)
     {
         if (!MayHaveAny || database.Count == 0 || engine.Cluster is not { View.Map: not null } cluster)
@@ -77,10 +75,10 @@ internal sealed class ForeignKeys(CommandEngine engine)
         return count;
     }
 
-    /// <summary>How many keys of all databases clients do not see.</summary>
+    /// <summary>The number of hidden keys in all databases.</summary>
     public long CountAll() => Enumerable.Range(0, engine.Store.DatabaseCount).Sum(index => CountIn(engine.Store[index]));
 
-    /// <summary>How many of them are stray keys.</summary>
+    /// <summary>The number of stray keys.</summary>
     public long CountStray() => CountAll() == 0 ? 0 : StraySlots.Sum(CountOf);
 
     /// <summary>How many keys of a slot there are in all databases.</summary>
@@ -95,7 +93,7 @@ internal sealed class ForeignKeys(CommandEngine engine)
         return count;
     }
 
-    /// <summary>Removes some keys that are out of date; false if there was nothing to do.</summary>
+    /// <summary>Removes a few obsolete foreign keys; false if there was nothing to do.</summary>
     public bool RemoveSome(long nowMs)
     {
         // Without a lease the slot map may be stale, so delete nothing.

@@ -2,24 +2,20 @@ using AkkaKv.Commands.Execution;
 
 namespace AkkaKv.Commands.Cluster;
 
-/// <summary>
-/// Lets requests wait for a moment while a node cannot tell their clients where to go: it has just started, or has given its role away and the sentinels have not named its successor yet.
-/// </summary>
-/// <remarks>
-/// Libraries follow a redirection at once, and ask for the map. A successor that has not taken over sends them back, and a map that contradicts the redirection is an error to them.
-/// </remarks>
+/// <summary>Holds requests briefly while a node cannot redirect them: it has just started, or it has handed over its role and the sentinels have not announced the new master yet.</summary>
+/// <remarks>Client libraries follow a redirection at once and fetch the slot map. A successor that has not taken over would redirect them back, and they treat a map that contradicts the redirection as an error.</remarks>
 internal sealed class HeldRedirections(CommandEngine engine)
 {
-    /// <summary>News that have not come by then may never come; libraries give up after about five seconds.</summary>
+    /// <summary>An update that takes longer may never arrive, and client libraries give up after about five seconds.</summary>
     private const long WaitMaxMs = 2_000;
 
     private long? _unsettledSince;
     private bool _isHolding;
 
-    /// <summary>Whether a request waits, as <see cref="Sessions.BlockedByMove"/>, that would get this error.</summary>
+    /// <summary>Whether a request that would get this error waits instead, as <see cref="Sessions.BlockedByMove"/>.</summary>
     public bool Holds(ReadOnlySpan<byte> error) => _isHolding && SlotCheck.IsRedirection(error);
 
-    /// <summary>The role or the news may have changed, or time has passed. What need not wait any more goes on with <see cref="WaitingSessions.ResumeReady"/>.</summary>
+    /// <summary>Rechecks after a change of role or cluster view, and periodically. <see cref="WaitingSessions.ResumeReady"/> then resumes the released requests.</summary>
     public void Look(long nowMs)
     {
         bool isUnsettled = engine.Cluster is { Gathering: null, ShardName.Length: > 0 } cluster

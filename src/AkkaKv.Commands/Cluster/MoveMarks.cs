@@ -5,11 +5,8 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Cluster;
 
-/// <summary>
-/// Tells replicas which writes of the stream only copy or remove the keys of a slot move, so that they publish no keyspace events for them. A replica's slot map cannot tell: it does not travel in
-/// the stream, and may be ahead of it or behind.
-/// </summary>
-/// <remarks>A mark applies to the next write or transaction. It is a capability (<c>REPLCONF capa slot-move</c>), which Redis and earlier releases pass over.</remarks>
+/// <summary>Marks the writes in the replication stream that only copy or remove keys for a slot move, so that replicas publish no keyspace events for them. A replica cannot infer this from its slot map, which is not part of the stream and may be ahead of it or behind.</summary>
+/// <remarks>A mark applies to the next write or transaction. It is sent as a capability (<c>REPLCONF capa slot-move</c>), which Redis and earlier releases ignore.</remarks>
 internal sealed class MoveMarks(CommandEngine engine)
 {
     private static readonly OwnedArguments Mark = new("REPLCONF"u8.ToArray(), "capa"u8.ToArray(), "slot-move"u8.ToArray());
@@ -19,7 +16,7 @@ internal sealed class MoveMarks(CommandEngine engine)
     /// <summary>On a replica: whether the master's current write belongs to a move.</summary>
     public bool IsMarked => _markedBy is not null;
 
-    /// <summary>On a master: the write that is propagated next belongs to a move. A shard that publishes no events is spared the marks, and a client's transaction gets none.</summary>
+    /// <summary>On a master: marks the next propagated write as part of a move. No mark is sent if keyspace events are off, or inside a client's transaction.</summary>
     public void Send()
     {
         if (engine.Settings.NotifyKeyspaceEvents != KeyspaceEvents.None && !engine.Propagation.IsInGroup)
@@ -28,7 +25,7 @@ internal sealed class MoveMarks(CommandEngine engine)
         }
     }
 
-    /// <summary>Takes a REPLCONF; false if it is not a master's mark.</summary>
+    /// <summary>Handles a REPLCONF; false if it is not a slot-move mark from the master.</summary>
     public bool TryTake(ClientSession session, in Arguments request)
     {
         if (session.Kind != SessionKind.Master || request.Count != 3 || !request[2].SequenceEqual(Mark.View[2]))
@@ -40,7 +37,7 @@ internal sealed class MoveMarks(CommandEngine engine)
         return true;
     }
 
-    /// <summary>A request has been executed.</summary>
+    /// <summary>Clears the mark once its write has been executed.</summary>
     public void Executed(ClientSession session, CommandRow row)
     {
         if (_markedBy == session && (row.Has(CommandFlags.Write) || row == engine.ExecRow))
@@ -49,7 +46,7 @@ internal sealed class MoveMarks(CommandEngine engine)
         }
     }
 
-    /// <summary>A connection has ended. The next one may continue with another master's writes.</summary>
+    /// <summary>Clears the mark when its connection closes. The next connection may carry another master's writes.</summary>
     public void Disconnected(ClientSession session)
     {
         if (_markedBy == session)

@@ -2,10 +2,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Commands.Cluster;
 
-/// <summary>
-/// For which slots of other shards this node has proof that the owner holds the keys, so that the local ones may be deleted. Proof comes only from a move that the node saw both under way and
-/// ended, or from the source of an import. A map that merely names another owner proves nothing: the keys may come from a backup, and the map from sentinels that lost their state.
-/// </summary>
+/// <summary>Tracks the foreign slots whose owner provably has the keys, so that the local copies may be deleted. Proof comes only from a move that this node saw both in progress and finished, or from the source of an import. A map that merely names another owner proves nothing: the keys may come from a backup, and the map from sentinels that lost their state.</summary>
 internal sealed class RemovalProofs
 {
     private readonly Origin[] _origins = new Origin[KeySlot.Count];
@@ -28,10 +25,10 @@ internal sealed class RemovalProofs
     /// <summary>Whether the keys of a slot may exist nowhere else.</summary>
     public bool MayBeOnlyCopy(int slot) => _origins[slot] == Origin.Unknown;
 
-    /// <summary>Takes another map. One that is not newer makes all proofs void.</summary>
+    /// <summary>Updates the proofs for a new slot map. A map whose version is not newer invalidates all proofs.</summary>
     /// <param name="shard">This node's shard.</param>
     /// <param name="before">The last map that this process knew; null: none.</param>
-    /// <param name="after">The new one.</param>
+    /// <param name="after">The new map.</param>
     /// <param name="isEmpty">Whether this node has no key of a slot.</param>
     public void Learn(string shard, SlotMap? before, SlotMap after, Func<int, bool> isEmpty)
     {
@@ -64,7 +61,7 @@ internal sealed class RemovalProofs
         }
     }
 
-    /// <summary>The source sends these slots again from the start, or an operator has asked for the removal.</summary>
+    /// <summary>Allows removal of these slots' keys, because the source resends them from the start or an operator requested it.</summary>
     public void Allow(IEnumerable<int> slots)
     {
         foreach (int slot in slots)
@@ -73,7 +70,7 @@ internal sealed class RemovalProofs
         }
     }
 
-    /// <summary>New keys of a slot arrive, or may arrive: an earlier proof does not cover them.</summary>
+    /// <summary>Revokes a slot's proof because new keys may arrive, which the proof does not cover.</summary>
     public void Revoke(int slot)
     {
         if (AllowsRemoval(slot))
@@ -91,7 +88,7 @@ internal sealed class RemovalProofs
         }
     }
 
-    /// <summary>The data set was replaced by one of unknown origin.</summary>
+    /// <summary>Drops all proofs, because the data set was replaced by one of unknown origin.</summary>
     public void Forget() => Array.Clear(_origins);
 
     /// <summary>The slots of a move, one by one.</summary>

@@ -6,20 +6,17 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Cluster;
 
-/// <summary>
-/// A data node that has just started has only the users and settings of its own files. Until it has those that were set through a router, it serves no data and no messages, and
-/// nobody can give itself rights on it. It gets them from any master that has slots.
-/// </summary>
-/// <remarks>A master that has slots itself does not wait: it may be the only one. Time is monotonic milliseconds, unless it is called <c>nowMs</c>.</remarks>
+/// <summary>Makes a newly started data node wait for the users and settings that were set through a router; its own files may lack them. Until then it serves no data or messages, and clients cannot grant themselves permissions. Any master that owns slots can supply them.</summary>
+/// <remarks>A master that owns slots does not wait, because it may be the only one. Times are monotonic milliseconds, except those named <c>nowMs</c>.</remarks>
 public sealed class SettingsWait : ISessionHost
 {
-    /// <summary>Masters of earlier versions do not answer. They send the same at the head of the replication stream or of a slot import, which takes far less than this.</summary>
+    /// <summary>Masters of earlier releases do not answer the request. They send the settings at the start of the replication stream or of a slot import, which takes far less than this.</summary>
     private const long StreamMs = 3_000;
 
-    /// <summary>A master that did not wait goes on asking for this long: it may have replaced a lost shard, or have forgotten the settings in a restart.</summary>
+    /// <summary>How long a master that did not wait keeps requesting the settings. It may have replaced a lost shard, or lost the settings in a restart.</summary>
     private const long AskOnMs = 5_000;
 
-    /// <summary>The same while other shards have slots. A node that was killed reaches them only when it is a member again, which can take long.</summary>
+    /// <summary>How long it keeps requesting them if other shards own slots. A killed node reaches those shards only after it rejoins the cluster, which can be slow.</summary>
     private const long AskOthersMs = 300_000;
 
     private bool _isReceived;
@@ -33,14 +30,14 @@ public sealed class SettingsWait : ISessionHost
     /// <inheritdoc/>
     ConnectionBuffers ISessionHost.Buffers => default;
 
-    /// <summary>The error for clients meanwhile; they treat it as they do at any start.</summary>
+    /// <summary>The error for clients during the wait. They treat it like LOADING at any start.</summary>
     internal static ReadOnlySpan<byte> Error => "LOADING This node does not have the users and settings of its cluster yet"u8;
 
-    /// <summary>Whether this node's users and settings are the cluster's: routers reach it, and it takes their changes.</summary>
+    /// <summary>Whether this node's users and settings are authoritative: routers send their changes to it.</summary>
     public static bool IsSource(CommandEngine engine) =>
         !engine.Replication.IsReplica && engine.Server.Loading is null && engine.Cluster is { View.Map: { } map } cluster && map.RangesOf(cluster.ShardName).Count > 0;
 
-    /// <summary>To be called several times a second; returns whether the settings are still to be asked for.</summary>
+    /// <summary>Call several times a second. Returns whether the settings should still be requested.</summary>
     public bool Look(CommandEngine engine, long now)
     {
         _wasOpen ??= engine.Access.Default.IsOpen;
@@ -56,7 +53,7 @@ public sealed class SettingsWait : ISessionHost
         return !_isReceived && !(now - _overSince >= (hasOthers ? AskOthersMs : AskOnMs));
     }
 
-    /// <summary>A master has answered with the requests that make its users and settings. What this node's own stream has set meanwhile is at least as new, and stays.</summary>
+    /// <summary>Applies the requests with which a master describes its users and settings. Values already set by this node's own replication stream are at least as new, and are kept.</summary>
     public void Receive(CommandEngine engine, IReadOnlyList<byte[][]> requests, long nowMs)
     {
         if (_isReceived)
@@ -84,16 +81,16 @@ public sealed class SettingsWait : ISessionHost
         End(engine);
     }
 
-    /// <summary>Whether a command has to be refused. What nodes, sentinels and redis-cli need to set a cluster up is served.</summary>
+    /// <summary>Whether a command must be refused during the wait. Commands that nodes, sentinels and redis-cli need to set up a cluster are served.</summary>
     internal bool Refuses(CommandEngine engine, ClientSession session, CommandRow row, CommandFlags flags)
     {
-        // A replica refuses a router with READONLY, by which the router knows to ask the master instead.
+        // A replica refuses a router with READONLY, which makes the router ask the master instead.
         if (IsSource(engine) || (session.IsRouted && engine.Replication.IsReplica && !row.Has(CommandFlags.SubscribedContext)))
         {
             return false;
         }
 
-        // A node that knows nothing of its cluster has only its own files, and an operator may look at what it has loaded.
+        // A node without a cluster view has only its own files, and an operator may read the loaded data.
         return (flags & (CommandFlags.Write | CommandFlags.MayReplicate | CommandFlags.PubSub | CommandFlags.RunsScript)) != 0
             || ((flags & CommandFlags.ReadOnly) != 0 && (engine.Cluster!.IsKnown || (engine.Replication.IsReplica && engine.Replication.IsMasterLinkUp)))
             || (row.FullName is "acl|setuser" or "acl|deluser" or "config|set" or "monitor" && (session.IsRouted || !ProtectedAction.Local.Allows(session)));
@@ -109,7 +106,7 @@ public sealed class SettingsWait : ISessionHost
         // There is no connection.
     }
 
-    /// <summary>Connections that were let in without a password, which the cluster turns out to demand, would stay logged in.</summary>
+    /// <summary>Ends the wait. If the cluster turns out to require a password, closes the connections that were admitted without one.</summary>
     private void End(CommandEngine engine)
     {
         IsOn = false;

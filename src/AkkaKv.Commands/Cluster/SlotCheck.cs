@@ -10,14 +10,11 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Commands.Cluster;
 
-/// <summary>
-/// Whether the keys of a request belong here, in the order of Redis's getNodeByQuery: a slot that nobody has, keys of different slots, a slot of somebody else. Of a transaction all keys
-/// count together when it comes to EXEC.
-/// </summary>
+/// <summary>Checks that this node serves a request's keys, in the order of Redis's getNodeByQuery: unassigned slot, keys in different slots, slot of another shard. For EXEC, all keys of the transaction are checked together.</summary>
 /// <param name="engine">The engine.</param>
 internal sealed class SlotCheck(CommandEngine engine)
 {
-    /// <summary>A script counts even if it only reads: the slot's next master may have accepted writes already.</summary>
+    /// <summary>Commands that may use undeclared keys. Even a read-only script counts: the slot's next master may already have accepted writes.</summary>
     private const CommandFlags UsesUnnamedKeys = CommandFlags.Write | CommandFlags.RunsScript;
 
     private readonly List<(int Position, KeySpec Spec)> _keys = [];
@@ -35,11 +32,11 @@ internal sealed class SlotCheck(CommandEngine engine)
 
     private static ReadOnlySpan<byte> Unassigned => "CLUSTERDOWN Hash slot not served"u8;
 
-    /// <summary>Whether an error sends the client elsewhere: then EXEC answers it as it is, by which libraries find the right node.</summary>
+    /// <summary>Whether an error is a cluster redirection. EXEC returns such errors unchanged, so that client libraries can find the right node.</summary>
     public static bool IsRedirection(ReadOnlySpan<byte> error) =>
         error.StartsWith("MOVED "u8) || error.StartsWith("CLUSTERDOWN "u8) || error.StartsWith("CROSSSLOT "u8) || error.StartsWith("TRYAGAIN "u8);
 
-    /// <summary>The error for a request that this node does not serve; empty: it does. The flags include those of its script or transaction.</summary>
+    /// <summary>The cluster error for a request; empty if this node serves it. The flags include those of its script or transaction.</summary>
     public ReadOnlySpan<byte> FirstClosed(ClusterState cluster, ClientSession session, CommandRow row, in Arguments request, CommandFlags flags)
     {
         if ((row.Keys.Count == 0 && row != engine.ExecRow) || IsJudgedLater(session, row))
@@ -56,7 +53,7 @@ internal sealed class SlotCheck(CommandEngine engine)
 
         if (!cluster.IsKnown)
         {
-            // Clients of a router know nothing of a cluster.
+            // A router's clients are not cluster-aware.
             return session.IsRouted ? NotKnown : Down;
         }
 
@@ -90,7 +87,7 @@ internal sealed class SlotCheck(CommandEngine engine)
 
         if (slots.IsHeld && !engine.Replication.IsReplica)
         {
-            // It waits, and comes again.
+            // The request is held and checked again later.
             return default;
         }
 
@@ -109,14 +106,12 @@ internal sealed class SlotCheck(CommandEngine engine)
             survey.Commands[slots.First]++;
         }
 
-        // Messages of a shard reach its replicas, too.
+        // Shard channel messages reach the replicas too.
         bool mayRead = (session.ReadsReplicas && !isChanging) || row.Has(CommandFlags.PubSub);
         return !engine.Replication.IsReplica || session.IsRouted || mayRead ? default : Moved(cluster, slots.First);
     }
 
-    /// <summary>
-    /// Whether a request has to wait because a slot of its keys is just given to or taken from another shard. So does what may use keys without naming them, alone or in a transaction.
-    /// </summary>
+    /// <summary>Whether a request must wait because one of its slots is being handed over. Commands that may use undeclared keys wait too, alone or in a transaction.</summary>
     public bool IsHeld(ClusterState cluster, ClientSession session, CommandRow row, in Arguments request, CommandFlags flags)
     {
         if (!cluster.HoldsAny || !cluster.IsKnown || engine.Replication.IsReplica || IsJudgedLater(session, row))
@@ -133,12 +128,12 @@ internal sealed class SlotCheck(CommandEngine engine)
         return row == engine.ExecRow && session.Transaction is { } transaction && HasUnnamedKeys(cluster, transaction);
     }
 
-    /// <summary>Why a script may not use a key; empty: it may.</summary>
+    /// <summary>The error for a script's access to a key; empty if the access is allowed.</summary>
     /// <param name="cluster">The cluster.</param>
     /// <param name="caller">The client that runs the script.</param>
-    /// <param name="flags">What the script says about itself.</param>
-    /// <param name="slot">The slot of the keys that the script was given, or has used so far; becomes that of this request.</param>
-    /// <param name="row">The command that it calls.</param>
+    /// <param name="flags">The flags that the script declares.</param>
+    /// <param name="slot">The slot of the script's declared or previously used keys; updated to this request's slot.</param>
+    /// <param name="row">The command that the script calls.</param>
     /// <param name="request">The request.</param>
     public ReadOnlySpan<byte> FirstClosedToScript(ClusterState cluster, ClientSession caller, ScriptFlags flags, ref int slot, CommandRow row, in Arguments request)
     {
@@ -203,14 +198,14 @@ internal sealed class SlotCheck(CommandEngine engine)
 
     private bool IsAwaited(ClusterState cluster, int slot) => cluster.MayAwaitAny && cluster.IsAwaited(slot, engine.Server.TimestampNanoseconds / 1_000_000);
 
-    /// <summary>A router sends a transaction again as a whole if its slots have moved, so it has to hear of that at EXEC alone.</summary>
+    /// <summary>A router resends the whole transaction if its slots have moved, so the redirection must come only at EXEC.</summary>
     private bool IsJudgedLater(ClientSession session, CommandRow row) =>
         session is { IsRouted: true, Transaction: not null } && row != engine.ExecRow && !row.Has(CommandFlags.NeverQueued);
 
     /// <summary>A router subscribes to a shard channel at every shard, so that no message is lost when its slot moves.</summary>
     private static bool ListensEverywhere(ClientSession session, CommandRow row) => row.Has(CommandFlags.SubscribedContext) && session.Router is not null;
 
-    /// <summary>The slots of a request's keys; of EXEC those of its whole transaction.</summary>
+    /// <summary>The slots of a request's keys; for EXEC, those of the whole transaction.</summary>
     private SlotSum Sum(ClusterState cluster, ClientSession session, CommandRow row, in Arguments request)
     {
         var slots = new SlotSum(cluster, session.IsRouted);
@@ -255,7 +250,7 @@ internal sealed class SlotCheck(CommandEngine engine)
         }
     }
 
-    /// <summary>Names the node that takes writes for the slot. A replica knows its own master better than by what it was told of all.</summary>
+    /// <summary>Builds the MOVED error for the slot's master. For its own shard, a replica trusts its replication link over the cluster view.</summary>
     private byte[] Moved(ClusterState cluster, int slot)
     {
         Shard owner = cluster.View.Find(cluster.View.Map!.OwnerOf(slot)!)!;
@@ -282,7 +277,7 @@ internal sealed class SlotCheck(CommandEngine engine)
 
         public bool HasUnassigned;
 
-        /// <summary>A slot is just given to or taken from another shard.</summary>
+        /// <summary>One of the slots is being handed over to or from another shard.</summary>
         public bool IsHeld;
 
         public void Add(ReadOnlySpan<byte> key)
@@ -293,7 +288,7 @@ internal sealed class SlotCheck(CommandEngine engine)
                 return;
             }
 
-            // A router sends keys of several slots together, which it knows to be here.
+            // A router may combine keys of several slots that this shard owns.
             AreDifferent |= First >= 0 && !allowsDifferent;
             if (First < 0)
             {

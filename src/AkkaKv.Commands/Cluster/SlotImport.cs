@@ -13,13 +13,13 @@ internal sealed class SlotImport(SlotMove move, ClientSession session)
     /// <summary>The id of the source's connection; later connections have larger ones.</summary>
     public long SessionId { get; } = session.Id;
 
-    /// <summary>Null once it is gone.</summary>
+    /// <summary>The source's connection; null once it has closed.</summary>
     public ClientSession? Session { get; set; } = session;
 
-    /// <summary>Whether every key is here: from now on the slots may belong to this shard at any moment.</summary>
+    /// <summary>Whether all keys have arrived. From then on this shard may become the owner at any moment.</summary>
     public bool IsComplete { get; set; }
 
-    /// <summary>Keys that were here already have been removed by another client.</summary>
+    /// <summary>Whether another client has removed keys that were already imported.</summary>
     public bool IsBroken { get; set; }
 
     /// <summary>The error that answers every further command of the source; null while the import can succeed.</summary>

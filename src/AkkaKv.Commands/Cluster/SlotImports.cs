@@ -6,7 +6,7 @@ namespace AkkaKv.Commands.Cluster;
 /// <summary>The target's side of slot moves: starts, completes and ends imports, one at a time.</summary>
 internal sealed class SlotImports(CommandEngine engine)
 {
-    /// <summary>The last import that did not fit, and the limit at that time.</summary>
+    /// <summary>The last import that exceeded maxmemory, and the limit at that time.</summary>
     private (SlotImport Import, long MaxMemory)? _tooLarge;
 
     private long _lastIdOfFormerRole;
@@ -14,7 +14,7 @@ internal sealed class SlotImports(CommandEngine engine)
     /// <summary>The node has become a master or a replica.</summary>
     public void RoleChanged() => _lastIdOfFormerRole = engine.Sessions.LastId;
 
-    /// <summary>A connection begins to send the keys of a move. Returns why it cannot yet, or null.</summary>
+    /// <summary>Starts an import on this connection. Returns an error if it cannot start yet, or null.</summary>
     public string? Begin(ClientSession session, string moveId)
     {
         ClusterState cluster = engine.Cluster!;
@@ -23,7 +23,7 @@ internal sealed class SlotImports(CommandEngine engine)
             return "TRYAGAIN This node has not heard yet that slots come to it";
         }
 
-        // The source may have given this connection up and delivered the keys on another, of which a change of role leaves no record. A new start would remove them.
+        // The source may have abandoned this connection and delivered the keys on another one; a role change erases the record of that. Restarting the import would remove those keys.
         if (session.Id <= _lastIdOfFormerRole)
         {
             return "ERR This node has changed its role since the connection was made";
@@ -75,7 +75,7 @@ internal sealed class SlotImports(CommandEngine engine)
         return null;
     }
 
-    /// <summary>The connection has sent every key. Returns why that is not so, or null.</summary>
+    /// <summary>Marks the import as complete. Returns an error if keys are missing, or null.</summary>
     public string? Complete(ClientSession session, string moveId)
     {
         if (session.Import is not { IsBroken: false } import || import.Move.Id != moveId || engine.Cluster!.Import != import)
@@ -88,7 +88,7 @@ internal sealed class SlotImports(CommandEngine engine)
         return null;
     }
 
-    /// <summary>The source's connection is gone. If all keys are here, the slots may be this shard's at any moment.</summary>
+    /// <summary>Discards an incomplete import when the source disconnects. A complete one is kept, because this shard may become the owner at any moment.</summary>
     public void SourceDisconnected(SlotImport import)
     {
         import.Session = null;
@@ -98,7 +98,7 @@ internal sealed class SlotImports(CommandEngine engine)
         }
     }
 
-    /// <summary>Memory is full and no key can be evicted: an unfinished import gives way to this shard's own clients. Returns whether there was one.</summary>
+    /// <summary>Aborts an unfinished import to free memory for this shard's own clients when no key can be evicted. Returns whether there was one.</summary>
     public bool FailForLackOfMemory()
     {
         if (engine.Cluster?.Import is not { IsComplete: false } import)
@@ -114,7 +114,7 @@ internal sealed class SlotImports(CommandEngine engine)
         return true;
     }
 
-    /// <summary>Keys were removed by a command that names none.</summary>
+    /// <summary>Marks the import as broken after a command without key arguments has removed keys.</summary>
     public void KeysRemoved()
     {
         if (engine.Cluster?.Import is { } import)
@@ -133,7 +133,7 @@ internal sealed class SlotImports(CommandEngine engine)
 
         engine.Cluster.SetImport(null);
 
-        // Its connection must not become an ordinary client: writes that are still on their way could arrive after another attempt has brought the slots, and be applied twice.
+        // The import's connection must not become an ordinary client: writes still in flight could arrive after another attempt has imported the slots, and be applied twice.
         import.Failure ??= "ERR The import of these slots has ended";
     }
 

@@ -14,7 +14,7 @@ internal sealed class SlotMemory(CommandEngine engine)
     private SlotSurvey? _survey;
     private (long[] Bytes, long AtMs)? _result;
 
-    /// <summary>The bytes of each slot. Null: the request is to wait as <see cref="Sessions.BlockedByMove"/>, and runs again when they are known.</summary>
+    /// <summary>The bytes used by each slot. Null means that the request must wait as <see cref="Sessions.BlockedByMove"/> and rerun when they are known.</summary>
     public long[]? Find(long nowMs, bool mayWait)
     {
         bool isSmall = Enumerable.Range(0, engine.Store.DatabaseCount).Sum(index => engine.Store[index].Count) <= KeysAtOnceMax;
@@ -38,7 +38,7 @@ internal sealed class SlotMemory(CommandEngine engine)
         return survey.Bytes;
     }
 
-    /// <summary>Looks at some more keys; false if there was nothing to do.</summary>
+    /// <summary>Measures a few more keys; false if there was nothing to do.</summary>
     public bool MeasureSome(long nowMs)
     {
         if (_survey is not { } survey)

@@ -6,30 +6,27 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Commands.Cluster;
 
-/// <summary>
-/// Tells clients that have asked for it (CLIENT MAINT_NOTIFICATIONS ON) that slots of this node begin to move, which may make them wait a little longer, and where they are afterwards, so that they need not
-/// find it out by errors. go-redis, redis-py and node-redis ask for it by themselves.
-/// </summary>
-/// <param name="settings">Say by what clients know the nodes.</param>
+/// <summary>Notifies clients that opted in (CLIENT MAINT_NOTIFICATIONS ON) when this node's slots begin to move, which may delay requests, and where the slots end up. Clients then need not learn it from errors. go-redis, redis-py and node-redis opt in by default.</summary>
+/// <param name="settings">Determine which form of a node's address is reported to clients.</param>
 public sealed class SlotNotices(ServerSettings settings)
 {
-    /// <summary>Numbers from here on are not those of moves.</summary>
+    /// <summary>The first sequence number of failover notices. Slot moves use lower numbers.</summary>
     private const long OfFailovers = 1L << 40;
 
-    /// <summary>Libraries look at the whole cluster by each notice. Where slots move one by one, as redis-cli moves them, they hear of many at once.</summary>
+    /// <summary>The minimum time between notices. Libraries refresh the whole topology on each one, so slots that move one by one, as with redis-cli, are reported in batches.</summary>
     private const long PauseMs = 1_000;
 
     private readonly HashSet<ClientSession> _listeners = [];
 
-    /// <summary>What clients know; null: nobody has to be told anything.</summary>
+    /// <summary>The slot map last reported to clients; null if there is nothing to report.</summary>
     private SlotMap? _told;
 
     private long _toldAtMs;
 
-    /// <summary>The move of which they have heard the beginning.</summary>
+    /// <summary>The move whose start was reported to clients.</summary>
     private SlotMove? _announced;
 
-    /// <summary>A client wants to be told, or no longer.</summary>
+    /// <summary>Turns notices on or off for a client.</summary>
     internal void Set(ClientSession session, bool wants)
     {
         if (wants)
@@ -42,7 +39,7 @@ public sealed class SlotNotices(ServerSettings settings)
         }
     }
 
-    /// <summary>There is a newer slot map, or a shard has another master.</summary>
+    /// <summary>Sends the notices for a new slot map or a new master.</summary>
     internal void Learned(ClusterView before, ClusterState cluster, long nowMs)
     {
         if (_listeners.Count == 0 || !cluster.IsKnown || before is not { IsComplete: true, Map: { } old } || cluster.View is not { Map: { } map } view)
@@ -55,12 +52,12 @@ public sealed class SlotNotices(ServerSettings settings)
         TellOfMoves(cluster, nowMs);
         if (view.Find(cluster.ShardName) is { } own && before.Find(cluster.ShardName)?.Master.Id == cluster.Self.Id && own.Master.Id != cluster.Self.Id && map.RangesOf(own.Name) is { Count: > 0 } all)
         {
-            // In the map nothing has changed, and clients take two notices of one number for the same.
+            // A failover does not change the map's version, and clients drop a notice with a repeated number.
             TellMoved(cluster, OfFailovers + (own.Epoch * KeySlot.Count) + map.IndexOf(own.Name), [(own.Master, all)]);
         }
     }
 
-    /// <summary>Several times a second: tells what was not told at once.</summary>
+    /// <summary>Sends delayed notices. Called several times a second.</summary>
     internal void Cron(ClusterState? cluster, long nowMs)
     {
         if (_told is not null && cluster is { IsKnown: true } && _told.Version != cluster.View.Map!.Version)
@@ -80,7 +77,7 @@ public sealed class SlotNotices(ServerSettings settings)
                 [.. cluster.View.Shards.Where(other => other.Name != cluster.ShardName).Select(other => (other.Master, Common(map.RangesOf(other.Name), former))).Where(pair => pair.Item2.Count > 0)];
             if (hasEnded && moved.Count == 0)
             {
-                // It was given up, and ends where it began.
+                // The move was aborted, so the slots stay on this node.
                 moved.Add((cluster.Self, _announced!.Slots));
             }
 

@@ -4,7 +4,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Commands.Cluster;
 
-/// <summary>What slots that come and go mean for the sessions and keys of a node: the host says what has happened, between commands.</summary>
+/// <summary>Applies changes of slot ownership to a node's sessions and keys. The host reports them between commands.</summary>
 public sealed class SlotOwnership
 {
     private readonly CommandEngine _engine;
@@ -22,19 +22,19 @@ public sealed class SlotOwnership
     /// <summary>The memory of each slot.</summary>
     internal SlotMemory Memory { get; }
 
-    /// <summary>Slots that are on their way here.</summary>
+    /// <summary>The incoming slot imports.</summary>
     internal SlotImports Imports { get; }
 
-    /// <summary>Tells clients what becomes of the slots.</summary>
+    /// <summary>Notifies clients of slot moves.</summary>
     internal SlotNotices Notices { get; }
 
-    /// <summary>How many keys these slots have here.</summary>
+    /// <summary>The number of local keys in the move's slots.</summary>
     public long CountKeys(SlotMove move) => move.Slots.Sum(range => Enumerable.Range(range.First, range.Count).Sum(_engine.ForeignKeys.CountOf));
 
-    /// <summary>Requests that wait until their clients can be told where to go.</summary>
+    /// <summary>Requests held until the node can redirect them.</summary>
     internal HeldRedirections Redirections { get; }
 
-    /// <summary>Slots that are so much of this shard. A slot counts as much as a key, which matters where there are few keys.</summary>
+    /// <summary>Picks slots holding this fraction of the shard's keys. Each slot also counts as one key, which matters when there are few keys.</summary>
     public IReadOnlyList<SlotRange> Choose(double fraction)
     {
         List<int> owned = GetMovable();
@@ -42,7 +42,7 @@ public sealed class SlotOwnership
         return SlotChoice.AtLeast(owned, slot => (1 + _engine.ForeignKeys.CountOf(slot)) / all, fraction);
     }
 
-    /// <summary>Begins to find out what each slot has of the load. False while keys that have gone elsewhere still take memory: it is less than the sentinels think.</summary>
+    /// <summary>Starts measuring each slot's load. Returns false while moved keys are still being removed, because the sentinels then overestimate the shard's memory.</summary>
     public bool TryBeginSurvey()
     {
         if (_engine.ForeignKeys.IsRemoving)
@@ -54,7 +54,7 @@ public sealed class SlotOwnership
         return true;
     }
 
-    /// <summary>Slots that are about so much of this shard's load, by the survey; empty: none would help. Null: not all keys were looked at yet.</summary>
+    /// <summary>Picks slots carrying about this fraction of the shard's measured load. Empty if no choice would help; null if the measurement is unfinished.</summary>
     public IReadOnlyList<SlotRange>? Choose(double fraction, LoadWeights weights)
     {
         if (_engine.Cluster?.Survey is not { IsComplete: true } survey)
@@ -66,10 +66,10 @@ public sealed class SlotOwnership
         return SlotChoice.About(owned, weights.OfSlots(owned, survey.Bytes, survey.Commands), fraction);
     }
 
-    /// <summary>Nothing is counted any more.</summary>
+    /// <summary>Stops measuring the load of slots.</summary>
     public void EndSurvey() => _engine.Cluster!.Survey = null;
 
-    /// <summary>There is a newer slot map, or a shard has another master.</summary>
+    /// <summary>Applies a cluster view with a new slot map or a new master.</summary>
     public void Learn(ClusterView view, long monotonicMs, long nowMs)
     {
         if (_engine.Cluster is not { } cluster)
@@ -115,7 +115,7 @@ public sealed class SlotOwnership
         Decided(nowMs);
     }
 
-    /// <summary>Requests for the slots of this master's move wait from now on, or go on.</summary>
+    /// <summary>Holds or releases requests for the slots that this master is moving.</summary>
     public void Hold(bool holds, long nowMs)
     {
         if (_engine.Cluster is not { OwnMove: { } move } cluster || cluster.IsHolding == holds)
@@ -134,18 +134,15 @@ public sealed class SlotOwnership
         }
     }
 
-    /// <summary>This master begins to move slots, or has ended that.</summary>
+    /// <summary>Sets this master's outgoing slot move, or clears it with null.</summary>
     public void SetOwnMove(SlotMove? move, long nowMs)
     {
         _engine.Cluster?.SetOwnMove(move);
         Decided(nowMs);
     }
 
-    /// <summary>
-    /// This node is to belong to no shard any more, and its data are put aside. That is right only while its shard has no slots and none are on their way to it; returns whether that is so, and takes none from
-    /// then on. Where nobody has told it of any slots, it must have no keys.
-    /// </summary>
-    /// <param name="isWanted">A user wants it so, or enough others have the data: a replica may leave a shard that has slots.</param>
+    /// <summary>Tries to give up this node's shard assignment, after which its data is set aside and imports are refused. Allowed only if the shard has no slots and none are moving to it. A node without a slot map must have no keys.</summary>
+    /// <param name="isWanted">Whether a replica may leave a shard that has slots, because a user asked for it or enough other nodes have the data.</param>
     public bool TryGiveUpPlace(bool isWanted)
     {
         if ((isWanted && _engine.Replication.IsReplica) || !HasWhatOthersNeed())
@@ -164,11 +161,11 @@ public sealed class SlotOwnership
         ? cluster.Import is not null || map.RangesOf(cluster.ShardName).Count > 0 || map.Moves.Any(move => move.To == cluster.ShardName)
         : Enumerable.Range(0, _engine.Store.DatabaseCount).Any(index => _engine.Store[index].Count > 0);
 
-    /// <summary>A connection begins to send the keys of a move. Returns why it cannot yet, or null.</summary>
+    /// <summary>Starts an import on this connection. Returns an error if it cannot start yet, or null.</summary>
     internal string? BeginImport(ClientSession session, string moveId) =>
         _isGivenUp ? "TRYAGAIN This node is about to belong to no shard" : Imports.Begin(session, moveId);
 
-    /// <summary>Has the keys of other shards' slots removed; if some may exist nowhere else, the files are kept aside first. Returns why it cannot, or null.</summary>
+    /// <summary>Schedules the removal of foreign keys. If some may be the only copy, the data files are set aside first. Returns an error, or null.</summary>
     internal string? DiscardKeys(IReadOnlyList<int> slots)
     {
         ForeignKeys foreign = _engine.ForeignKeys;
@@ -210,7 +207,7 @@ public sealed class SlotOwnership
         // The new owner does not know what clients have read here, keys that do not exist included.
         _engine.Tracking.InvalidateAll();
 
-        // Only the master that moved the slots has held their waiting clients back. Those of a replica are redirected now.
+        // Only the master that moved the slots has released their blocked clients. Those of a replica are redirected now.
         _engine.Waiting.HoldBack(slot => !cluster.Owns(slot));
     }
 
@@ -221,7 +218,7 @@ public sealed class SlotOwnership
         _engine.Waiting.ResumeReady(nowMs);
     }
 
-    /// <summary>Channels have slots as keys do: who listens to one that is another shard's now is told so, and subscribes there.</summary>
+    /// <summary>Unsubscribes the clients of shard channels whose slots have moved away, so that they subscribe on the new owner.</summary>
     private void EndShardSubscriptions(ClusterState cluster)
     {
         PubSubHub channels = _engine.PubSub;

@@ -10,7 +10,7 @@ public sealed class SlotSize(Store store, SlotMove move)
 {
     private readonly SlotSurvey _survey = new(store);
 
-    /// <summary>Looks at some more keys. Returns the bytes when all have been seen, else null.</summary>
+    /// <summary>Measures a few more keys. Returns the total bytes when done, otherwise null.</summary>
     public long? Continue()
     {
         _survey.LookAtSome();

@@ -7,10 +7,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Commands.Cluster;
 
-/// <summary>
-/// What is propagated while slots are moved, as far as it concerns their keys: the commands by which the other shard follows. A command that names keys of other slots, too, cannot be executed there, so
-/// what it made of the moving ones is told instead.
-/// </summary>
+/// <summary>Filters the replication stream during a slot move down to the writes that the target must apply. The target cannot execute a command that also names keys of other slots, so the resulting values of the moving keys are sent instead.</summary>
 public sealed class SlotStream
 {
     private const int BufferKept = 256 * 1024;
@@ -26,7 +23,7 @@ public sealed class SlotStream
     private int _database;
     private bool _areFunctionsChanged;
 
-    /// <summary>Begins; the next propagated command has to be preceded by SELECT.</summary>
+    /// <summary>Starts filtering. The next propagated command must be preceded by SELECT.</summary>
     public SlotStream(CommandEngine engine, SlotMove move)
     {
         (_engine, _move) = (engine, move);
@@ -40,16 +37,16 @@ public sealed class SlotStream
         Partly,
     }
 
-    /// <summary>What the other shard has to execute and was not sent yet.</summary>
+    /// <summary>The commands for the target that have not been sent yet.</summary>
     public OutputBuffer Output { get; } = new();
 
     /// <summary>How many commands were written to <see cref="Output"/>.</summary>
     public long CommandCount => _commands.Count;
 
-    /// <summary>Keys were changed that no command has named (FLUSHALL, SWAPDB): the move has to begin anew.</summary>
+    /// <summary>Whether a command without key arguments (FLUSHALL, SWAPDB) has changed keys, so that the move must restart.</summary>
     public bool IsBroken { get; private set; }
 
-    /// <summary>Whether a function library was loaded or removed since this was asked last.</summary>
+    /// <summary>Whether a function library was loaded or removed since the last call.</summary>
     public bool TakeFunctionChange()
     {
         bool areChanged = _areFunctionsChanged;
@@ -57,7 +54,7 @@ public sealed class SlotStream
         return areChanged;
     }
 
-    /// <summary>Takes a piece of what is propagated.</summary>
+    /// <summary>Buffers a piece of the replication stream.</summary>
     public void Append(ReadOnlySpan<byte> bytes)
     {
         if (_bytes.Length - _length < bytes.Length)
@@ -69,7 +66,7 @@ public sealed class SlotStream
         _length += bytes.Length;
     }
 
-    /// <summary>What was taken since the last time is whole, and was executed here.</summary>
+    /// <summary>Filters the buffered bytes, which must be complete commands that were executed on this node.</summary>
     public void EndOfCommand()
     {
         if (_length == 0)
@@ -96,7 +93,7 @@ public sealed class SlotStream
             Concern concern = Follow(_batch[i]);
             if (concern != Concern.None && isPartly)
             {
-                // The keys are as the last command has left them, so none of the commands may be executed on top of that.
+                // The values sent already include the last command's effect, so none of these commands may be applied on top.
                 TellState(_batch[i]);
             }
             else if (concern != Concern.None)
@@ -134,7 +131,7 @@ public sealed class SlotStream
             return Concern.None;
         }
 
-        // Definitions are sent as a whole. FT.DROPINDEX DD propagates the removal of each key.
+        // Index definitions are sent separately, in full. FT.DROPINDEX DD propagates the removal of each key.
         if (row.Module == BuiltInModule.Search)
         {
             return Concern.None;
@@ -162,7 +159,7 @@ public sealed class SlotStream
                 continue;
             }
 
-            // COPY may have put it into another database.
+            // COPY may have written the key to another database.
             for (int i = 0; i < _engine.Store.DatabaseCount; i++)
             {
                 Entry entry = _engine.Store[i].Find(key);

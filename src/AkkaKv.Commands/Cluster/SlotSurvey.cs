@@ -3,10 +3,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Commands.Cluster;
 
-/// <summary>
-/// Finds out how much memory and how many commands each slot has, when a master is asked to give a part of its load away: keeping count all the time would cost every command. All keys are
-/// looked at, between requests, because a sample would miss the few large ones that matter most.
-/// </summary>
+/// <summary>Measures the memory and command count of each slot when a master is asked to shed load; counting all the time would slow every command. It scans all keys between requests, because a sample would miss the few large keys that matter most.</summary>
 /// <param name="store">The keys.</param>
 internal sealed class SlotSurvey(Store store)
 {
@@ -18,13 +15,13 @@ internal sealed class SlotSurvey(Store store)
     /// <summary>The memory of each slot's keys.</summary>
     public long[] Bytes { get; } = new long[KeySlot.Count];
 
-    /// <summary>The commands for each slot since the beginning.</summary>
+    /// <summary>The number of commands for each slot since the survey began.</summary>
     public long[] Commands { get; } = new long[KeySlot.Count];
 
-    /// <summary>Whether all keys were looked at.</summary>
+    /// <summary>Whether all keys have been measured.</summary>
     public bool IsComplete => _database == store.DatabaseCount;
 
-    /// <summary>Looks at some more keys; false if none were left.</summary>
+    /// <summary>Measures a few more keys; false if none were left.</summary>
     public bool LookAtSome()
     {
         long[] bytes = Bytes;

@@ -11,10 +11,10 @@ internal sealed class SlotUsage(CommandEngine engine)
     private readonly SlotCheck _slots = new(engine);
     private Counters[]? _counters;
 
-    /// <summary>What was counted for a slot since it came to this shard, or since CONFIG RESETSTAT.</summary>
+    /// <summary>A slot's counters since it came to this shard, or since CONFIG RESETSTAT.</summary>
     public Counters Of(int slot) => _counters?[slot] ?? default;
 
-    /// <summary>A command has run. Those of a transaction count one by one; those of a script count as the script, for the slot of its declared keys.</summary>
+    /// <summary>Counts an executed command. Commands in a transaction count individually; a script counts once, for the slot of its declared keys.</summary>
     public void Count(CommandContext context, CommandRow row, in Arguments request, long nanoseconds, long replyBytes)
     {
         if (row.Keys.Count == 0 || context.IsInScript || engine.Cluster is not { } cluster)

@@ -1,9 +1,9 @@
 namespace AkkaKv.Commands.Execution;
 
-/// <summary>The 24-bit clock in which entries remember their last use: seconds of Unix time, wrapping after 194 days.</summary>
+/// <summary>The 24-bit clock that records a key's last use: seconds of Unix time, wrapping after 194 days.</summary>
 public static class AccessClock
 {
-    /// <summary>Seconds of one turn.</summary>
+    /// <summary>The seconds until the clock wraps.</summary>
     public const long TurnSeconds = 1 << 24;
 
     private const uint Mask = (1u << 24) - 1;
@@ -11,6 +11,6 @@ public static class AccessClock
     /// <summary>The clock at <paramref name="nowMs"/>.</summary>
     public static uint At(long nowMs) => (uint)(nowMs / 1000) & Mask;
 
-    /// <summary>Seconds between <paramref name="clock"/> and <paramref name="nowMs"/>, if they are less than one turn apart.</summary>
+    /// <summary>Seconds between <paramref name="clock"/> and <paramref name="nowMs"/>, if they are less than one wrap-around apart.</summary>
     public static long IdleSeconds(uint clock, long nowMs) => (At(nowMs) - clock) & Mask;
 }

@@ -3,7 +3,7 @@ using AkkaKv.Keyspace;
 
 namespace AkkaKv.Commands.Execution;
 
-/// <summary>A key that sessions wait for, first come first.</summary>
+/// <summary>A key that sessions are blocked on, with those sessions in arrival order.</summary>
 internal sealed class AwaitedKey(int databaseIndex, byte[] key)
 {
     public int DatabaseIndex { get; } = databaseIndex;
@@ -12,18 +12,12 @@ internal sealed class AwaitedKey(int databaseIndex, byte[] key)
 
     public LinkedList<ClientSession> Queue { get; } = [];
 
-    /// <summary>It stands among those that became ready.</summary>
+    /// <summary>Whether the key is in the ready queue.</summary>
     public bool IsReady { get; set; }
 }
 
-/// <summary>
-/// Which sessions wait for which keys, and the keys that became ready, in that order (blocked.c of Redis 7.0). While nobody waits, telling it of a change costs
-/// one comparison.
-/// </summary>
-/// <remarks>
-/// A key is ready when it holds a type that somebody waits for it to hold; it is served after the command, or the whole transaction, that made it so. Serving may make
-/// other keys ready: they come behind.
-/// </remarks>
+/// <summary>Tracks which sessions are blocked on which keys, and queues the keys that became ready (blocked.c of Redis 7.0). With no blocked session, signalling a change costs one comparison.</summary>
+/// <remarks>A key is ready when it holds the type that a session waits for. It is served after the command or transaction that made it ready. Keys that become ready during serving join the end of the queue.</remarks>
 internal sealed class AwaitedKeys
 {
     private readonly Dictionary<byte[], AwaitedKey>[] _byDatabase;
@@ -45,7 +39,7 @@ internal sealed class AwaitedKeys
     /// <summary>How many keys are awaited.</summary>
     public int Count => _count;
 
-    /// <summary>The session waits for one key more; naming it twice changes nothing.</summary>
+    /// <summary>Blocks the session on one more key. A duplicate key is ignored.</summary>
     public void Add(ClientSession session, BlockedOnKeys blocked, ReadOnlySpan<byte> key)
     {
         Dictionary<byte[], AwaitedKey> keys = _byDatabase[blocked.DatabaseIndex];
@@ -63,7 +57,7 @@ internal sealed class AwaitedKeys
         }
     }
 
-    /// <summary>The session waits no longer.</summary>
+    /// <summary>Removes a session from the queues of all its keys.</summary>
     public void Remove(BlockedOnKeys blocked)
     {
         for (int i = 0; i < blocked.Keys.Count; i++)
@@ -81,7 +75,7 @@ internal sealed class AwaitedKeys
         blocked.Queued.Clear();
     }
 
-    /// <summary>The key was created, changed or removed.</summary>
+    /// <summary>Reports that a key was created, changed or removed.</summary>
     public void Signal(Database database, ReadOnlySpan<byte> key)
     {
         if (_count != 0 && _byDatabase[database.Index].GetAlternateLookup<ReadOnlySpan<byte>>().TryGetValue(key, out AwaitedKey? awaited))
@@ -90,7 +84,7 @@ internal sealed class AwaitedKeys
         }
     }
 
-    /// <summary>The database has other contents now.</summary>
+    /// <summary>Reports that the database's contents were replaced.</summary>
     public void SignalAll(Database database)
     {
         foreach (AwaitedKey awaited in _byDatabase[database.Index].Values)

@@ -10,7 +10,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Execution;
 
-/// <summary>Runs commands that have passed the gates: alone, in a transaction, for a script or after a wait. It propagates and counts what each did.</summary>
+/// <summary>Runs commands that have passed the gates: alone, in a transaction, for a script or after blocking. Propagates each command and records its statistics.</summary>
 internal sealed class CommandRunner
 {
     private readonly CommandEngine _engine;
@@ -40,7 +40,7 @@ internal sealed class CommandRunner
     /// <summary>Whether the running command has left its session waiting.</summary>
     public bool HasBlocked { get; set; }
 
-    /// <summary>The error that the running command answers was counted when a command of its script failed.</summary>
+    /// <summary>Whether the running command's error was already counted, when a command of its script failed.</summary>
     public bool ErrorIsCounted { get; set; }
 
     /// <summary>The request that is running.</summary>
@@ -55,7 +55,7 @@ internal sealed class CommandRunner
     /// <summary>When the last request's command ended, by <see cref="Host.IServerControl.TimestampNanoseconds"/>; 0 if none ran.</summary>
     public long EndedAtNanoseconds => _endedAt;
 
-    /// <summary>A request comes; if it <paramref name="follows"/> directly, its time begins where that of the last command before it ended.</summary>
+    /// <summary>Starts a request. If it directly <paramref name="follows"/> another, its timing starts where the previous command ended.</summary>
     public void Begin(bool follows)
     {
         if (!follows)
@@ -92,7 +92,7 @@ internal sealed class CommandRunner
         return HasBlocked ? ExecutionResult.Blocked : ExecutionResult.Continue;
     }
 
-    /// <summary>A message inside an array would count as an element. A router would then give later requests the wrong replies.</summary>
+    /// <summary>Defers pub/sub messages until the reply is complete. A message inside an array would count as an element, and a router would then mismatch later replies.</summary>
     private void CallWithMessagesBehind(ClientSession session, CommandRow row, in Arguments request)
     {
         _engine.PubSub.BeginReply(session);
@@ -106,7 +106,7 @@ internal sealed class CommandRunner
         }
     }
 
-    /// <summary>Runs the queued commands of a transaction, from inside EXEC; what they propagate belongs together.</summary>
+    /// <summary>Runs the queued commands from inside EXEC, and propagates them as one transaction.</summary>
     public void RunTransaction(Transaction transaction)
     {
         _context.IsInTransaction = true;
@@ -124,14 +124,14 @@ internal sealed class CommandRunner
         }
         finally
         {
-            // Even when a command fails by a defect of ours: what the others did is in the store, and the next request of anybody is no part of this transaction.
+            // Also after an internal error: the earlier commands have changed the store, and the next request must not become part of this transaction.
             _propagation.EndGroup();
             _propagation.Suppress();
             _context.IsInTransaction = false;
         }
     }
 
-    /// <summary>Whether what was allowed when it was queued is so still; answers if not.</summary>
+    /// <summary>Repeats the ACL check for a queued command; writes the error reply if it now fails.</summary>
     private bool IsStillAllowed(QueuedCommand queued)
     {
         ClientSession session = _context.Session;
@@ -150,14 +150,14 @@ internal sealed class CommandRunner
         return denial.IsAllowed;
     }
 
-    /// <summary>From here on the running command's script calls commands; what they propagate belongs together.</summary>
+    /// <summary>Starts a script. The commands that it calls are propagated as one transaction.</summary>
     public void BeginScript()
     {
         _context.IsInScript = true;
         _scriptBeganGroup = _propagation.BeginGroup();
     }
 
-    /// <summary>The script is over. It is not propagated itself, only what its commands did.</summary>
+    /// <summary>Ends a script. Only its commands are propagated, not the script itself.</summary>
     public void EndScript()
     {
         _context.IsInScript = false;
@@ -182,10 +182,7 @@ internal sealed class CommandRunner
         }
     }
 
-    /// <summary>
-    /// A key that sessions wait for has changed: whoever came first gets what it waits for, then the next, as long as there is something. What that changes is propagated
-    /// for each of them by itself.
-    /// </summary>
+    /// <summary>Serves the sessions blocked on a changed key in arrival order, while the key has data. Each session's changes are propagated separately.</summary>
     public void Serve(AwaitedKey awaited, long nowMs)
     {
         _context.NowMs = nowMs;
@@ -197,7 +194,7 @@ internal sealed class CommandRunner
             ClientSession session = place.Value;
             if (session.Host.HasHungUp)
             {
-                // A later request can overtake the message that ends this wait. What it would get here would be lost.
+                // The client has disconnected, but a later request overtook that message. Data served to it would be lost.
                 continue;
             }
 
@@ -233,11 +230,8 @@ internal sealed class CommandRunner
         }
     }
 
-    /// <summary>
-    /// Redis 7.0 answers from the key that became ready. Redis 8.8 runs the command again, so the first of its keys that exists decides. A pop cannot wait a second
-    /// time, because one of its keys has elements. A read of streams remembers ids, and is always left to its wait.
-    /// </summary>
-    /// <remarks>Running it again includes the check of the user's rights, which may have changed during the wait.</remarks>
+    /// <summary>Serves a blocked command. Redis 7.0 answers from the key that became ready. Redis 8.8 reruns the command, so its first existing key is used; a pop cannot block again, because one of its keys has elements. Stream reads are never rerun, because their wait holds the resolved ids.</summary>
+    /// <remarks>Rerunning includes the ACL check, because permissions may have changed during the wait.</remarks>
     private bool ServeFrom(BlockedOnKeys blocked, ReadOnlySpan<byte> key)
     {
         if (_engine.Settings.RepliesAsRedis8 && _context.Session.Account is { MayEverything: false }
@@ -256,7 +250,7 @@ internal sealed class CommandRunner
         return true;
     }
 
-    /// <summary>Runs a command inside another one, which then goes on as if nothing had happened.</summary>
+    /// <summary>Runs a command inside another one, and restores the outer command's context afterwards.</summary>
     public void CallNested(ClientSession session, CommandRow row, in Arguments request)
     {
         CommandContext context = _context;
@@ -295,7 +289,7 @@ internal sealed class CommandRunner
         bool isWatched = _engine.Monitors.Any;
         if (isWatched && row.Has(CommandFlags.RunsScript))
         {
-            // Before the commands that it calls; any other is shown when it is done, EXEC behind its transaction.
+            // MONITOR shows a script before the commands that it calls. Other commands are shown when they finish, so EXEC follows its transaction.
             _engine.Monitors.Show(session, row, request, _engine.Server.UnixTimeMicroseconds);
         }
 
@@ -341,7 +335,7 @@ internal sealed class CommandRunner
             TrackReads(session, tracking, row, request);
         }
 
-        // The errors of a transaction's commands are theirs, not those of EXEC.
+        // Errors inside a transaction count against their own commands, not against EXEC.
         bool failed = RecordErrors(reply);
         ObserveLatency(row, nanoseconds);
         if (session.Blocked is BlockedOnKeys wait)
@@ -360,7 +354,7 @@ internal sealed class CommandRunner
         _calls.Ran(session, row, request, cost, failed, context.NowMs);
     }
 
-    /// <summary>Counts the error that the command answered, if it did; returns that.</summary>
+    /// <summary>Counts the command's error reply. Returns whether there was one.</summary>
     private bool RecordErrors(ReplyWriter reply)
     {
         if (reply.ErrorCount == _errorsSeen)
@@ -381,7 +375,7 @@ internal sealed class CommandRunner
     private void ObserveLatency(CommandRow row, long nanoseconds) =>
         _engine.ObserveLatency(row.Has(CommandFlags.Fast) ? LatencyMonitor.FastCommand : LatencyMonitor.Command, nanoseconds, _context.NowMs);
 
-    /// <summary>Remembers the keys that the command has read, for the connection's cache. CLIENT CACHING holds for one command, or for the transaction it stands in.</summary>
+    /// <summary>Records the keys read, for client-side caching. CLIENT CACHING applies to one command, or to the enclosing transaction.</summary>
     private void TrackReads(ClientSession session, SessionTracking tracking, CommandRow row, in Arguments request)
     {
         if (tracking.RemembersReads && row.Has(CommandFlags.ReadOnly) && !row.Has(CommandFlags.RunsScript))

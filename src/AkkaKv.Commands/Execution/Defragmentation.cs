@@ -3,13 +3,8 @@ using AkkaKv.Keyspace;
 
 namespace AkkaKv.Commands.Execution;
 
-/// <summary>
-/// Moves keys together when removals have left so many gaps between them that memory is wasted (<c>activedefrag</c>): in slices of half a millisecond between
-/// commands, as many of them as the waste is worth, and none while there is little.
-/// </summary>
-/// <remarks>
-/// Of 200,000 small keys of which a tenth stays at random, pages of 8.6 times the data stay in use without it, and of 1.3 times with it.
-/// </remarks>
+/// <summary>Compacts key memory when removals have fragmented it (<c>activedefrag</c>). Runs in slices of half a millisecond between commands. The number of slices grows with the waste, and is zero while the waste is small.</summary>
+/// <remarks>If a random tenth of 200,000 small keys remains, the pages in use are 8.6 times the data without defragmentation, and 1.3 times with it.</remarks>
 internal sealed class Defragmentation(CommandEngine engine)
 {
     private const long NanosecondsPerSlice = 500_000;
@@ -21,22 +16,22 @@ internal sealed class Defragmentation(CommandEngine engine)
     private long _startedAt;
     private long _nanosecondsBefore;
 
-    /// <summary>The share of time that is spent on it now, in percent; 0: there is no need.</summary>
+    /// <summary>The percentage of time currently spent on defragmentation; 0 if it is not needed.</summary>
     public int RunningPercent { get; private set; }
 
-    /// <summary>For how long it has been running now, in milliseconds.</summary>
+    /// <summary>The duration of the current defragmentation run, in milliseconds.</summary>
     public long CurrentMs => RunningPercent == 0 ? 0 : (engine.Server.TimestampNanoseconds - _startedAt) / 1_000_000;
 
-    /// <summary>For how long it was running altogether, in milliseconds.</summary>
+    /// <summary>The total duration of all defragmentation runs, in milliseconds.</summary>
     public long TotalMs => (_nanosecondsBefore / 1_000_000) + CurrentMs;
 
     /// <summary>Blocks that were moved.</summary>
     public long Moves => Sum(database => database.CompactionMoves);
 
-    /// <summary>Blocks that were looked at and stayed.</summary>
+    /// <summary>Blocks that were examined but not moved.</summary>
     public long Misses => Sum(database => database.CompactionMisses);
 
-    /// <summary>Looks whether there is need, and begins the work of the time until the next look.</summary>
+    /// <summary>Checks the fragmentation and starts the slices that are due before the next check.</summary>
     public void Cron()
     {
         int effort = Effort();
@@ -52,7 +47,7 @@ internal sealed class Defragmentation(CommandEngine engine)
         Continue();
     }
 
-    /// <summary>One slice, if there is one to be done.</summary>
+    /// <summary>Runs one slice, if any is due.</summary>
     public void Continue()
     {
         if (_slices == 0)
@@ -70,7 +65,7 @@ internal sealed class Defragmentation(CommandEngine engine)
                 _database = (_database + 1) % engine.Store.DatabaseCount;
                 if (_database == 0)
                 {
-                    // One way through everything is done: the next cron looks whether there is still need.
+                    // One full pass is done. The next cron checks whether another is needed.
                     _slices = 0;
                     return;
                 }

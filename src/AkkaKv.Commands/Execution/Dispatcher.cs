@@ -5,7 +5,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Execution;
 
-/// <summary>Decides what happens to a request: finds its command, asks the gates, and rejects it, holds it back, queues it or has it run.</summary>
+/// <summary>Routes a request: finds its command, checks the gates, and then rejects, holds, queues or runs it.</summary>
 internal sealed class Dispatcher(CommandEngine engine, CommandRunner runner)
 {
     private readonly CommandEngine _engine = engine;
@@ -97,7 +97,7 @@ internal sealed class Dispatcher(CommandEngine engine, CommandRunner runner)
         return _runner.Execute(session, row, request, nowMs);
     }
 
-    /// <summary>Between MULTI and EXEC commands are kept for later; false where there is no transaction, or the command is about it.</summary>
+    /// <summary>Queues a command between MULTI and EXEC. False if no transaction is open, or the command controls the transaction.</summary>
     private bool TryQueue(ClientSession session, CommandRow row, in Arguments request)
     {
         if (session.Transaction is not { } transaction || row.Has(CommandFlags.NeverQueued))
@@ -118,10 +118,10 @@ internal sealed class Dispatcher(CommandEngine engine, CommandRunner runner)
         return ExecutionResult.Blocked;
     }
 
-    /// <summary>Executes a request of another client while a script has run for so long that its end cannot be waited for.</summary>
+    /// <summary>Executes another client's request while a script has exceeded the busy threshold.</summary>
     public ExecutionResult DispatchWhileBusy(ClientSession session, in Arguments request, bool isEval)
     {
-        // What is no command is answered as at any other time.
+        // Unknown commands get their usual error, not BUSY.
         CommandRow? row = session.Commands.FindForCall(request) ?? NodeCommands.FindForCall(session, request);
         session.LastCommand = row;
         if (row is null)
@@ -154,7 +154,7 @@ internal sealed class Dispatcher(CommandEngine engine, CommandRunner runner)
         _runner.CallNested(session, row, request);
         if (row.Name == "shutdown" && session.Reply.ErrorCount == errors)
         {
-            // Nothing of what the script has begun is going to be kept.
+            // The server stops without saving, so the script's partial writes are discarded anyway.
             _engine.Scripts.Running.Kill("ERR The server is shutting down");
         }
 

@@ -6,7 +6,7 @@ namespace AkkaKv.Commands.Execution;
 /// <summary>The error replies that many commands share, in Redis 7.0's words, without '-' and line end.</summary>
 public static class ErrorText
 {
-    /// <summary>What messages call a request's container: as it was called, in upper case.</summary>
+    /// <summary>A request's top-level command name for error messages: as the client sent it, in upper case.</summary>
     public static string Container(in Arguments request) => Encoding.Latin1.GetString(request[0]).ToUpperInvariant();
 
     /// <summary>The value's type does not fit the command.</summary>
@@ -15,13 +15,13 @@ public static class ErrorText
     /// <summary>The arguments do not fit together.</summary>
     public static ReadOnlySpan<byte> Syntax => "ERR syntax error"u8;
 
-    /// <summary>An argument or value is no 64-bit integer.</summary>
+    /// <summary>An argument or value is not a 64-bit integer.</summary>
     public static ReadOnlySpan<byte> NotAnInteger => "ERR value is not an integer or out of range"u8;
 
-    /// <summary>An argument is no integer of at least 1 (or 0).</summary>
+    /// <summary>An argument is not an integer of at least 1 (or, for some commands, 0).</summary>
     public static ReadOnlySpan<byte> NotPositive => "ERR value is out of range, must be positive"u8;
 
-    /// <summary>An argument or value is no floating-point number.</summary>
+    /// <summary>An argument or value is not a floating-point number.</summary>
     public static ReadOnlySpan<byte> NotAFloat => "ERR value is not a valid float"u8;
 
     /// <summary>The key must exist.</summary>
@@ -33,7 +33,7 @@ public static class ErrorText
     /// <summary>The result would be longer than proto-max-bulk-len.</summary>
     public static ReadOnlySpan<byte> StringTooLong => "ERR string exceeds maximum allowed size (proto-max-bulk-len)"u8;
 
-    /// <summary>Nobody has logged in.</summary>
+    /// <summary>The client has not authenticated.</summary>
     public static ReadOnlySpan<byte> NoAuth => "NOAUTH Authentication required."u8;
 
     /// <summary>The password is wrong.</summary>
@@ -42,26 +42,27 @@ public static class ErrorText
     /// <summary>A write on a replica.</summary>
     public static ReadOnlySpan<byte> ReadOnly => "READONLY You can't write against a read only replica."u8;
 
-    /// <summary>A master without a lease. The code makes clients look for the master again.</summary>
+    /// <summary>A master without a lease. The READONLY prefix makes clients look for the master again.</summary>
     public static ReadOnlySpan<byte> Fenced => "READONLY This master has no lease from a majority of the sentinels; another node may be the master."u8;
 
     /// <summary>DEBUG, where enable-debug-command does not allow it.</summary>
     public static ReadOnlySpan<byte> DebugNotAllowed =>
         "ERR DEBUG command not allowed. If the enable-debug-command option is set to \"local\", you can run it from a local connection, otherwise you need to set this option in the configuration file, and then restart the server."u8;
 
-    /// <summary>Too few replicas listen.</summary>
+    /// <summary>Fewer replicas are connected and current than min-replicas-to-write requires.</summary>
     public static ReadOnlySpan<byte> NoReplicas => "NOREPLICAS Not enough good replicas to write."u8;
 
     /// <summary>The replica's link is down and stale data is not wanted.</summary>
     public static ReadOnlySpan<byte> MasterDown => "MASTERDOWN Link with MASTER is down and replica-serve-stale-data is set to 'no'."u8;
 
-    /// <summary>A command that administers a server, in the stream of a master.</summary>
+    /// <summary>An administrative command arrived in the replication stream.</summary>
     public static ReadOnlySpan<byte> NotFromMaster => "ERR a master's stream cannot administer its replicas"u8;
 
-    /// <summary>A data set is being loaded.</summary>
+    /// <summary>Writes are refused because saving the RDB file fails.</summary>
     public static ReadOnlySpan<byte> SavingFails =>
         "MISCONF Redis is configured to save RDB snapshots, but it's currently unable to persist to disk. Commands that may modify the data set are disabled, because this instance is configured to report errors during writes if RDB snapshotting fails (stop-writes-on-bgsave-error option). Please check the Redis logs for details about the RDB error."u8;
 
+    /// <summary>A data set is being loaded.</summary>
     public static ReadOnlySpan<byte> Loading => "LOADING Redis is loading the dataset in memory"u8;
 
     /// <summary>maxmemory is reached.</summary>
@@ -73,7 +74,7 @@ public static class ErrorText
     /// <summary>EXEC after a command could not be queued.</summary>
     public static ReadOnlySpan<byte> ExecAbort => "EXECABORT Transaction discarded because of previous errors."u8;
 
-    /// <summary>A script has run for a long time, and the command has to wait for its end.</summary>
+    /// <summary>A long-running script blocks the server.</summary>
     public static ReadOnlySpan<byte> BusyWith(bool isEval) => isEval
         ? "BUSY Redis is busy running a script. You can only call SCRIPT KILL or SHUTDOWN NOSAVE."u8
         : "BUSY Redis is busy running a script. You can only call FUNCTION KILL or SHUTDOWN NOSAVE."u8;
@@ -81,10 +82,10 @@ public static class ErrorText
     /// <summary>The command cannot be queued.</summary>
     public static ReadOnlySpan<byte> NotInTransaction => "ERR Command not allowed inside a transaction"u8;
 
-    /// <summary>How many bytes of a name, or of all arguments, an answer repeats.</summary>
+    /// <summary>The maximum number of bytes of a name, or of all arguments, that an error quotes.</summary>
     public const int ShownMax = 128;
 
-    /// <summary>The first bytes of a name as answers repeat it, up to a zero byte: there Redis's text ends.</summary>
+    /// <summary>A name as errors quote it: truncated, and cut at a zero byte as in Redis.</summary>
     public static string Shown(ReadOnlySpan<byte> name, int max = ShownMax)
     {
         int end = name.IndexOf((byte)0);

@@ -4,16 +4,13 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Commands.Execution;
 
-/// <summary>
-/// Removes what has expired, on a master: on access, and bit by bit in the background. The removal is propagated as DEL, so replicas follow the
-/// master's clock and not their own.
-/// </summary>
+/// <summary>Removes expired keys on a master: on access, and incrementally in the background. Each removal is propagated as DEL, so replicas follow the master's clock, not their own.</summary>
 public sealed class ExpiryPolicy
 {
-    /// <summary>How many expired keys are removed before somebody looks at the clock: some tens of microseconds of work.</summary>
+    /// <summary>How many expired keys are removed between clock reads: some tens of microseconds of work.</summary>
     private const int KeysPerRound = 32;
 
-    /// <summary>How many places of the expiry index are searched for deferred keys in about the same time.</summary>
+    /// <summary>How many entries of the expiry index are searched for deferred keys between clock reads.</summary>
     private const int PlacesPerRound = 1024;
 
     private readonly CommandEngine _engine;
@@ -31,7 +28,7 @@ public sealed class ExpiryPolicy
     /// <summary>Removal of fields that have expired.</summary>
     internal FieldExpiry Fields { get; }
 
-    /// <summary>Removal of what the clients of a writable replica have written.</summary>
+    /// <summary>Expires the keys that clients wrote on a writable replica.</summary>
     internal ReplicaExpiry OfReplica { get; }
 
     /// <summary>
@@ -54,10 +51,10 @@ public sealed class ExpiryPolicy
         return cluster.Owns(slot) && !cluster.Holds(slot);
     }
 
-    /// <summary>Slots have changed hands, or have stayed: keys whose expiry was deferred are considered again.</summary>
+    /// <summary>Reconsiders keys whose expiry was deferred, after a slot move has completed or been aborted.</summary>
     internal void ResumeDeferred() => _isResuming = true;
 
-    /// <summary>Removes an expired key, tells replicas, watchers and listeners.</summary>
+    /// <summary>Removes an expired key and notifies replicas, watchers and subscribers.</summary>
     internal void Remove(Database database, ReadOnlySpan<byte> key)
     {
         // The span may lie in the entry that is about to be freed.
@@ -75,10 +72,7 @@ public sealed class ExpiryPolicy
         }
     }
 
-    /// <summary>
-    /// Removes some of the keys, or some fields of a hash, that have expired and that nobody reads. Each goes out as a command of its own: nothing ties them together. Returns false if there
-    /// was none, or this server leaves it to others.
-    /// </summary>
+    /// <summary>Removes a few expired keys, or expired fields of one hash, in the background. Each removal is propagated as a separate command. Returns false if there was none, or if another server decides expiry.</summary>
     internal bool RemoveSome(long nowMs)
     {
         if (!_engine.Settings.ActiveExpire || _engine.Settings.ImportMode)
@@ -91,7 +85,7 @@ public sealed class ExpiryPolicy
             return _engine.Replication.IsReplica && _engine.Server.Loading is null && OfReplica.RemoveNext(nowMs);
         }
 
-        // Nothing is deferred meanwhile, so this ends.
+        // No key is deferred while resuming, so resuming terminates.
         if (_isResuming && ResumeSome())
         {
             return true;
@@ -118,7 +112,7 @@ public sealed class ExpiryPolicy
         return false;
     }
 
-    /// <summary>For how long the key or field that expired first of all that are still there should have been gone, in milliseconds; 0 if there is none.</summary>
+    /// <summary>How overdue the oldest expired key or field still in memory is, in milliseconds; 0 if there is none.</summary>
     internal long LatenessMs(long nowMs)
     {
         long first = nowMs;
@@ -132,7 +126,7 @@ public sealed class ExpiryPolicy
         return nowMs - first;
     }
 
-    /// <summary>The share of keys past their expiry that are still there, in percent of all keys with one: an estimate from a few of each database.</summary>
+    /// <summary>The percentage of keys with an expiry that have expired but are still in memory, estimated from a sample of each database.</summary>
     internal double EstimateStalePercent(long nowMs)
     {
         const int samplesPerDatabase = 20;

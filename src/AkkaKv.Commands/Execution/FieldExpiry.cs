@@ -5,13 +5,10 @@ using AkkaKv.Keyspace.Values.Hashes;
 
 namespace AkkaKv.Commands.Execution;
 
-/// <summary>
-/// Removes fields of hashes that have expired, on a master: some when their hash is accessed, the others bit by bit in the background. The removal is propagated as HDEL. What is still
-/// there is seen by nobody.
-/// </summary>
+/// <summary>Removes expired hash fields on a master: some when the hash is accessed, the rest incrementally in the background. Removals are propagated as HDEL. Expired fields not yet removed are hidden from clients.</summary>
 internal sealed class FieldExpiry(CommandEngine engine)
 {
-    /// <summary>How many fields are removed in one go, so that a go stays far below a millisecond.</summary>
+    /// <summary>The maximum number of fields removed per step, which keeps a step well under a millisecond.</summary>
     private const int FieldsPerRound = 200;
 
     private readonly KeyBuffer _key = new();
@@ -26,7 +23,7 @@ internal sealed class FieldExpiry(CommandEngine engine)
         return database.Find(name);
     }
 
-    /// <summary>Removes one field, if it has expired; the hash, if it was the last one.</summary>
+    /// <summary>Removes one field if it has expired, and the hash too if that was its last field.</summary>
     public void Remove(Database database, ReadOnlySpan<byte> key, ReadOnlySpan<byte> field, long nowMs)
     {
         Entry entry = database.Find(key);
@@ -44,7 +41,7 @@ internal sealed class FieldExpiry(CommandEngine engine)
         End(database, key, 1, WantsNames ? [field.ToArray()] : null, isEmptied: hash.View.Count == 0);
     }
 
-    /// <summary>Removes expired fields that nobody asks for, of the hash whose turn it is; they go out as one command. Returns false if there is none.</summary>
+    /// <summary>Removes expired fields from the hash with the earliest field expiry, propagated as one command. Returns false if there are none.</summary>
     public bool RemoveFromNextHash(Database database, long nowMs)
     {
         if (database.ExpiringHashCount == 0 || nowMs <= database.NextFieldExpiryMs)

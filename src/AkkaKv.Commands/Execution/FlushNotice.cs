@@ -5,7 +5,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Execution;
 
-/// <summary>Records who has sent a FLUSHALL or FLUSHDB and when, in the log and for backups in the replication stream.</summary>
+/// <summary>Records the sender and time of a FLUSHALL or FLUSHDB in the log and, for backups, in the replication stream.</summary>
 /// <remarks>The mark is a capability (<c>REPLCONF capa "flush TIME CLIENT"</c>), which Redis and earlier releases ignore. The append-only file does not get it.</remarks>
 internal static class FlushNotice
 {

@@ -3,19 +3,14 @@ using AkkaKv.Commands.Table;
 
 namespace AkkaKv.Commands.Execution;
 
-/// <summary>
-/// The clients of a server that stops being a master. They came for the master, and most libraries look for another one only when their connection ends; so it does, whoever ordered the change, as
-/// under Redis Sentinel, which sends CLIENT KILL for that.
-/// </summary>
-/// <remarks>
-/// Clients of a cluster are sent on by MOVED, and would lose a request with their connection. Theirs ends only when the news are old: one that has found the shard through the sentinels needs that.
-/// </remarks>
+/// <summary>Disconnects the clients of a demoted master, because most libraries look for the new master only when their connection closes. Redis Sentinel sends CLIENT KILL for this; here it happens on every demotion.</summary>
+/// <remarks>Cluster clients are redirected by MOVED, and would lose a request with their connection. They are disconnected only after a grace period, which clients that found the shard through the sentinels need.</remarks>
 internal sealed class FormerClients(CommandEngine engine)
 {
-    /// <summary>How long somebody may still be told that this server is the master, in milliseconds.</summary>
+    /// <summary>How long after a demotion clients may still be directed to this server, in milliseconds.</summary>
     private const long OldNewsMs = 5_000;
 
-    /// <summary>A client that has asked nothing for so long, in milliseconds, is between two requests.</summary>
+    /// <summary>A client that has been silent for this many milliseconds has no request in flight.</summary>
     private const long IdleMs = 100;
 
     private bool _hasFormer;
@@ -25,13 +20,13 @@ internal sealed class FormerClients(CommandEngine engine)
     private long _looksUntilMs;
     private long _lookedAtMs;
 
-    /// <summary>Whose command changes the role just now: it is answered.</summary>
+    /// <summary>The client whose command is changing the role. It stays connected to get its reply.</summary>
     public ClientSession? Ordering { get; set; }
 
-    /// <summary>The role may have changed; called outside of any command.</summary>
+    /// <summary>Checks for a role change. Called outside of any command.</summary>
     public void Look(long nowMs)
     {
-        // While a failover is under way the role may come back.
+        // A failover in progress may still be aborted, leaving this node the master.
         if (engine.Replication.IsReplica && engine.Replication.IsFailingOver)
         {
             _handsOver = true;
@@ -63,7 +58,7 @@ internal sealed class FormerClients(CommandEngine engine)
         Ordering = null;
     }
 
-    /// <summary>A client that comes back faster than the news of the change finds this server once more. Its writes are refused, and it would stay.</summary>
+    /// <summary>Disconnects clients that reconnected here before they learned of the new master. Otherwise they would stay, with every write refused.</summary>
     public void Cron(long nowMs)
     {
         engine.LateRequests.Cron(nowMs);
@@ -79,13 +74,11 @@ internal sealed class FormerClients(CommandEngine engine)
         }
     }
 
-    /// <summary>Whether a client has come since this server became the master, leaves by itself since it is none, or is told the way by MOVED.</summary>
+    /// <summary>Whether a client needs no CLIENT KILL to learn the role: it connected after the promotion, is already being disconnected, or is redirected by MOVED.</summary>
     public bool KnowsRole(ClientSession session) => session.IsFormer || (engine.Cluster is not null && session.Kind == SessionKind.Normal)
         || session.Blocked is BlockedBySuccessor || (_wasMaster && !engine.Replication.IsReplica && session.CreatedAtMs >= _changedAtMs);
 
-    /// <summary>
-    /// The time since which a client must have been silent to count as idle. It must look idle twice: after a stall of this process every client seems idle, while its request waits in the socket.
-    /// </summary>
+    /// <summary>The time since which a client must have been silent to count as idle. It must be idle at two checks: after a process stall every client seems idle, while its request waits in the socket.</summary>
     private long TakeIdleLimit(long nowMs)
     {
         if (nowMs - _lookedAtMs < IdleMs / 2)
@@ -109,10 +102,7 @@ internal sealed class FormerClients(CommandEngine engine)
         }
     }
 
-    /// <summary>
-    /// Whether the client goes on through this server until it is idle: if its connection ended at once, a request might be on its way. What was held back for the time of the change is executed anew, and so goes to
-    /// the successor.
-    /// </summary>
+    /// <summary>Keeps a client connected until it is idle, if possible, because closing at once could lose a request in flight. Requests held during the handover are rerun, and so are forwarded to the new master.</summary>
     private bool TryKeep(ClientSession session)
     {
         if (engine.Cluster is null

@@ -11,10 +11,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Execution;
 
-/// <summary>
-/// The ladder that every command climbs before it runs, in the order of processCommand in Redis 7.0's server.c. A gate reads the command's flags and
-/// the state of session and server, and nothing else; each answers with one well-known error.
-/// </summary>
+/// <summary>The checks that every command passes before it runs, in the order of processCommand in Redis 7.0's server.c. Each check (gate) reads only the command's flags and the session and server state, and fails with one well-known error.</summary>
 internal sealed class Gates
 {
     private const int HugeRequest = 1024 * 1024;
@@ -36,7 +33,7 @@ internal sealed class Gates
         _slots = new SlotCheck(engine);
     }
 
-    /// <summary>The error of the first closed gate; empty when all are open.</summary>
+    /// <summary>The error of the first check that fails; empty if all pass.</summary>
     public ReadOnlySpan<byte> FirstClosed(ClientSession session, CommandRow row, in Arguments request, long nowMs)
     {
         ServerSettings settings = _engine.Settings;
@@ -46,7 +43,7 @@ internal sealed class Gates
             return ErrorText.DebugNotAllowed;
         }
 
-        // EXEC stands for what it will run.
+        // EXEC is checked with the flags of its queued commands.
         CommandFlags any = FlagsOf(row, request);
         CommandFlags common = any;
         if (row.Has(CommandFlags.NeverQueued) && session.Transaction is { Commands.Count: > 0 } transaction && row == _engine.ExecRow)
@@ -86,7 +83,7 @@ internal sealed class Gates
             return Encoding.UTF8.GetBytes(master);
         }
 
-        // Any command may find memory short and evict; a transaction's queue takes memory too.
+        // Any command may trigger eviction. Queueing in a transaction takes memory too.
         if (settings.MaxMemory > 0 && !_engine.MemoryLimit.Keep(nowMs, session.Output.Length) && !fromMaster
             && ((any & CommandFlags.DenyOom) != 0 || (session.Transaction is not null && !row.Has(CommandFlags.NeverQueued)))
             && !ImportMarks.PassesMemoryLimit(session, row, request))
@@ -99,7 +96,7 @@ internal sealed class Gates
             return Encoding.UTF8.GetBytes(failure);
         }
 
-        // What the system will not give is refused before the command has begun to change anything.
+        // If the operating system would refuse the memory, reject the command before it changes anything.
         if ((any & CommandFlags.DenyOom) != 0
             && (_engine.Store.IsShortOfMemory || (request.RawLength >= HugeRequest && !_engine.Store.CanTake(request.RawLength))))
         {
@@ -141,7 +138,7 @@ internal sealed class Gates
         {
             if (replication.IsReplica)
             {
-                // While a failover is under way the role may come back, and writes wait for that.
+                // A failover in progress may still be aborted, so writes wait for its outcome.
                 if (settings.ReplicaReadOnly && !replication.IsFailingOver && !_engine.LateRequests.Takes(session, row))
                 {
                     session.WantedMaster = true;
@@ -185,7 +182,7 @@ internal sealed class Gates
         return default;
     }
 
-    /// <summary>The gates at the ladder's foot, which ask who the client is and not how the server does: they stand even while a script keeps everybody waiting.</summary>
+    /// <summary>The authentication, transaction and ACL checks. They depend only on the client, so they apply even while a script blocks the server.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public ReadOnlySpan<byte> FirstClosedToUser(ClientSession session, CommandRow row, in Arguments request)
     {
@@ -200,7 +197,7 @@ internal sealed class Gates
             return ErrorText.NotInTransaction;
         }
 
-        // The check of a user who may do everything is this comparison.
+        // For a user with all permissions, this comparison is the whole ACL check.
         if (session.Account is { MayEverything: false } && !fromMaster)
         {
             AclDenial denial = _engine.FirstDenial(session, row, request, session.Transaction is null ? AclOrigin.TopLevel : AclOrigin.Transaction);
@@ -213,19 +210,14 @@ internal sealed class Gates
         return default;
     }
 
-    /// <summary>
-    /// Masters propagate writes. SHUTDOWN, REPLICAOF, DEBUG and their like in a stream come from somebody who is no master, or from one that is beside itself; REPLCONF is how the
-    /// stream asks for confirmations. Redis and Valkey also tell their replicas of slot migrations, which is ignored.
-    /// </summary>
+    /// <summary>Whether a command is administrative and so not allowed in the replication stream. SHUTDOWN, REPLICAOF or DEBUG there come from an impostor or a faulty master. REPLCONF is allowed because it requests confirmations, and so are the slot migration commands of Redis and Valkey, which are ignored.</summary>
     private static bool IsAdministration(CommandRow row) => row.Has(CommandFlags.Admin) && !row.Has(CommandFlags.Write) && row.Name is not ("replconf" or "syncslots" or "setslot");
 
-    /// <summary>
-    /// What the client of a router gets from a master only: all but what is about its connection. Between a change of roles and the router's news of it, reads would be old and messages reach nobody.
-    /// </summary>
+    /// <summary>Whether a routed command must run on a master; only connection-level commands need not. Until the router learns of a role change, a replica would serve stale reads and publish to no subscribers.</summary>
     private bool IsForMaster(CommandRow row) =>
         row == _engine.ExecRow || row.Name is "wait" or "waitaof" || ((row.AllCategories & (AclCategories.Connection | AclCategories.Transaction)) == 0 && !row.Has(CommandFlags.SubscribedContext));
 
-    /// <summary>The error that sends a client with CLIENT CAPA redirect to the master; null if this server answers. During a failover the role may come back, so commands wait.</summary>
+    /// <summary>The REDIRECT error for a client with CLIENT CAPA redirect; null if this server answers. During a failover commands wait instead, because it may be aborted.</summary>
     private string? MasterFor(ClientSession session, CommandFlags flags)
     {
         IReplicationControl replication = _engine.Replication;
@@ -236,7 +228,7 @@ internal sealed class Gates
             : null;
     }
 
-    /// <summary>A command that runs a script may do what the script says that it does.</summary>
+    /// <summary>The effective flags of a request. A command that runs a script takes them from the script's declared flags.</summary>
     public CommandFlags FlagsOf(CommandRow row, in Arguments request) =>
         row.Has(CommandFlags.RunsScript) ? _engine.Scripts.FlagsOf(row, request) : row.FlagsAt(_engine.Settings.RedisVersion);
 
@@ -262,12 +254,12 @@ internal sealed class Gates
         _engine.Cluster is { HoldsAny: true } cluster && session is { Kind: SessionKind.Normal, Import: null }
         && _slots.IsHeld(cluster, session, row, request, FlagsWithTransaction(session, row, request));
 
-    /// <summary>Whether the present master has to execute the command: it writes, or its client reads what it takes for the master's data. A transaction goes there as a whole, with its EXEC.</summary>
+    /// <summary>Whether the command must be forwarded to the new master: it writes, or its client expects to read the master's data. A transaction is forwarded whole at EXEC.</summary>
     public bool IsForSuccessor(ClientSession session, CommandRow row, in Arguments request) =>
         session is { Kind: SessionKind.Normal, Import: null } && _engine.Replication.IsReplica && _engine.Settings.ReplicaReadOnly && (session.Transaction is null || row == _engine.ExecRow)
         && (session.IsFormer ? row.IsAboutData : (FlagsWithTransaction(session, row, request) & CommandFlags.Write) != 0);
 
-    /// <summary>What a router's client changes by it all nodes of the shard have, so it waits as a write does.</summary>
+    /// <summary>Whether the command is replicated to the whole shard when sent through a router. It is then held like a write.</summary>
     private bool IsForShard(CommandRow row) => _engine.ShardSettings.Has(row) || _engine.Scripts.Shared.Has(row);
 
     private bool MayChange(ClientSession session, CommandRow row, in Arguments request)

@@ -33,7 +33,7 @@ internal static class HandlerGuard
         }
         catch
         {
-            // A defect of ours. Its client will be disconnected; others must get neither half a command nor a stream without what it may have done.
+            // An internal error. The client will be disconnected; replicas must get neither a partial command nor a stream that lacks its effects.
             if (engine.Propagation.Abandon() || MayHaveChanged(engine, context, row, usedBefore))
             {
                 engine.Replication.Diverged();
@@ -43,10 +43,7 @@ internal static class HandlerGuard
         }
     }
 
-    /// <summary>
-    /// Whether a command that got no memory may have changed something before. One with as few arguments as it can have adds one element, which is stored or
-    /// not; one with more may have stored some of them. A replica must execute whatever its master did.
-    /// </summary>
+    /// <summary>Whether a command that ran out of memory may already have changed data. With its minimum number of arguments it adds one element, atomically; with more it may have stored some of them. On a replica, any failed command from the master counts.</summary>
     private static bool MayHaveChanged(CommandEngine engine, CommandContext context, CommandRow row, long usedBefore) =>
         row.Has(CommandFlags.Write)
         && (context.Changes > 0
@@ -54,7 +51,7 @@ internal static class HandlerGuard
             || context.Args.Count > Math.Abs(row.Arity)
             || engine.Store.UsedMemory != usedBefore);
 
-    /// <summary>A command creates a value before it fills it: one that got no memory for its first element must not leave an empty one.</summary>
+    /// <summary>Removes values that a command created but could not fill because it ran out of memory.</summary>
     private static void RemoveEmptyValues(CommandContext context, CommandRow row)
     {
         var keys = new List<(int Position, KeySpec Spec)>();
@@ -67,7 +64,7 @@ internal static class HandlerGuard
                 context.Database.Remove(context.Args[position]);
             }
 
-            // The command may have stored a part of its fields without saying so.
+            // The command may have stored some fields without signalling the change.
             context.Engine.Indexes.Updates.Note(context.Args[position]);
         }
     }

@@ -3,14 +3,12 @@ using AkkaKv.Commands.Sessions;
 
 namespace AkkaKv.Commands.Execution;
 
-/// <summary>The work that the host has the engine do between requests: regularly, at the end of each turn, and in the extra turns that the engine asks for.</summary>
+/// <summary>The engine's work between requests. The host calls it periodically, at the end of each turn, and in extra turns that the engine requests.</summary>
 public sealed class Housekeeping(CommandEngine engine)
 {
     private bool _turnRequested;
 
-    /// <summary>
-    /// What has to be done regularly, about ten times a second: removes expired keys, ends pauses and waits whose time is over, closes idle clients, measures rates.
-    /// </summary>
+    /// <summary>Periodic work, about ten times a second: removes expired keys, times out pauses and blocked commands, closes idle clients and samples rates.</summary>
     public void Cron(long nowMs)
     {
         if (!engine.Settings.PausesCron)
@@ -26,9 +24,7 @@ public sealed class Housekeeping(CommandEngine engine)
         engine.Waiting.ResumeReady(nowMs);
     }
 
-    /// <summary>
-    /// The wall clock was set, forwards or backwards: what waits for a time to pass, and not for a date, goes on as if it had not been. Keys expire by the new time.
-    /// </summary>
+    /// <summary>Adjusts timeouts after the wall clock jumped forwards or backwards, so that their remaining durations are unchanged. Keys expire by the new time.</summary>
     public void ClockWasSet(long byMs)
     {
         engine.Waiting.ClockWasSet(byMs);
@@ -40,7 +36,7 @@ public sealed class Housekeeping(CommandEngine engine)
         }
     }
 
-    /// <summary>Carries on with work that was left over so that nobody had to wait for it; the engine asks for it by <see cref="IServerControl.RequestTurn"/>.</summary>
+    /// <summary>Continues background work that was cut short to keep latency low. The engine requests this call through <see cref="IServerControl.RequestTurn"/>.</summary>
     public void ContinueWork(long nowMs)
     {
         _turnRequested = false;
@@ -49,9 +45,7 @@ public sealed class Housekeeping(CommandEngine engine)
         engine.Defragmentation.Continue();
     }
 
-    /// <summary>
-    /// To be called between requests, at the end of each turn of the host's: does a little of the work that must keep pace with the requests, if there is some and its share of the time allows.
-    /// </summary>
+    /// <summary>Call at the end of each host turn. Does a little background work if any is pending and its time budget allows.</summary>
     public void EndTurn(long nowMs)
     {
         engine.ClientEviction.Keep();
@@ -61,7 +55,7 @@ public sealed class Housekeeping(CommandEngine engine)
         }
     }
 
-    /// <summary>Work is left over: the host shall call <see cref="ContinueWork"/>, once for all who ask.</summary>
+    /// <summary>Asks the host to call <see cref="ContinueWork"/>. Repeated requests result in one call.</summary>
     internal void RequestTurn()
     {
         if (!_turnRequested)

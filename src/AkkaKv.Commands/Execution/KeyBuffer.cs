@@ -1,6 +1,6 @@
 namespace AkkaKv.Commands.Execution;
 
-/// <summary>Holds the name of a key while the entry is changed or freed in which it was found.</summary>
+/// <summary>Holds a copy of a key's name while its entry is changed or freed.</summary>
 internal sealed class KeyBuffer
 {
     private const int UsualSize = 256;

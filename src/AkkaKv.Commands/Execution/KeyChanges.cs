@@ -10,7 +10,7 @@ public sealed class KeyChanges(CommandEngine engine)
     /// <summary>Whether <see cref="AnnounceOverwrite"/> may publish something, so that a command must know what it replaces.</summary>
     internal bool AnnouncesOverwrites => (engine.Settings.NotifyKeyspaceEvents & (KeyspaceEvents.Overwritten | KeyspaceEvents.TypeChanged)) != 0;
 
-    /// <summary>A key was changed or removed, by a connection's command or (null) by expiry or eviction: whoever watches, awaits or caches it must know.</summary>
+    /// <summary>Notifies watchers, blocked clients and caches that a key was changed or removed. The session is null for expiry and eviction.</summary>
     internal void KeyChanged(ClientSession? by, Database database, ReadOnlySpan<byte> key)
     {
         engine.WatchedKeys.Touch(database, key);
@@ -30,13 +30,13 @@ public sealed class KeyChanges(CommandEngine engine)
             }
         }
 
-        // A key that is on its way from another shard has not changed for any client.
+        // A key that is being imported from another shard is invisible, so no cache needs invalidating.
         if (engine.Tracking.ClientCount > 0 && engine.IsForeign(key))
         {
             return;
         }
 
-        // What a script changes, its caller has changed.
+        // A script's changes are attributed to its caller.
         engine.Tracking.Invalidate(by is null ? null : engine.Scripts.Running.Caller ?? by, key);
     }
 
@@ -49,7 +49,7 @@ public sealed class KeyChanges(CommandEngine engine)
         engine.Indexes.AllKeysChanged(database);
     }
 
-    /// <summary>notify-keyspace-events may have changed: whether keys are announced that come into being, or that a STORE command replaces.</summary>
+    /// <summary>Applies notify-keyspace-events: turns on or off the events for new keys and for keys replaced by a STORE command.</summary>
     internal void WatchNewKeys()
     {
         bool isWanted = (engine.Settings.NotifyKeyspaceEvents & KeyspaceEvents.NewKey) != 0;
@@ -69,7 +69,7 @@ public sealed class KeyChanges(CommandEngine engine)
         }
     }
 
-    /// <summary>Publishes <c>overwritten</c> and <c>type_changed</c> for a key that has just got a whole new value in the place of one of type <paramref name="before"/>.</summary>
+    /// <summary>Publishes <c>overwritten</c> and <c>type_changed</c> for a key whose value, of type <paramref name="before"/>, was just replaced.</summary>
     internal void AnnounceOverwrite(Database database, ReadOnlySpan<byte> key, DataType before)
     {
         KeyspaceEvents wanted = engine.Settings.NotifyKeyspaceEvents;
@@ -86,7 +86,7 @@ public sealed class KeyChanges(CommandEngine engine)
 
     private void AnnounceNewKey(Database database, ReadOnlySpan<byte> key) => engine.PubSub.PublishKeyspaceEvent(engine.Settings.NotifyKeyspaceEvents, "new"u8, key, database.Index);
 
-    /// <summary>Empties the data set, outside of any command: before a full copy from the master is loaded.</summary>
+    /// <summary>Reports that the whole data set is about to be replaced by a full resynchronisation. Called outside of any command.</summary>
     public void DataReplaced(long nowMs)
     {
         for (int i = 0; i < engine.Store.DatabaseCount; i++)
@@ -100,7 +100,7 @@ public sealed class KeyChanges(CommandEngine engine)
         engine.Tracking.InvalidateAll();
     }
 
-    /// <summary>The full copy is there: sessions that wait for one of its keys get it.</summary>
+    /// <summary>Serves sessions blocked on keys after a full resynchronisation has been loaded.</summary>
     public void DataLoaded(long nowMs)
     {
         for (int i = 0; i < engine.Store.DatabaseCount; i++)

@@ -3,16 +3,16 @@ using AkkaKv.Persistence.Rdb;
 
 namespace AkkaKv.Commands.Execution;
 
-/// <summary>What the access clocks of keys mean under a policy at a moment, as RDBs tell it.</summary>
+/// <summary>Converts between the access clocks of keys and the idle time or frequency stored in an RDB file, for one policy and instant.</summary>
 /// <param name="Policy"><c>maxmemory-policy</c>.</param>
 /// <param name="DecayMinutes"><c>lfu-decay-time</c>.</param>
 /// <param name="NowMs">Unix milliseconds.</param>
 public sealed record KeyUse(EvictionPolicy Policy, int DecayMinutes, long NowMs) : IKeyUse
 {
-    /// <summary>Keys are used while a file is written, which seems to be long ago on a clock that wraps.</summary>
+    /// <summary>A key used during a save has a clock ahead of the save's start, which looks almost a full wrap-around old. Idle times within this margin count as 0.</summary>
     private const long LongestSaveSeconds = 24 * 3600;
 
-    /// <summary>The clock of a key of whose use nothing is known.</summary>
+    /// <summary>The access clock for a key without usage information.</summary>
     public uint NewClock => Policy.CountsUses ? UseCounter.New(NowMs) : AccessClock.At(NowMs);
 
     /// <inheritdoc/>
@@ -36,10 +36,8 @@ public sealed record KeyUse(EvictionPolicy Policy, int DecayMinutes, long NowMs)
         return facts.IdleSeconds >= 0;
     }
 
-    /// <summary>
-    /// The clock here of a key that comes from another node. That node's time may be ahead, which would look like a whole turn of the clock and make the key the first victim.
-    /// </summary>
-    /// <param name="accessClock">The key's clock there.</param>
+    /// <summary>Converts the access clock of a key from another node. That node's time may be ahead, which would look like a full wrap-around and make the key the first to be evicted.</summary>
+    /// <param name="accessClock">The key's access clock on the other node.</param>
     /// <param name="countsUses">Whether that node's policy is LFU.</param>
     internal uint Adopt(uint accessClock, bool countsUses)
     {

@@ -2,26 +2,17 @@ using AkkaKv.Keyspace;
 
 namespace AkkaKv.Commands.Execution;
 
-/// <summary>
-/// How a command that waits for keys (BLPOP, BZPOPMIN, XREAD) goes on. A handler that finds nothing calls
-/// <see cref="KeyWaiting.TryWaitForKeys"/> with one of these; it may be one object for all, or hold what the handler has found out (the last id of a stream).
-/// </summary>
-/// <remarks>
-/// In all methods the context is that of the waiting session: its request in <see cref="CommandContext.Args"/>, its row, its reply, and the database that it waits in.
-/// What is changed is propagated only as <see cref="CommandContext.PropagateInstead(int)"/> says, behind the command that made the key ready.
-/// </remarks>
+/// <summary>How a command blocked on keys (BLPOP, BZPOPMIN, XREAD) resumes. A handler that finds no data passes one to <see cref="KeyWaiting.TryWaitForKeys"/>. It may be a shared instance, or hold per-request state such as a stream's last id.</summary>
+/// <remarks>Every method gets the blocked session's context: its request in <see cref="CommandContext.Args"/>, its row, its reply and its database. Changes are propagated only through <see cref="CommandContext.PropagateInstead(int)"/>, after the command that made the key ready.</remarks>
 public abstract class KeyWait
 {
     /// <summary>The type of value that is waited for.</summary>
     public abstract DataType Type { get; }
 
-    /// <summary>Whether <see cref="Lose"/> wants to hear of keys that no longer hold that type.</summary>
+    /// <summary>Whether <see cref="Lose"/> is called for keys that no longer hold the awaited type.</summary>
     public virtual bool HearsOfLoss => false;
 
-    /// <summary>
-    /// <paramref name="key"/>, one of those that are waited for, holds a value of <see cref="Type"/>. Answers from this key alone, as Redis 7.0 does, and returns true;
-    /// or returns false, has written no reply, and waits on.
-    /// </summary>
+    /// <summary>Called when the awaited <paramref name="key"/> holds a value of <see cref="Type"/>. Either replies from this key alone, as Redis 7.0 does, and returns true; or writes nothing and returns false to keep waiting.</summary>
     public abstract bool Serve(CommandContext context, ReadOnlySpan<byte> key);
 
     /// <summary>

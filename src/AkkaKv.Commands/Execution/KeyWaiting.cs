@@ -4,20 +4,17 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Execution;
 
-/// <summary>What handlers of commands that wait for keys need. See <see cref="KeyWait"/>.</summary>
+/// <summary>Helpers for handlers of commands that block on keys. See <see cref="KeyWait"/>.</summary>
 public static class KeyWaiting
 {
-    // More seconds than this are not read as an integer first: they may overflow.
+    // Timeouts with more digits than this skip the integer fast path, because they may overflow.
     private const int PlainDigitsMax = 12;
 
-    /// <summary>
-    /// Lets the session wait until one of the keys at arguments <paramref name="firstKey"/> and following holds something for <paramref name="wait"/>; the handler
-    /// writes nothing then. False where nothing may wait (inside a transaction or a script, on the link from a master): the handler answers at once that there is nothing.
-    /// </summary>
+    /// <summary>Blocks the session until one of the keys starting at argument <paramref name="firstKey"/> has data for <paramref name="wait"/>; the handler then writes no reply. Returns false where blocking is not allowed (in a transaction or script, or on the link from a master); the handler then sends its empty reply.</summary>
     /// <param name="context">The command that found nothing.</param>
-    /// <param name="wait">How it goes on.</param>
+    /// <param name="wait">How the command resumes.</param>
     /// <param name="firstKey">The argument that is the first key.</param>
-    /// <param name="keyCount">How many keys; the same one may stand there twice.</param>
+    /// <param name="keyCount">The number of keys; duplicates are allowed.</param>
     /// <param name="deadlineMs">When waiting ends, Unix milliseconds, or <see cref="long.MaxValue"/>.</param>
     public static bool TryWaitForKeys(this CommandContext context, KeyWait wait, int firstKey, int keyCount, long deadlineMs)
     {
@@ -36,7 +33,7 @@ public static class KeyWaiting
         return true;
     }
 
-    /// <summary>As <see cref="TryWaitForKeys"/>; where nothing may wait, answers as when the time is over, a null array.</summary>
+    /// <summary>As <see cref="TryWaitForKeys"/>, but where blocking is not allowed it replies with a null array, as on a timeout.</summary>
     public static void WaitForKeys(this CommandContext context, KeyWait wait, int firstKey, int keyCount, long deadlineMs)
     {
         if (!context.TryWaitForKeys(wait, firstKey, keyCount, deadlineMs))
@@ -63,7 +60,7 @@ public static class KeyWaiting
                 return false;
             }
 
-            // What is too large for a 64-bit number of milliseconds becomes negative in Redis 7.0.
+            // In Redis 7.0, a timeout that overflows 64-bit milliseconds becomes negative.
             long overflow = context.Settings.RepliesAsRedis8 && text[0] != '-' ? long.MaxValue : -1;
             return TryAddTimeout(context, value.TryGetThousandfoldCeiling(out long ms) ? ms : overflow, out deadlineMs);
         }
@@ -84,7 +81,7 @@ public static class KeyWaiting
         return false;
     }
 
-    /// <summary>Redis 8.8 refuses a timeout whose end is no 64-bit time. True if that error was written.</summary>
+    /// <summary>Redis 8.8 refuses a timeout whose deadline overflows 64 bits. Returns true if that error was written.</summary>
     internal static bool RefusesAsTooLong(this CommandContext context, long timeoutMs)
     {
         bool refuses = context.Settings.RepliesAsRedis8 && timeoutMs > long.MaxValue - context.NowMs;

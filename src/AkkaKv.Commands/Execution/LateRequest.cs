@@ -3,7 +3,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Execution;
 
-/// <summary>A request for the successor of this server, from a client that took this one for the master still. Its answer comes back through <see cref="Host.HostEvents.EndLateRequest"/>.</summary>
+/// <summary>A request forwarded to the new master for a client that still treats this server as the master. The reply comes back through <see cref="Host.HostEvents.EndLateRequest"/>.</summary>
 public sealed class LateRequest
 {
     private readonly CancellationTokenSource _unwanted = new();
@@ -36,21 +36,21 @@ public sealed class LateRequest
         RequestWriter.Write(Request, request);
     }
 
-    /// <summary>Makes a connection what the client's own one is. All of it must be accepted before the request is sent.</summary>
+    /// <summary>The commands that give the forwarding connection the client's protocol and database. All must succeed before the request is sent.</summary>
     public IReadOnlyList<string[]> Introduction => _introduction;
 
-    /// <summary>The request, behind the transaction that it ends.</summary>
+    /// <summary>The encoded request; for EXEC, preceded by its transaction.</summary>
     public OutputBuffer Request { get; } = new();
 
     /// <summary>How many replies come before the one that the client waits for.</summary>
     public int Preliminaries { get; }
 
-    /// <summary>The client has gone: what the successor has not executed yet is not to be executed.</summary>
+    /// <summary>Cancelled when the client disconnects. The request must then not be executed, unless it already was.</summary>
     public CancellationToken Unwanted => _unwanted.Token;
 
     internal ClientSession Session { get; }
 
-    /// <summary>What the request does to data, with its transaction.</summary>
+    /// <summary>How the request, including its transaction, affects data.</summary>
     internal RequestEffects Effects { get; init; }
 
     internal void GiveUp() => _unwanted.Cancel();

@@ -5,40 +5,31 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Execution;
 
-/// <summary>
-/// Requests of clients that come too late for a master which has given its role away in order. The successor executes them, and each client has its answer before its connection ends. Libraries look for the
-/// new master by themselves then; but a request that fails they leave to the application, and queues lose jobs by it.
-/// </summary>
+/// <summary>Forwards requests that reach a former master after a planned handover. The new master executes them, and each client gets its reply before it is disconnected. Libraries then find the new master themselves, but they do not retry a failed request, which makes job queues lose jobs.</summary>
 internal sealed class LateRequests(CommandEngine engine)
 {
     private long _untilMs;
 
-    /// <summary>Whether there is a successor, and clients may not have heard of it.</summary>
+    /// <summary>Whether requests are being forwarded: there is a new master that clients may not know yet.</summary>
     public bool AreTaken { get; private set; }
 
     /// <summary>How many clients wait for the successor's answer.</summary>
     public int Waiting { get; private set; }
 
-    /// <summary>The successor has taken over.</summary>
+    /// <summary>Starts forwarding, after the new master has taken over.</summary>
     public void Begin(long untilMs) => (AreTaken, _untilMs) = (engine.Server.PassesOn, untilMs);
 
-    /// <summary>Time passes.</summary>
+    /// <summary>Stops forwarding when the period ends or this node becomes a master again.</summary>
     public void Cron(long nowMs) => AreTaken &= nowMs < _untilMs && engine.Replication.IsReplica;
 
-    /// <summary>
-    /// Whether a command of that client can be executed elsewhere. One that may wait cannot: what it gets at last might find nobody. Nor can a script that the client has loaded here: it would be told that there is
-    /// none.
-    /// </summary>
+    /// <summary>Whether a client's command can be forwarded. A blocking command cannot, because its result might arrive after the client has left. Nor can EVALSHA, because the new master may lack the script.</summary>
     public bool Takes(ClientSession session, CommandRow row) => !row.Has(CommandFlags.Blocking) && row.Name is not ("evalsha" or "evalsha_ro") && Takes(session);
 
-    /// <summary>
-    /// Whether the client can be served through here: its connection has nothing that the successor would have to know. That executes the request with the rights of this node, so the client must have all of
-    /// them: what a script does is checked only there. Nor is anything gained where the library repeats the request.
-    /// </summary>
+    /// <summary>Whether a client's requests can be forwarded. Its connection must have no state that the new master would need. It must have all permissions, because the request runs there as this node's user and a script's calls are checked only there. Libraries that retry by themselves are excluded.</summary>
     public bool Takes(ClientSession session) => AreTaken && (session.Account is null or { MayEverything: true }) && !RepeatingLibraries.Has(session.LibraryName)
         && session is { Kind: SessionKind.Normal, FindsMasterItself: false, Import: null, IsSubscribed: false, IsMonitor: false, Tracking: null, ReplyMode: ReplyMode.On, Watched.Count: 0 };
 
-    /// <summary>The client takes this server for the master, and what it asks cannot be passed on: the lost connection makes it look for another one.</summary>
+    /// <summary>Disconnects a client whose request cannot be forwarded, which makes it look for the new master.</summary>
     public ExecutionResult SendAway(ClientSession session)
     {
         engine.Closing.Close(session, "the server is a master no longer");
@@ -60,7 +51,7 @@ internal sealed class LateRequests(CommandEngine engine)
         engine.Server.PassOn(late);
     }
 
-    /// <summary>The successor has answered, or cannot be asked.</summary>
+    /// <summary>Completes a forwarded request, with the new master's reply or without one.</summary>
     /// <param name="late">The request.</param>
     /// <param name="reply">The answer; empty: there is none.</param>
     /// <param name="wasSent">Whether it may have been executed.</param>
@@ -73,13 +64,13 @@ internal sealed class LateRequests(CommandEngine engine)
             return;
         }
 
-        // What the client may do was checked here; it is the node that may not do it there.
+        // The client's permissions were checked here, so NOPERM or NOAUTH concerns this node's login and is not passed on.
         if (!reply.IsEmpty && !reply.StartsWith("-NOPERM"u8) && !reply.StartsWith("-NOAUTH"u8))
         {
             session.Output.Write(reply);
             if (session.Host.HasMoreInput)
             {
-                // It has asked for more already, which would be lost.
+                // The client has already sent more requests, which a disconnect would lose.
                 (session.IsFormer, session.Transaction) = (true, null);
                 engine.Waiting.Finish(session);
                 return;

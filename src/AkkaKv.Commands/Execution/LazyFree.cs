@@ -4,10 +4,7 @@ using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Commands.Execution;
 
-/// <summary>
-/// Frees large values and whole databases, at once or where the host does it in the background, and counts what waits. The host may free on any
-/// thread, so the counters are the one thing of the engine that is not its thread's alone.
-/// </summary>
+/// <summary>Frees large values and whole databases, at once or in the host's background, and counts pending work. The host may free on any thread, so these counters are the engine's only state shared between threads.</summary>
 internal sealed class LazyFree(IServerControl server, Store store)
 {
     private long _unlinkedValues;
@@ -26,7 +23,7 @@ internal sealed class LazyFree(IServerControl server, Store store)
     /// <summary>Keys whose memory was freed in the background (INFO's lazyfreed_objects).</summary>
     public long FreedObjects => Interlocked.Read(ref _freedObjects) + CountReclaimed() - _reclaimedAtReset;
 
-    /// <summary>Removes a key. In the background only values are freed that are so large that it takes time.</summary>
+    /// <summary>Removes a key. Only values large enough to be slow to free are freed in the background.</summary>
     /// <returns>Whether the key was there.</returns>
     public bool Remove(Database database, ReadOnlySpan<byte> key, bool inBackground)
     {
@@ -62,7 +59,7 @@ internal sealed class LazyFree(IServerControl server, Store store)
         FreeInBackground(memory, memory.Keys, memory.Bytes);
     }
 
-    /// <summary>Frees in the background what scripts or functions have left; as of keys, only many of them count.</summary>
+    /// <summary>Frees a Lua state in the background. As with values, it counts in the statistics only above the lazy-free threshold.</summary>
     public void FreeInBackground(IDisposable lua, int scripts) => FreeInBackground(lua, scripts > TypeOperations.LazyFreeThreshold ? scripts : 0, bytes: 0);
 
     private void FreeInBackground(IDisposable memory, long objects, long bytes)
@@ -72,17 +69,14 @@ internal sealed class LazyFree(IServerControl server, Store store)
         server.FreeInBackground(new Pending(this, memory, objects, bytes));
     }
 
-    /// <summary>CONFIG RESETSTAT: forgets what was freed, not what waits.</summary>
+    /// <summary>CONFIG RESETSTAT: resets the count of freed objects, but not of pending ones.</summary>
     public void ResetStatistics()
     {
         Interlocked.Exchange(ref _freedObjects, 0);
         _reclaimedAtReset = CountReclaimed();
     }
 
-    /// <summary>
-    /// How many of the unlinked values with many elements are free: the store frees such values little by little, those of DEL as well, and says only how many wait. So
-    /// it is all but as many as that; one that was free stays so.
-    /// </summary>
+    /// <summary>Estimates how many large unlinked values have been freed. The store frees them incrementally, along with those of DEL, and reports only the number pending. So the estimate is unlinked minus pending, and it never decreases.</summary>
     private long CountReclaimed()
     {
         long waiting = _unlinkedValues == _reclaimedValues ? 0 : Math.Min(_unlinkedValues - _reclaimedValues, store.ReclaimCount);

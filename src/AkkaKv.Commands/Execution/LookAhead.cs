@@ -5,17 +5,14 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Execution;
 
-/// <summary>
-/// Looks ahead at requests that are executed next, one after the other, and has loaded at the same time what they will touch: their keys, or, where they all go to
-/// one large value, its elements. Changes nothing, so a wrong guess costs a little time and no more.
-/// </summary>
+/// <summary>Prefetches the memory that upcoming requests will touch: their keys or, if they all use one large value, its elements. It changes nothing, so a wrong guess only costs a little time.</summary>
 internal sealed class LookAhead(CommandEngine engine)
 {
     private readonly KeyPrefetch _keys = new();
     private readonly ElementPrefetch _elements = new();
     private readonly ulong[] _draws = new ulong[ElementPrefetch.ElementsMax];
 
-    /// <summary>Looks ahead from request <paramref name="first"/> on. Returns the number of the request before which to look ahead again.</summary>
+    /// <summary>Prefetches from request <paramref name="first"/> on. Returns the index of the request before which to prefetch again.</summary>
     public int At(Database database, CommandTable commands, RequestBatch batch, int first)
     {
         int end = Math.Min(batch.Count, first + KeyPrefetch.KeysMax);
@@ -44,7 +41,7 @@ internal sealed class LookAhead(CommandEngine engine)
         return end;
     }
 
-    /// <summary>Looks ahead at up to <see cref="KeyPrefetch.KeysMax"/> requests. Returns how many of them it has covered.</summary>
+    /// <summary>Prefetches for up to <see cref="KeyPrefetch.KeysMax"/> requests. Returns how many it covered.</summary>
     public int At(Database database, CommandTable commands, ReadOnlySpan<Arguments> requests)
     {
         if (requests.Length < 2)
@@ -73,10 +70,7 @@ internal sealed class LookAhead(CommandEngine engine)
         return requests.Length;
     }
 
-    /// <summary>
-    /// Looks ahead at the keys of one request, which stand at <paramref name="first"/> and every <paramref name="step"/> arguments behind it. Returns the argument before
-    /// which to look ahead again.
-    /// </summary>
+    /// <summary>Prefetches the keys of one request: argument <paramref name="first"/> and every <paramref name="step"/> arguments after it. Returns the argument before which to prefetch again.</summary>
     public int AtKeys(Database database, in Arguments request, int first, int step)
     {
         if (request.Count - first <= step || !KeyPrefetch.IsWorthwhile(database))
@@ -94,7 +88,7 @@ internal sealed class LookAhead(CommandEngine engine)
         return next;
     }
 
-    /// <summary>Most commands have their first key at 1, and scripts behind their name and the number of keys. Where it is something else, a line is loaded in vain.</summary>
+    /// <summary>Guesses the first key's argument position: 1 for most commands, 3 for scripts. A wrong guess only loads a cache line needlessly.</summary>
     private static int KeyPosition(CommandRow? row) => row is not null && row.Has(CommandFlags.RunsScript) ? 3 : 1;
 
     private static bool AreSame(in Arguments first, in Arguments other) =>
@@ -109,7 +103,7 @@ internal sealed class LookAhead(CommandEngine engine)
         }
     }
 
-    /// <summary>How many requests in a row have the command and the first argument of the first.</summary>
+    /// <summary>How many consecutive requests share the first request's command and first argument.</summary>
     private static int CountSame(ReadOnlySpan<Arguments> requests)
     {
         ref readonly Arguments first = ref requests[0];
@@ -122,7 +116,7 @@ internal sealed class LookAhead(CommandEngine engine)
         return count;
     }
 
-    /// <summary>A method of its own, so that a single request does not pay for clearing the room.</summary>
+    /// <summary>A separate method, so that a single request does not pay for zeroing the stack buffer.</summary>
     [MethodImpl(MethodImplOptions.NoInlining)]
     private int AtSeveral(Database database, CommandTable commands, RequestBatch batch, int first, int count)
     {
@@ -135,7 +129,7 @@ internal sealed class LookAhead(CommandEngine engine)
         return At(database, commands, requests[..count]);
     }
 
-    /// <summary>Looks ahead at requests of one command on one key. False if its value is not large.</summary>
+    /// <summary>Prefetches elements for requests with the same command and key. False if the value is not large.</summary>
     private bool TryElements(Database database, TouchedElements touched, ReadOnlySpan<Arguments> requests)
     {
         Entry entry = database.Find(requests[0][1]);

@@ -6,7 +6,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Execution;
 
-/// <summary>The sessions that asked by MONITOR to see all commands.</summary>
+/// <summary>The sessions in MONITOR mode.</summary>
 public sealed class Monitors
 {
     private readonly List<ClientSession> _sessions = [];
@@ -15,7 +15,7 @@ public sealed class Monitors
     {
     }
 
-    /// <summary>Whether anybody watches.</summary>
+    /// <summary>Whether any session is in MONITOR mode.</summary>
     public bool Any => _sessions.Count > 0;
 
     internal void Add(ClientSession session)

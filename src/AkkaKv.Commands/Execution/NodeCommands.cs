@@ -5,18 +5,15 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Execution;
 
-/// <summary>
-/// The commands by which other nodes make themselves known on a connection: replicas by PING, AUTH, REPLCONF and PSYNC, routers by CLIENT ROUTED. Nobody tells them what <c>rename-command</c> says here, so
-/// these are also understood by their own names, and no other command can be given one of them.
-/// </summary>
+/// <summary>The handshake commands of other nodes: PING, AUTH, REPLCONF and PSYNC from replicas, CLIENT ROUTED from routers. Those nodes do not know this node's <c>rename-command</c>, so these commands always keep their original names too, and no other command may take those names.</summary>
 public static class NodeCommands
 {
     private static readonly string[] Names = ["ping", "auth", "replconf", "psync", "client"];
 
-    /// <summary>Whether a command's new name may not be this one.</summary>
+    /// <summary>Whether the name is reserved, so that no command may be renamed to it.</summary>
     public static bool Keep(string name) => Names.Contains(name, StringComparer.OrdinalIgnoreCase);
 
-    /// <summary>The row, a container's own, of a request whose name clients do not know here; null if it is none of these.</summary>
+    /// <summary>The top-level row of a handshake command that was sent by its original name although renamed; null for any other request.</summary>
     internal static CommandRow? Find(ClientSession session, in Arguments request)
     {
         if (session.Commands == CommandTable.Default)
@@ -29,7 +26,7 @@ public static class NodeCommands
         return isOne ? CommandTable.Default.Find(name) : null;
     }
 
-    /// <summary>The same, a subcommand's row if the request has one.</summary>
+    /// <summary>The row of a handshake command sent by its original name, or of its subcommand if it has one.</summary>
     internal static CommandRow? FindForCall(ClientSession session, in Arguments request) =>
         Find(session, request) is null ? null : CommandTable.Default.FindForCall(request);
 

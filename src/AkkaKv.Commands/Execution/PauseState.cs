@@ -1,15 +1,15 @@
 namespace AkkaKv.Commands.Execution;
 
-/// <summary>Which commands are held back, and until when: by CLIENT PAUSE, by a failover that must not lose a write, and while a master has no lease. Each ends by itself.</summary>
+/// <summary>Which commands are paused, and until when. A pause comes from CLIENT PAUSE, from a failover that must not lose writes, or from a master's wait for its lease. Each ends independently.</summary>
 public sealed class PauseState
 {
     private long _untilMs;
     private bool _allCommands;
 
-    /// <summary>Whether a failover holds writes back, without an end in time.</summary>
+    /// <summary>Whether a failover has paused writes. This pause has no deadline.</summary>
     public bool IsForFailover { get; set; }
 
-    /// <summary>Whether a master waits for its lease, and its writes with it; ends by itself, too.</summary>
+    /// <summary>Whether writes are paused while the master waits for its lease.</summary>
     public bool AwaitsLease { get; set; }
 
     /// <summary>Whether anything is held back at <paramref name="nowMs"/>.</summary>
@@ -18,7 +18,7 @@ public sealed class PauseState
     /// <summary>Whether all commands are held back, not only those that write.</summary>
     public bool HoldsAllCommands(long nowMs) => _allCommands && IsByClient(nowMs);
 
-    /// <summary>CLIENT PAUSE: begins a pause, or extends one; a longer end and the stricter kind win, as in Redis 7.0.</summary>
+    /// <summary>CLIENT PAUSE: starts or extends a pause. The later deadline and the stricter mode win, as in Redis 7.0.</summary>
     public void Begin(long untilMs, bool allCommands, long nowMs)
     {
         bool extends = IsByClient(nowMs);
@@ -33,7 +33,7 @@ public sealed class PauseState
         _allCommands = false;
     }
 
-    /// <summary>The wall clock was set: what is left of a pause stays.</summary>
+    /// <summary>Shifts the deadline after a wall clock jump, so that the remaining time is unchanged.</summary>
     internal void ClockWasSet(long byMs) => _untilMs = _untilMs is 0 or long.MaxValue ? _untilMs : _untilMs + byMs;
 
     /// <summary>How much is left of a pause by CLIENT PAUSE; 0 if there is none.</summary>

@@ -12,25 +12,25 @@ namespace AkkaKv.Commands.Execution;
 /// <remarks>Redis 7.0's propagatePendingCommands. A plain SET passes through without any copy or allocation of ours.</remarks>
 public sealed class Propagation
 {
-    /// <summary>From this length on an argument goes into the stream from where it lies.</summary>
+    /// <summary>Arguments of at least this length are appended to the stream directly, without an intermediate copy.</summary>
     private const int PieceMin = 4 * 1024;
 
-    /// <summary>The room for more respelled numbers than this is not kept for the next command.</summary>
+    /// <summary>The capacity for reformatted numbers that is kept between commands.</summary>
     private const int RespelledKeptMax = 64;
 
     private readonly IReplicationStream _stream;
     private readonly IReplicationControl _replication;
     private readonly bool _areRenamed;
 
-    // What the running request propagates when it is more than one command, as it will stand in the stream.
+    // The encoded commands that the running request will propagate, if there are several.
     private readonly OutputBuffer _pending = new();
     private readonly OutputBuffer _scratch = new();
     private int _pendingCount;
 
-    // In Mode.Respelled: the numbers to write anew, by their place in the request.
+    // In Mode.Respelled: the numbers to reformat, by argument position.
     private readonly Dictionary<int, double> _respelled = [];
 
-    // How much of that was there when the running command began.
+    // The length of the pending output when the running command began.
     private long _lengthBefore;
     private int _countBefore;
     private int _selected = -1;
@@ -39,9 +39,9 @@ public sealed class Propagation
     private bool _areUnrelated;
     private bool _isAdding;
 
-    /// <param name="stream">Takes the stream.</param>
-    /// <param name="replication">The replication side.</param>
-    /// <param name="areRenamed">Whether clients call some commands by other names, which the stream must not have.</param>
+    /// <param name="stream">Receives the replication stream.</param>
+    /// <param name="replication">The node's replication state.</param>
+    /// <param name="areRenamed">Whether some commands are renamed. The stream must use their original names.</param>
     internal Propagation(IReplicationStream stream, IReplicationControl replication, bool areRenamed)
     {
         _areRenamed = areRenamed;
@@ -58,30 +58,27 @@ public sealed class Propagation
         Never,
     }
 
-    /// <summary>How many changes were ever made: INFO's rdb_changes_since_last_save counts from it.</summary>
+    /// <summary>The total number of changes, from which INFO's rdb_changes_since_last_save is computed.</summary>
     public long Changes { get; internal set; }
 
     /// <summary>The database that the stream has selected; -1 if the next command is preceded by SELECT.</summary>
     public int SelectedDatabase => _selected;
 
-    /// <summary>
-    /// Forget which database the stream has selected, so that the next command is preceded by SELECT: to be called whenever somebody begins to listen
-    /// who has not seen the stream before.
-    /// </summary>
+    /// <summary>Makes the next propagated command start with SELECT. Call it whenever a new consumer attaches to the stream.</summary>
     public void ForgetSelectedDatabase() => _selected = -1;
 
-    /// <summary>Whether the commands of one request are being gathered: what they have changed is not in the stream yet.</summary>
+    /// <summary>Whether a request's commands are being collected as a group, so that their changes are not in the stream yet.</summary>
     public bool IsInGroup => _grouping;
 
     private bool HasAudience => _stream.IsTaken(_replication.IsReplica);
 
-    /// <summary>Whether a replica, a file or a slot move takes what the running command propagates.</summary>
+    /// <summary>Whether a replica, the AOF or a slot move consumes the running command's writes.</summary>
     internal bool IsEnabled => HasAudience && !IsSuspended;
 
-    /// <summary>No command is propagated at present: a script asked for that.</summary>
+    /// <summary>Whether a script has turned propagation off.</summary>
     internal bool IsSuspended { get; set; }
 
-    /// <summary>Where the next pending command's SELECT goes: the first one's stands before MULTI, as Redis writes it.</summary>
+    /// <summary>The buffer for the next pending command's SELECT. The first SELECT goes before MULTI, as in Redis.</summary>
     private OutputBuffer BeforeNextPending => _pendingCount == 0 ? _scratch : _pending;
 
     internal void BeginCommand()
@@ -92,9 +89,7 @@ public sealed class Propagation
         _countBefore = _pendingCount;
     }
 
-    /// <summary>
-    /// The running command failed inside the server: what it has begun to propagate, which may be half a command, is dropped. Returns whether there was something.
-    /// </summary>
+    /// <summary>Drops the possibly incomplete output of a command that failed with an internal error. Returns whether there was any.</summary>
     internal bool Abandon()
     {
         bool hasBegun = _pending.Length > _lengthBefore;
@@ -107,12 +102,10 @@ public sealed class Propagation
         return hasBegun;
     }
 
-    /// <summary>
-    /// What the running command propagates does not belong together: SCAN removes the expired keys that it meets, which need not vanish at once. Inside a transaction or a script they do.
-    /// </summary>
+    /// <summary>Propagates the running command's effects without MULTI/EXEC. For example, the expired keys that SCAN removes need not vanish atomically. Has no effect inside a transaction or script.</summary>
     internal void SendSeparately() => _areUnrelated = !_grouping;
 
-    /// <summary>The running command propagates nothing, or only what <see cref="Add(int, int)"/> begins.</summary>
+    /// <summary>Does not propagate the running command itself, only commands added with <see cref="Add(int, int)"/>.</summary>
     internal void Suppress() => _mode = Mode.Never;
 
     /// <summary>If the running command is propagated, argument <paramref name="index"/> is <paramref name="value"/> in decimal. The "(" of an exclusive bound stays.</summary>
@@ -133,9 +126,7 @@ public sealed class Propagation
     /// <summary>The running command is sent to replicas although it changes no data, so that no file needs it (PUBLISH).</summary>
     internal void ForceToReplicas() => _mode = Mode.ToReplicas;
 
-    /// <summary>
-    /// Everything until <see cref="EndGroup"/> belongs together (EXEC, a script). Returns false inside another group, which then ends this one too.
-    /// </summary>
+    /// <summary>Starts a group (EXEC, a script) that is propagated atomically at <see cref="EndGroup"/>. Returns false inside another group, whose end then covers this one.</summary>
     internal bool BeginGroup()
     {
         bool begins = !_grouping;
@@ -152,10 +143,7 @@ public sealed class Propagation
     /// <summary>Begins a command of <paramref name="argumentCount"/> arguments; they follow by <see cref="AddArgument(ReadOnlySpan{byte})"/>.</summary>
     internal void Add(int database, int argumentCount) => Add(database, argumentCount, IsEnabled);
 
-    /// <summary>
-    /// As <see cref="Add(int, int)"/>, for what the server removes by itself because it has expired or memory is short. That is not the running script's write, so it is propagated even where the
-    /// script's own are not: replicas would keep the key forever.
-    /// </summary>
+    /// <summary>As <see cref="Add(int, int)"/>, for removals by expiry or eviction. They are propagated even if a script has turned propagation off; otherwise replicas would keep the key forever.</summary>
     internal void AddRemoval(int database, int argumentCount) => Add(database, argumentCount, HasAudience);
 
     private void Add(int database, int argumentCount, bool isWanted)
@@ -187,7 +175,7 @@ public sealed class Propagation
         }
     }
 
-    /// <summary>Sends replicas a command that is about no data, whatever runs just now.</summary>
+    /// <summary>Sends replicas a command that changes no data, independently of the running command.</summary>
     internal void SendToReplicas(in Arguments request)
     {
         if (!_replication.IsReplica)
@@ -196,7 +184,7 @@ public sealed class Propagation
         }
     }
 
-    /// <summary>The command is done; <paramref name="changed"/>: it changed something.</summary>
+    /// <summary>Propagates a finished command as needed; <paramref name="changed"/> says whether it changed data.</summary>
     internal void EndCommand(CommandRow row, in Arguments request, int database, bool changed)
     {
         if (_mode != Mode.IfChanged || _pendingCount > 0 || (changed && IsEnabled))
@@ -280,7 +268,7 @@ public sealed class Propagation
         _stream.EndOfCommand();
     }
 
-    /// <summary>The command's own name; empty if the request has it already, or where everything is called by its own.</summary>
+    /// <summary>The command's original name; empty if the request already uses it.</summary>
     private static ReadOnlySpan<byte> NameUnlessCalledByIt(CommandRow row, in Arguments request)
     {
         ReadOnlySpan<byte> name = (row.Parent ?? row).NameBytes.Span;
@@ -352,7 +340,7 @@ public sealed class Propagation
         RequestWriter.WriteArgument(target, database);
     }
 
-    /// <summary>Encodes a request anew, but does not copy what is long.</summary>
+    /// <summary>Re-encodes a request into the stream without copying long arguments.</summary>
     private void AppendInPieces(in Arguments request, ReadOnlySpan<byte> otherName)
     {
         RequestWriter.WriteHeader(_scratch, request.Count);

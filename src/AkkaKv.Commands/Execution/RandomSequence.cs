@@ -15,7 +15,7 @@ internal sealed class RandomSequence(ulong seed)
         return random;
     }
 
-    /// <summary>What the call of <see cref="Next"/> with this number will return, 1 for the next one.</summary>
+    /// <summary>The value that the given future call of <see cref="Next"/> will return; 1 is the next call.</summary>
     public ulong Peek(int number)
     {
         ulong mixed = _state + ((ulong)number * Step);

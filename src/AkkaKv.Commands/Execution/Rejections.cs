@@ -6,9 +6,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Execution;
 
-/// <summary>
-/// The answers to requests that do not run, in Redis's words. Each breaks an open transaction, which EXEC then discards, and is counted as an error.
-/// </summary>
+/// <summary>Redis's error replies for rejected requests. Each rejection counts as an error and marks an open transaction as failed, so that EXEC discards it.</summary>
 internal sealed class Rejections(CommandEngine engine)
 {
     /// <summary>There is no such command, or it is not served.</summary>
@@ -37,7 +35,7 @@ internal sealed class Rejections(CommandEngine engine)
         return Reject(session, null, $"ERR unknown subcommand '{ErrorText.Shown(request[1])}'. Try {ErrorText.Container(request)} HELP.");
     }
 
-    /// <summary>The arity does not allow so many arguments.</summary>
+    /// <summary>Rejects a request with the wrong number of arguments.</summary>
     public ExecutionResult WrongArgumentCount(ClientSession session, CommandRow row) =>
         Reject(session, row, $"ERR wrong number of arguments for '{row.FullName}' command");
 
@@ -56,7 +54,7 @@ internal sealed class Rejections(CommandEngine engine)
 
         if (row == engine.ExecRow)
         {
-            // Whatever keeps EXEC from running ends its transaction; it says so even where there was none.
+            // A rejected EXEC discards its transaction, and replies EXECABORT even if none was open.
             session.Transaction = null;
             engine.WatchedKeys.Unwatch(session);
             if (engine.Cluster is null ? error.StartsWith("REDIRECT "u8) : SlotCheck.IsRedirection(error))
@@ -65,7 +63,7 @@ internal sealed class Rejections(CommandEngine engine)
             }
             else
             {
-                // Redis adds the general code only to errors that stand alone.
+                // Redis omits the generic ERR prefix from an embedded error.
                 ReadOnlySpan<byte> reason = error.StartsWith("ERR "u8) ? error["ERR ".Length..] : error;
                 session.Reply.Error("EXECABORT Transaction discarded because of: " + Encoding.Latin1.GetString(reason));
             }
@@ -75,7 +73,7 @@ internal sealed class Rejections(CommandEngine engine)
             session.Reply.Error(error);
         }
 
-        // CLIENT CACHING was meant for this command, and must not decide about the next.
+        // CLIENT CACHING applied to this command, and must not carry over to the next.
         if (session is { Transaction: null, Tracking: { } tracking } && row?.Parent?.Name != "client")
         {
             tracking.IsCachingGiven = false;

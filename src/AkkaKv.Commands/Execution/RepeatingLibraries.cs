@@ -1,14 +1,11 @@
 namespace AkkaKv.Commands.Execution;
 
-/// <summary>
-/// Client libraries that send a request again by themselves when their connection ends before it is answered. Some also close their connections as soon as a sentinel names another master: then a request that is
-/// executed just now is executed twice.
-/// </summary>
+/// <summary>Client libraries that resend a request when the connection closes before the reply. Some also close their connections as soon as a sentinel announces a new master, so a request in progress is executed twice.</summary>
 internal static class RepeatingLibraries
 {
     private static readonly string[] _names = ["node-redis", "ioredis", "go-redis", "lettuce", "redisson"];
 
-    /// <summary>Whether it is one of them, by what its client says in CLIENT SETINFO: the name, with or without more behind it.</summary>
+    /// <summary>Whether a library name from CLIENT SETINFO, with or without a suffix, is one of the retrying libraries.</summary>
     public static bool Has(string libraryName)
     {
         foreach (string name in _names)

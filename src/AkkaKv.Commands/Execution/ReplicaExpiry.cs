@@ -5,22 +5,19 @@ using AkkaKv.Keyspace.Values.Hashes;
 
 namespace AkkaKv.Commands.Execution;
 
-/// <summary>
-/// On a writable replica: the keys with an expiry that its own clients have written. Its master knows nothing of them and will never say that they have expired, so the replica removes them
-/// itself, and leaves all others to the master. As soon as the master writes a key, it is the master's.
-/// </summary>
+/// <summary>Expires the keys that clients wrote on a writable replica. The master does not know these keys and never sends their removal, so the replica removes them itself. Once the master writes a key, its expiry is the master's again.</summary>
 internal sealed class ReplicaExpiry(CommandEngine engine)
 {
     private readonly Dictionary<(int Database, byte[] Key), long> _expiries = new(KeyComparer.Instance);
 
-    // An expiry that was changed since leaves its old place here, which then means nothing.
+    // Keys by expiry time. Changing an expiry leaves a stale entry here, which is skipped.
     private readonly PriorityQueue<(int Database, byte[] Key), long> _next = new();
     private readonly List<(Database Database, byte[] Key)> _changed = [];
 
     /// <summary>How many keys are remembered.</summary>
     public int Count => _expiries.Count;
 
-    /// <summary>A key was changed on a replica. What expiry it has, the command's end will show.</summary>
+    /// <summary>Records a key changed on a replica. Its expiry is read when the command ends.</summary>
     public void KeyChanged(ClientSession by, Database database, ReadOnlySpan<byte> key)
     {
         if (by.Kind != SessionKind.Master)
@@ -33,7 +30,7 @@ internal sealed class ReplicaExpiry(CommandEngine engine)
         }
     }
 
-    /// <summary>A command has ended: remembers those of the keys that it changed that have an expiry.</summary>
+    /// <summary>Starts tracking the changed keys that have an expiry, at the end of a command.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void EndCommand()
     {
@@ -78,7 +75,7 @@ internal sealed class ReplicaExpiry(CommandEngine engine)
 
             engine.Propagation.Flush();
 
-            // Fields that expire later, or too many at once.
+            // The hash may have more fields that expire later, or that did not fit into this step.
             Remember(database, place.Key);
             return true;
         }
@@ -86,7 +83,7 @@ internal sealed class ReplicaExpiry(CommandEngine engine)
         return false;
     }
 
-    /// <summary>The data are the master's now, or this server is a master itself.</summary>
+    /// <summary>Forgets all tracked keys, after a full resynchronisation or a promotion.</summary>
     public void Clear()
     {
         _expiries.Clear();

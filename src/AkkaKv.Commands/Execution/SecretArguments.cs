@@ -11,10 +11,10 @@ internal static class SecretArguments
     private const int HelloOptionsAt = 2;
     private const int MigrateOptionsAt = 6;
 
-    /// <summary>What is shown in their place.</summary>
+    /// <summary>The text shown instead of a credential.</summary>
     public static ReadOnlySpan<byte> Shown => "(redacted)"u8;
 
-    /// <summary>Whether the argument at <paramref name="index"/> is one.</summary>
+    /// <summary>Whether the argument at <paramref name="index"/> is a credential.</summary>
     public static bool Contain(CommandRow row, in Arguments request, int index) => row.FullName switch
     {
         "auth" => index >= 1,
@@ -25,7 +25,7 @@ internal static class SecretArguments
         _ => false,
     };
 
-    /// <summary>Goes through the options up to the argument: what is a name or a key there may be called AUTH, too.</summary>
+    /// <summary>Parses the options up to the argument, because a client name or key may also be spelled AUTH.</summary>
     private static bool FollowsLogin(in Arguments request, int optionsAt, int index)
     {
         bool isHello = optionsAt == HelloOptionsAt;

@@ -7,10 +7,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Execution;
 
-/// <summary>
-/// What operators set by way of a router. They mean the shard, for they cannot know which node answers; so the master sends it to its replicas, once when it is set and again to each that attaches later,
-/// and whoever is the master next goes on with that. What is set at a node itself holds there alone, as in Redis.
-/// </summary>
+/// <summary>Users and parameters set through a router. They apply to the whole shard, because the operator cannot know which node answers. The master replicates each change, and resends all of them to replicas that attach later; its successor does the same. Changes made directly on a node stay local, as in Redis.</summary>
 internal sealed class ShardSettings(CommandEngine engine)
 {
     private readonly CommandRow[] _rows =
@@ -22,13 +19,13 @@ internal sealed class ShardSettings(CommandEngine engine)
 
     private ConfiguredPasswords Passwords => engine.Definitions.Passwords;
 
-    /// <summary>Whether the command changes what the shard has in common, when it comes through a router or from the master.</summary>
+    /// <summary>Whether the command changes shard-wide settings when it comes through a router or from the master.</summary>
     public bool Has(CommandRow row) => row.Has(CommandFlags.Admin) && Array.IndexOf(_rows, row) >= 0;
 
     /// <summary>Whether the parameter's value was set for the whole shard.</summary>
     public bool Sets(ConfigParameter parameter) => _parameters.ContainsKey(parameter.Name);
 
-    /// <summary>The error for what a router's client cannot set for the shard, which names the node; null if it can.</summary>
+    /// <summary>The error, naming this node, for a per-node parameter that is set through a router; null if it may be set.</summary>
     public static string? Refusal(ClientSession by, string parameter) => by.IsRouted && ConfigTable.Find(parameter)?.Is(SettingTraits.OfOneNode) == true
         ? $"ERR '{parameter}' belongs to one node, and a router reaches whichever is the master (now {by.LocalAddress}); set it at the node itself"
         : null;
@@ -42,7 +39,7 @@ internal sealed class ShardSettings(CommandEngine engine)
         }
     }
 
-    /// <summary>Whether a request comes from another node, and loses against this node's configured password.</summary>
+    /// <summary>Whether this node's configured password overrides the one in a request from another node.</summary>
     public bool KeepsPassword(ClientSession by, string? subject) => subject is not null && IsNode(by) && Passwords.Overrules(subject);
 
     /// <summary>CONFIG SET has changed parameters.</summary>
@@ -71,10 +68,7 @@ internal sealed class ShardSettings(CommandEngine engine)
         }
     }
 
-    /// <summary>
-    /// Before a shard gets its first slots. No restore or copy waits for a shard without slots, so it may have missed the end of import-mode, and a source that has restarted
-    /// since says nothing of it. A source that is in import-mode turns it on again.
-    /// </summary>
+    /// <summary>Turns import-mode off before a shard gets its first slots. Restores and copies do not wait for a shard without slots, so it may have missed the end of import-mode, and a restarted source would not send it. A source that is in import-mode turns it on again.</summary>
     public void ResetImportMode(ClientSession source)
     {
         if (engine.Settings.ImportMode && Sets(Setting.ImportMode))
@@ -117,7 +111,7 @@ internal sealed class ShardSettings(CommandEngine engine)
         }
     }
 
-    /// <summary>The node has written down what is in force (CONFIG REWRITE, ACL SAVE); the others are to do the same.</summary>
+    /// <summary>Forwards a routed CONFIG REWRITE or ACL SAVE to the replicas, so that they save their settings too.</summary>
     public void Kept(ClientSession by, CommandRow row)
     {
         if (by.IsRouted)
@@ -126,7 +120,7 @@ internal sealed class ShardSettings(CommandEngine engine)
         }
     }
 
-    /// <summary>Tells the replicas all of it.</summary>
+    /// <summary>Sends all shard-wide settings to the replicas.</summary>
     public void Repeat()
     {
         foreach (byte[][] request in GetRequests())
@@ -135,8 +129,8 @@ internal sealed class ShardSettings(CommandEngine engine)
         }
     }
 
-    /// <summary>All of it, as requests by which another node gets it.</summary>
-    /// <param name="forOtherShard">The node is another shard's, which has a quorum of its own nodes.</param>
+    /// <summary>All shard-wide settings, as requests that apply them on another node.</summary>
+    /// <param name="forOtherShard">Whether the receiver belongs to another shard, which has its own quorum-nodes.</param>
     public IEnumerable<byte[][]> GetRequests(bool forOtherShard = false)
     {
         foreach ((string name, string value) in _parameters.Where(parameter => !forOtherShard || parameter.Key != "quorum-nodes"))
@@ -161,7 +155,7 @@ internal sealed class ShardSettings(CommandEngine engine)
         }
     }
 
-    /// <summary>Those of another node's <see cref="GetRequests"/> that are about a parameter or a user for which nothing was set here, with their labels.</summary>
+    /// <summary>Filters another node's <see cref="GetRequests"/> down to the parameters and users not set here, with their labels.</summary>
     public List<byte[][]> FindMissing(IReadOnlyList<byte[][]> requests) =>
         [.. requests.Where((request, at) => Lacks(ConfiguredPasswords.IsLabel(request) ? requests.ElementAtOrDefault(at + 1) ?? [] : request))];
 
@@ -169,14 +163,14 @@ internal sealed class ShardSettings(CommandEngine engine)
         ? !_parameters.ContainsKey(Encoding.UTF8.GetString(name))
         : !_users.Contains(AclText.Of(name)) && !_removedUsers.Contains(AclText.Of(name)));
 
-    /// <summary>Whether the whole shard is meant: by the client of a router, or by another shard's master, which gives this one its first slots.</summary>
+    /// <summary>Whether a change applies to the whole shard: it comes through a router, or from the source of this shard's first slots.</summary>
     private static bool MeansShard(ClientSession by) => by.IsRouted || by.Import is not null;
 
     private static bool IsNode(ClientSession by) => by.Import is not null || by.Kind == SessionKind.Master;
 
     private static bool IsForShard(ClientSession by) => MeansShard(by) || by.Kind == SessionKind.Master;
 
-    /// <summary>By its rules as they are now: passwords are in them as hashes only. Computed rules could name commands that an older release does not know.</summary>
+    /// <summary>Encodes a user as ACL SETUSER, with passwords as hashes. Rules are sent as given, because computed rules could name commands that an older release does not know.</summary>
     private static byte[][] Encode(AclUser user) => Encode(["ACL", "SETUSER", user.Name, "reset", .. AclFile.Words(UserRules.Describe(user, RuleForm.Given))], AclText.Bytes);
 
     private static byte[][] Encode(string[] words, Func<string, byte[]> encode) => [.. words.Select(encode)];

@@ -4,10 +4,7 @@ using AkkaKv.Keyspace;
 
 namespace AkkaKv.Commands.Execution;
 
-/// <summary>
-/// Work that commands leave behind and that has to keep pace with them: removing what has expired, freeing large values that were removed, forgetting keys of client-side caches, long queries, building indexes. It is done in
-/// slices of half a millisecond between requests. What it gets is a share of the time and no number of keys, so that it grows with what there is to do; when nobody else has anything to do, it gets all.
-/// </summary>
+/// <summary>Background work that must keep pace with commands: expiry, freeing large removed values, trimming the tracking table, long queries and index builds. It runs in slices of half a millisecond between requests. Its budget is a share of the time, not a number of keys, so it scales with the load; an idle server gives it all the time.</summary>
 internal sealed class Upkeep(CommandEngine engine)
 {
     private const long SliceNanoseconds = 500_000;
@@ -15,11 +12,11 @@ internal sealed class Upkeep(CommandEngine engine)
     // About 0.1 ms of work.
     private const int ElementsPerRound = 1000;
 
-    // Percent of the time while clients want all of it.
+    // The minimum percentage of time for background work on a saturated server.
     private const int ShareMin = 50;
     private const int SharePerEffort = 3;
 
-    // What stays although it should be gone raises the share, so that what comes faster than half the time can remove does not pile up: one percent for so many milliseconds.
+    // The time share rises by one percent for each such number of milliseconds that expiry is overdue, so that expired keys do not pile up.
     private const int MsLatePerShare = 20;
     private const int ShareForLatenessMax = 25;
     private const int ShareMax = 90;
@@ -46,13 +43,13 @@ internal sealed class Upkeep(CommandEngine engine)
     /// <summary>The sessions that wait for pending stream entries to become idle.</summary>
     public ClaimWaits ClaimWaits { get; } = new(engine);
 
-    /// <summary>A client's request is executed.</summary>
+    /// <summary>Records that a client's request is being executed.</summary>
     public void NoteRequest() => _othersHadTurns = true;
 
     /// <summary>There is new work, which begins at the end of the turn.</summary>
     public void Wake() => _isLeft = true;
 
-    /// <summary>Several times a second: looks for what only time brings about, and begins.</summary>
+    /// <summary>Runs the time-driven jobs and one slice. Called several times a second.</summary>
     public void Cron(long nowMs)
     {
         engine.Indexes.Cron(nowMs);
@@ -61,7 +58,7 @@ internal sealed class Upkeep(CommandEngine engine)
         ClaimWaits.SignalIdle(nowMs);
     }
 
-    /// <summary>The host is about to give the thread to others: does a slice if its share of the time allows.</summary>
+    /// <summary>Runs a slice at the end of a turn, if the time share allows.</summary>
     public void EndTurn(long nowMs)
     {
         if (_isLeft ? engine.Server.TimestampNanoseconds >= _restsUntil : engine.Store.ReclaimCount > 0)
@@ -70,7 +67,7 @@ internal sealed class Upkeep(CommandEngine engine)
         }
     }
 
-    /// <summary>What waited when there was work left has had its turn. If nobody has asked for anything since, the time is free.</summary>
+    /// <summary>Continues unfinished work after queued messages have had their turn. If no request ran meanwhile, the server is idle and the time share does not apply.</summary>
     public void Continue(long nowMs)
     {
         if (!_isLeft)
@@ -99,7 +96,7 @@ internal sealed class Upkeep(CommandEngine engine)
         {
             if (ended >= until && i > 0)
             {
-                // Whether there is more to do, the next slice will see.
+                // Out of time. The next slice checks the remaining jobs.
                 _isLeft = true;
                 break;
             }
@@ -134,7 +131,7 @@ internal sealed class Upkeep(CommandEngine engine)
         return Math.Min(ShareMin + (SharePerEffort * (engine.Settings.ActiveExpireEffort - 1)) + (int)forLateness, ShareMax);
     }
 
-    /// <summary>Does one kind of work until it is done or the time is over, and returns whether more is left.</summary>
+    /// <summary>Runs one job until it is done or time runs out. Returns whether work remains.</summary>
     private bool Do(Job job, long nowMs, long until, ref long now)
     {
         while (DoSome(job, nowMs))
@@ -152,7 +149,7 @@ internal sealed class Upkeep(CommandEngine engine)
         return false;
     }
 
-    /// <summary>Some tens of microseconds of one kind of work; false if there was nothing to do.</summary>
+    /// <summary>Runs one step of a job, some tens of microseconds; false if there was nothing to do.</summary>
     private bool DoSome(Job job, long nowMs)
     {
         Store store = engine.Store;
@@ -174,7 +171,7 @@ internal sealed class Upkeep(CommandEngine engine)
             case Job.MeasureSlots:
                 return engine.Slots.Memory.MeasureSome(nowMs);
             case Job.RunQueries:
-                // A query must not meet a document whose key is gone.
+                // Update the indexes first, so that a query never sees a deleted key's document.
                 engine.Indexes.Updates.Apply(nowMs);
                 return engine.Queries.RunSome(nowMs);
             case Job.MaintainIndexes:

@@ -1,13 +1,9 @@
 namespace AkkaKv.Commands.Execution;
 
-/// <summary>
-/// What the 24-bit access clock of an entry holds under an LFU policy, as in Redis: the minute in which its counter was last lowered (16 bits, wrapping
-/// after 45 days) and the counter (8 bits). The counter grows with the logarithm of the uses and is lowered by one for every
-/// <c>lfu-decay-time</c> minutes that pass.
-/// </summary>
+/// <summary>The 24-bit access clock under an LFU policy, as in Redis: the minute of the last decay (16 bits, wrapping after 45 days) and a counter (8 bits). The counter grows with the logarithm of the uses, and drops by one every <c>lfu-decay-time</c> minutes.</summary>
 public static class UseCounter
 {
-    /// <summary>What a new key starts with, so that it is not the first to go before anybody could use it.</summary>
+    /// <summary>A new key's counter, high enough that the key is not evicted before it can be used.</summary>
     public const byte Initial = 5;
 
     private const uint MinuteMask = 0xFFFF;
@@ -17,7 +13,7 @@ public static class UseCounter
     /// <summary>The clock of a key that is created at <paramref name="nowMs"/>.</summary>
     public static uint New(long nowMs) => Clock(nowMs, Initial);
 
-    /// <summary>The clock of a key that comes with a counter.</summary>
+    /// <summary>The access clock for a key with a given counter.</summary>
     public static uint With(byte counter, long nowMs) => Clock(nowMs, counter);
 
     /// <summary>The counter as it is at <paramref name="nowMs"/>.</summary>
@@ -37,10 +33,7 @@ public static class UseCounter
         return (byte)(counter > lowered ? counter - lowered : 0);
     }
 
-    /// <summary>
-    /// The clock after one more use. The more the counter says already, the less likely it grows: by one with a probability of one in
-    /// (counter - <see cref="Initial"/>) * <paramref name="logFactor"/> + 1 (Morris's approximate counting).
-    /// </summary>
+    /// <summary>The access clock after one more use. The counter grows by one with a probability of one in (counter - <see cref="Initial"/>) * <paramref name="logFactor"/> + 1 (Morris's approximate counting).</summary>
     /// <param name="clock">The entry's access clock.</param>
     /// <param name="nowMs">Unix milliseconds.</param>
     /// <param name="decayMinutes"><c>lfu-decay-time</c>.</param>

@@ -6,10 +6,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Execution;
 
-/// <summary>
-/// The sessions whose command waits for something, and the order in which they go on. Hosts are told only when no command runs, because they
-/// answer by executing the session's next requests.
-/// </summary>
+/// <summary>The blocked sessions and the order in which they resume. Hosts are notified only between commands, because they react by executing the session's next requests.</summary>
 internal sealed class WaitingSessions(CommandEngine engine)
 {
     private readonly LinkedList<ClientSession> _waiting = [];
@@ -21,18 +18,18 @@ internal sealed class WaitingSessions(CommandEngine engine)
     private int _forFsync;
     private bool _resuming;
 
-    /// <summary>Those that a pause or a migration holds back included, as Redis counts them.</summary>
+    /// <summary>The number of blocked sessions, including those held by a pause or a migration, as in Redis.</summary>
     public int Count => _waiting.Count;
 
-    /// <summary>Whether a session waits for a disk.</summary>
+    /// <summary>Whether a session is blocked in WAITAOF.</summary>
     public bool AwaitsFsync => _forFsync > 0;
 
     public int TimedCount => _deadlines.Count;
 
-    /// <summary>When the first wait ends by its time, Unix milliseconds, or <see cref="long.MaxValue"/>.</summary>
+    /// <summary>The earliest timeout in Unix milliseconds, or <see cref="long.MaxValue"/>.</summary>
     public long NextDeadlineMs { get; private set; } = long.MaxValue;
 
-    /// <summary>The session waits for what its <see cref="ClientSession.Blocked"/> says.</summary>
+    /// <summary>Registers a session whose <see cref="ClientSession.Blocked"/> state is set.</summary>
     public void Add(ClientSession session)
     {
         BlockedState blocked = session.Blocked!;
@@ -46,7 +43,7 @@ internal sealed class WaitingSessions(CommandEngine engine)
         }
     }
 
-    /// <summary>The session waits no longer; false if it did not.</summary>
+    /// <summary>Removes a session from the blocked set; false if it was not blocked.</summary>
     public bool Remove(ClientSession session)
     {
         if (session.Blocked is not { Place: { } place } blocked)
@@ -82,7 +79,7 @@ internal sealed class WaitingSessions(CommandEngine engine)
         return true;
     }
 
-    /// <summary>The wait is over and the reply, if any, is written.</summary>
+    /// <summary>Unblocks a session whose reply, if any, has been written, and queues it to resume.</summary>
     public void Finish(ClientSession session)
     {
         if (Remove(session))
@@ -91,7 +88,7 @@ internal sealed class WaitingSessions(CommandEngine engine)
         }
     }
 
-    /// <summary>The wall clock was set: every wait keeps what is left of its time.</summary>
+    /// <summary>Shifts all deadlines after a wall clock jump, so that the remaining times are unchanged.</summary>
     public void ClockWasSet(long byMs)
     {
         _deadlines.Clear();
@@ -108,7 +105,7 @@ internal sealed class WaitingSessions(CommandEngine engine)
         NextDeadlineMs = _deadlines.Count == 0 ? long.MaxValue : _deadlines.Min.DeadlineMs;
     }
 
-    /// <summary>Ends waits whose time is over, with the reply that their command gives then.</summary>
+    /// <summary>Times out overdue sessions with their command's timeout reply.</summary>
     public void EndOverdue(long nowMs)
     {
         while (nowMs >= NextDeadlineMs)
@@ -118,7 +115,7 @@ internal sealed class WaitingSessions(CommandEngine engine)
         }
     }
 
-    /// <summary>Answers <paramref name="session"/> as if its time were over.</summary>
+    /// <summary>Sends <paramref name="session"/> its command's timeout reply and unblocks it.</summary>
     public void TimeOut(ClientSession session, BlockedState blocked)
     {
         switch (blocked)
@@ -157,14 +154,14 @@ internal sealed class WaitingSessions(CommandEngine engine)
         }
     }
 
-    /// <summary>A migration is over: its client gets its answer, and what was held back by it can be tried again.</summary>
+    /// <summary>Replies to the client of a finished MIGRATE, and lets the requests that it held be retried.</summary>
     public void EndMigration(Migration migration, Action<ReplyWriter> answer)
     {
         _migrationEnded = true;
         ClientSession? session = _waiting.FirstOrDefault(session => session.Blocked is BlockedByTarget wait && wait.Migration == migration);
         if (session is null)
         {
-            // It has gone.
+            // The client has disconnected.
             return;
         }
 
@@ -179,10 +176,10 @@ internal sealed class WaitingSessions(CommandEngine engine)
         Finish(session);
     }
 
-    /// <summary>Which shard has which slots is another thing than before: what waits for that can be tried again.</summary>
+    /// <summary>Lets requests that wait for slot ownership to be decided be retried.</summary>
     public void SlotsDecided() => _slotsDecided = true;
 
-    /// <summary>Clients that wait for a key of these slots are held back; their requests run again when it is decided which shard has the slots.</summary>
+    /// <summary>Holds the clients blocked on keys in these slots. Their requests rerun once the slots' owner is decided.</summary>
     public void HoldBack(Func<int, bool> isConcerned)
     {
         List<ClientSession> concerned =
@@ -201,7 +198,7 @@ internal sealed class WaitingSessions(CommandEngine engine)
         Add(session);
     }
 
-    /// <summary>Ends the WAITAOFs for which enough disks have what was written.</summary>
+    /// <summary>Completes each WAITAOF whose writes enough nodes have fsynced.</summary>
     public void CheckFsyncs()
     {
         for (LinkedListNode<ClientSession>? place = _forFsync == 0 ? null : _waiting.First, next; place is not null; place = next)
@@ -217,16 +214,14 @@ internal sealed class WaitingSessions(CommandEngine engine)
         }
     }
 
-    /// <summary>
-    /// Whether the own disk (0 or 1) and how many replicas' disks have what a WAITAOF is about. A file whose base is not whole yet has nothing.
-    /// </summary>
+    /// <summary>Whether this node (0 or 1), and how many replicas, have fsynced the writes of a WAITAOF. An AOF whose base snapshot is incomplete does not count.</summary>
     public (int Local, int Replicas) CountFsyncs(BlockedForFsync wait)
     {
         AofFacts aof = engine.Server.GetAof();
         return (aof.IsComplete && aof.FsyncedOffset >= wait.FileOffset ? 1 : 0, engine.Replication.CountReplicasFsyncedAt(wait.Offset));
     }
 
-    /// <summary>Answers a WAITAOF with what there is.</summary>
+    /// <summary>Replies to a WAITAOF with the current counts.</summary>
     public void ReplyFsyncs(ClientSession session, BlockedForFsync wait)
     {
         (int local, int replicas) = CountFsyncs(wait);
@@ -235,10 +230,7 @@ internal sealed class WaitingSessions(CommandEngine engine)
         session.Reply.Integer(replicas);
     }
 
-    /// <summary>
-    /// A replica has nothing to wait for that its clients could give: it disconnects them, so that they look for the master. Redis sends an error first, at which workers end that go on after a lost
-    /// connection. A router is told that nothing was executed, and asks the next master.
-    /// </summary>
+    /// <summary>Disconnects blocked clients after a demotion, so that they look for the new master. Redis sends an error first, but that terminates workers that would survive a lost connection. A router gets the error, which shows that nothing was executed, and retries on the new master.</summary>
     public void DisconnectAll()
     {
         for (LinkedListNode<ClientSession>? place = _waiting.First, next; place is not null; place = next)
@@ -262,7 +254,7 @@ internal sealed class WaitingSessions(CommandEngine engine)
         }
     }
 
-    /// <summary>Lets sessions go on whose wait is over, and runs what a pause held back once it has ended.</summary>
+    /// <summary>Resumes unblocked sessions, and reruns held requests whose hold has ended.</summary>
     public void ResumeReady(long nowMs)
     {
         if (_resuming || (_ready.Count == 0 && _heldBack == 0))
@@ -309,7 +301,7 @@ internal sealed class WaitingSessions(CommandEngine engine)
         {
             if (session.Blocked is not HeldBack request)
             {
-                // What ran before it has closed it.
+                // An earlier request in this loop has closed the session.
                 continue;
             }
 
@@ -328,7 +320,7 @@ internal sealed class WaitingSessions(CommandEngine engine)
         }
     }
 
-    /// <summary>A defect in one of these requests must cost neither the others that were held back nor the client in whose turn they run.</summary>
+    /// <summary>Isolates internal errors in a held request from the other held requests and from the client in whose turn they run.</summary>
     private ExecutionResult ExecuteHeldBack(ClientSession session, HeldBack request, long nowMs)
     {
         try

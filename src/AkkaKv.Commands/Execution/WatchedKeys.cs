@@ -11,7 +11,7 @@ public sealed class WatchList
     /// <summary>How many keys are watched.</summary>
     public int Count => Keys.Count;
 
-    /// <summary>What they take in memory.</summary>
+    /// <summary>The memory used by the watched keys.</summary>
     internal long Bytes { get; set; }
 
     /// <summary>Whether a watched key was changed since WATCH.</summary>
@@ -27,13 +27,11 @@ internal sealed class WatchedKey(ClientSession session, int database, byte[] key
 
     public byte[] Key { get; } = key;
 
-    /// <summary>It was already expired when WATCH came: its removal is no change then.</summary>
+    /// <summary>Whether the key had already expired at WATCH, so that its removal is not a change.</summary>
     public bool WasExpired { get; set; } = wasExpired;
 }
 
-/// <summary>
-/// Which sessions watch which keys. While nobody watches anything, telling it of a change costs one comparison.
-/// </summary>
+/// <summary>Which sessions watch which keys. With no watched key, reporting a change costs one comparison.</summary>
 public sealed class WatchedKeys
 {
     private readonly Dictionary<byte[], List<WatchedKey>>[] _byDatabase;
@@ -48,7 +46,7 @@ public sealed class WatchedKeys
         }
     }
 
-    /// <summary>Whether anybody watches anything.</summary>
+    /// <summary>Whether any key is watched.</summary>
     public bool Any => _count > 0;
 
     /// <summary>How many different keys are watched.</summary>
@@ -99,7 +97,7 @@ public sealed class WatchedKeys
         session.Watched.IsDirty = false;
     }
 
-    /// <summary>The key was changed or removed.</summary>
+    /// <summary>Marks the watchers of a changed or removed key as dirty.</summary>
     internal void Touch(Database database, ReadOnlySpan<byte> key)
     {
         if (_count == 0
@@ -112,7 +110,7 @@ public sealed class WatchedKeys
         {
             if (watched.WasExpired)
             {
-                // Removing what had expired already changes nothing; what is created afterwards does.
+                // Removing an already expired key is not a change, but creating it again is.
                 watched.WasExpired = false;
                 if (!database.Find(key).Exists)
                 {
@@ -124,7 +122,7 @@ public sealed class WatchedKeys
         }
     }
 
-    /// <summary>All keys of <paramref name="database"/> vanish, or are exchanged for those of <paramref name="replacement"/>.</summary>
+    /// <summary>Marks watchers as dirty when <paramref name="database"/> is flushed, or swapped with <paramref name="replacement"/>.</summary>
     internal void TouchAll(Database database, Database? replacement, long nowMs)
     {
         if (_count == 0)
@@ -146,7 +144,7 @@ public sealed class WatchedKeys
 
                 if (!watched.WasExpired && !existed && other.Exists && other.IsExpired(nowMs))
                 {
-                    // No key is exchanged for one that is as good as none.
+                    // Swapping a missing key for an expired one is not a change.
                     watched.WasExpired = true;
                     continue;
                 }

@@ -3,19 +3,19 @@ namespace AkkaKv.Commands.Host;
 /// <summary>The state of the append-only file.</summary>
 public sealed record AofFacts
 {
-    /// <summary>Whether commands are written to it.</summary>
+    /// <summary>Whether the append-only file is enabled.</summary>
     public bool IsEnabled { get; init; }
 
     /// <summary>Whether a rewrite runs.</summary>
     public bool RewriteInProgress { get; init; }
 
-    /// <summary>Whether one will begin as soon as it can.</summary>
+    /// <summary>Whether a rewrite is scheduled to start as soon as possible.</summary>
     public bool RewriteScheduled { get; init; }
 
     /// <summary>How long the last rewrite took; -1: there was none.</summary>
     public long LastRewriteSeconds { get; init; } = -1;
 
-    /// <summary>For how long one has been running; -1: none runs.</summary>
+    /// <summary>The duration of the running rewrite; -1 if none is running.</summary>
     public long CurrentRewriteSeconds { get; init; } = -1;
 
     /// <summary>Whether the last rewrite succeeded.</summary>
@@ -24,7 +24,7 @@ public sealed record AofFacts
     /// <summary>Rewrites that have begun.</summary>
     public long Rewrites { get; init; }
 
-    /// <summary>Rewrites that failed since the last one that did not.</summary>
+    /// <summary>The number of failed rewrites since the last successful one.</summary>
     public int ConsecutiveFailures { get; init; }
 
     /// <summary>Whether the last write, or fsync, succeeded.</summary>
@@ -33,33 +33,33 @@ public sealed record AofFacts
     /// <summary>The size of all files in bytes.</summary>
     public long CurrentSize { get; init; }
 
-    /// <summary>What it was after the last rewrite, or at the start.</summary>
+    /// <summary>The size in bytes after the last rewrite, or at startup.</summary>
     public long BaseSize { get; init; }
 
     /// <summary>Bytes that wait to be written.</summary>
     public long BufferLength { get; init; }
 
-    /// <summary>Memory of what waits, in bytes.</summary>
+    /// <summary>The memory of the write buffer, in bytes.</summary>
     public long BufferMemory { get; init; }
 
-    /// <summary>1 while the disk is at something.</summary>
+    /// <summary>1 while a disk operation is in progress, otherwise 0.</summary>
     public int PendingFsyncs { get; init; }
 
-    /// <summary>How often the disk took so long that replies waited for it, without <c>appendfsync always</c>.</summary>
+    /// <summary>How often a slow disk delayed replies although <c>appendfsync</c> is not <c>always</c>.</summary>
     public long DelayedFsyncs { get; init; }
 
     /// <summary>Keys that the running rewrite has written.</summary>
     public long CurrentRewriteKeys { get; init; }
 
-    /// <summary>Keys that the running rewrite will have written.</summary>
+    /// <summary>The total number of keys in the running rewrite.</summary>
     public long CurrentRewriteKeysTotal { get; init; }
 
     /// <summary>Whether the files have all data; false while the first base is being written.</summary>
     public bool IsComplete { get; init; }
 
-    /// <summary>The offset of the last byte of the stream of commands, on a scale of its own; 0 without a file.</summary>
+    /// <summary>The position of the last appended byte, unrelated to the replication offset; 0 without an AOF.</summary>
     public long EndOffset { get; init; }
 
-    /// <summary>Up to where the disk has that stream.</summary>
+    /// <summary>The position up to which the AOF is fsynced.</summary>
     public long FsyncedOffset { get; init; }
 }

@@ -3,10 +3,10 @@ using AkkaKv.Commands.Migrations;
 
 namespace AkkaKv.Commands.Host;
 
-/// <summary>What the host tells the engine about replication, the disk and other servers. Sessions that have waited for it go on.</summary>
+/// <summary>Receives the host's events about replication, the disk and other servers, and resumes the sessions that wait for them.</summary>
 public sealed class HostEvents(CommandEngine engine)
 {
-    /// <summary>Replicas have acknowledged something: ends the WAITs that this satisfies.</summary>
+    /// <summary>Completes the WAIT and WAITAOF commands that new replica confirmations satisfy.</summary>
     public void AcknowledgementsChanged(long nowMs)
     {
         engine.Waiting.CheckReplicas();
@@ -14,7 +14,7 @@ public sealed class HostEvents(CommandEngine engine)
         engine.Waiting.ResumeReady(nowMs);
     }
 
-    /// <summary>The disk has taken more of the append-only file: ends the WAITAOFs that this satisfies.</summary>
+    /// <summary>Completes the WAITAOF commands that a finished fsync satisfies.</summary>
     public void FsyncProgressed(long nowMs)
     {
         if (!engine.Waiting.AwaitsFsync)
@@ -26,10 +26,10 @@ public sealed class HostEvents(CommandEngine engine)
         engine.Waiting.ResumeReady(nowMs);
     }
 
-    /// <summary>Whether a client waits for the disk.</summary>
+    /// <summary>Whether a client is blocked in WAITAOF.</summary>
     public bool AwaitsFsync => engine.Waiting.AwaitsFsync;
 
-    /// <summary>The server became a master or a replica: clients that wait for what the new role cannot give are answered.</summary>
+    /// <summary>Applies a change of role. On a new replica, blocked clients are disconnected or get an error.</summary>
     public void RoleChanged(long nowMs)
     {
         engine.Propagation.ForgetSelectedDatabase();
@@ -39,7 +39,7 @@ public sealed class HostEvents(CommandEngine engine)
         }
         else
         {
-            // A master removes whatever has expired.
+            // A master expires all keys itself, so separate tracking is not needed.
             engine.Expiry.OfReplica.Clear();
         }
 
@@ -49,10 +49,10 @@ public sealed class HostEvents(CommandEngine engine)
         engine.Waiting.ResumeReady(nowMs);
     }
 
-    /// <summary>Writes that were held back may go on, or be refused.</summary>
+    /// <summary>Retries held writes after the lease state has changed; they then run or are refused.</summary>
     public void WriteRightChanged(long nowMs) => engine.Waiting.ResumeReady(nowMs);
 
-    /// <summary>What the host tried to move to another server is there, or not: ends the command that waits for it.</summary>
+    /// <summary>Completes a MIGRATE with the result of its transfer.</summary>
     public void EndMigration(Migration migration, MigrationResult result, long nowMs)
     {
         engine.MigratingKeys.End(migration, result);
@@ -61,17 +61,17 @@ public sealed class HostEvents(CommandEngine engine)
         engine.Waiting.ResumeReady(nowMs);
     }
 
-    /// <summary>Whether clients wait for what the new master answers in this server's place.</summary>
+    /// <summary>Whether clients wait for replies to requests forwarded to the new master.</summary>
     public bool AwaitsSuccessor => engine.LateRequests.Waiting > 0;
 
-    /// <summary>The new master has answered a request that came too late for this server (<paramref name="reply"/>), or none came: then it may have been executed if it <paramref name="wasSent"/>.</summary>
+    /// <summary>Completes a forwarded request with the new master's <paramref name="reply"/>. Without a reply, the request may still have been executed if it <paramref name="wasSent"/>.</summary>
     public void EndLateRequest(LateRequest late, ReadOnlySpan<byte> reply, bool wasSent, long nowMs)
     {
         engine.LateRequests.End(late, reply, wasSent);
         engine.Waiting.ResumeReady(nowMs);
     }
 
-    /// <summary>A replica follows from here on; it may have missed what is told outside of the data while it was away. All is said again, which changes nothing for the others.</summary>
+    /// <summary>Resends shard-wide settings and scripts when a replica attaches, because it may have missed them. This is harmless for the other replicas.</summary>
     public void ReplicaAttached()
     {
         if (engine.TellsReplicas)

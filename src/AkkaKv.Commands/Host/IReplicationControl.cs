@@ -6,13 +6,13 @@ namespace AkkaKv.Commands.Host;
 /// <summary>Whether a master may change data.</summary>
 public enum WriteRight
 {
-    /// <summary>It may, or nobody watches over it.</summary>
+    /// <summary>The master may write: it holds a lease or needs none.</summary>
     Granted,
 
-    /// <summary>Its lease is over or not there yet, and may come at any moment: writes wait.</summary>
+    /// <summary>The master has no lease but may get one at any moment, so writes wait.</summary>
     Awaited,
 
-    /// <summary>It has waited in vain: another node may be the master.</summary>
+    /// <summary>The wait for a lease timed out; another node may be the master.</summary>
     Refused,
 }
 
@@ -22,7 +22,7 @@ public interface IReplicationControl
     /// <summary>Whether this server is a replica: it has a configured master, whatever the state of the link.</summary>
     bool IsReplica { get; }
 
-    /// <summary>On a replica: whether the link is in steady state, so that the data is not older than the network makes it.</summary>
+    /// <summary>On a replica: whether it is streaming from its master, so that its data lags only by network delay.</summary>
     bool IsMasterLinkUp { get; }
 
     /// <summary>The replication offset: bytes produced (master) or applied (replica).</summary>
@@ -31,7 +31,7 @@ public interface IReplicationControl
     /// <summary>Whether this server, as a master, has lost the right to write: another one may be the master.</summary>
     bool IsFenced => false;
 
-    /// <summary>Bytes of the replication buffer that belong to the backlog. Asked for before every command while <c>maxmemory</c> is set.</summary>
+    /// <summary>Bytes of the replication buffer that belong to the backlog. Read before every command while <c>maxmemory</c> is set.</summary>
     long BacklogMemory => Execution.Eviction.CountedMemory.BacklogOf(GetFacts());
 
     /// <summary>Bytes received from masters so far.</summary>
@@ -46,13 +46,13 @@ public interface IReplicationControl
     /// <summary>How many replicas have acknowledged <paramref name="offset"/>.</summary>
     int CountReplicasAt(long offset);
 
-    /// <summary>How many replicas have said that their disks have <paramref name="offset"/> (REPLCONF ACK … FACK).</summary>
+    /// <summary>How many replicas have reported an fsync up to <paramref name="offset"/> (REPLCONF ACK … FACK).</summary>
     int CountReplicasFsyncedAt(long offset) => 0;
 
-    /// <summary>Asks all replicas to acknowledge now (REPLCONF GETACK), because somebody waits.</summary>
+    /// <summary>Asks all replicas to acknowledge now (REPLCONF GETACK), because a client is waiting.</summary>
     void RequestAcknowledgements();
 
-    /// <summary>Everything INFO, ROLE and CLIENT need to know, as of now.</summary>
+    /// <summary>The current replication state, for INFO, ROLE and CLIENT.</summary>
     ReplicationFacts GetFacts();
 
     /// <summary>REPLICAOF: become a replica of that address, or a master when <paramref name="host"/> is null. Returns an error's text, or null.</summary>
@@ -61,31 +61,28 @@ public interface IReplicationControl
     /// <summary>REPLICAOF with an address, from this session: an operator may name a master of another cluster, a sentinel may not.</summary>
     string? ReplicaOf(ClientSession by, string host, int port) => ReplicaOf(host, port);
 
-    /// <summary>REPLICAOF has named the present master: a replica that could not load its data tries again at once.</summary>
+    /// <summary>Called when REPLICAOF names the current master: a replica that failed to load its data retries at once.</summary>
     void EndBackOff()
     {
     }
 
-    /// <summary>The error for REPLICAOF or FAILOVER from a sentinel of another cluster; null: the session may give orders.</summary>
+    /// <summary>The error for REPLICAOF or FAILOVER from another cluster's sentinel; null if the session may send them.</summary>
     string? RefusesOrder(ClientSession by) => null;
 
-    /// <summary>
-    /// A command got no memory when it may have changed something already, or could not be executed on a replica: what was propagated is not what is
-    /// stored, and whoever follows this history must get everything anew.
-    /// </summary>
+    /// <summary>Reports that the data no longer matches the replication stream, so replicas need a full resynchronisation. This happens when a command runs out of memory midway, or fails on a replica.</summary>
     void Diverged();
 
-    /// <summary>Whether a backup or copy has read the stream since the start. It may come back for what it has missed.</summary>
+    /// <summary>Whether a backup or copy has read the stream since startup, and so may reconnect to continue.</summary>
     bool WasObserved => false;
 
     /// <summary>Whether a failover that FAILOVER began is under way.</summary>
     bool IsFailingOver { get; }
 
-    /// <summary>FAILOVER: gives the role to a replica as soon as that has everything. Returns an error's text, or null when it has begun.</summary>
-    /// <param name="host">The replica's address; null for whichever has everything first.</param>
+    /// <summary>FAILOVER: hands the master role to a replica once it has caught up. Returns an error, or null if the failover has started.</summary>
+    /// <param name="host">The replica's address; null for the first replica to catch up.</param>
     /// <param name="port">The replica's port.</param>
-    /// <param name="isForced">When the time is over, it takes over with what it has.</param>
-    /// <param name="timeoutMs">How long to wait for it; null for ever.</param>
+    /// <param name="isForced">Whether the replica takes over at the timeout even if it has not caught up.</param>
+    /// <param name="timeoutMs">How long to wait for the replica; null for no limit.</param>
     string? BeginFailover(string? host, long port, bool isForced, long? timeoutMs);
 
     /// <summary>FAILOVER ABORT. Returns an error's text, or null.</summary>
@@ -117,7 +114,7 @@ public sealed record ReplicaFacts(string Host, int Port, string State, long Offs
 /// <summary>The link of a replica to its master.</summary>
 public sealed record MasterLinkFacts
 {
-    /// <summary>Not everything that the master sent could be executed here: the data may differ from its, until a full resynchronisation.</summary>
+    /// <summary>Whether a command from the master failed here, so that the data may differ until a full resynchronisation.</summary>
     public bool MayDiffer { get; init; }
 
     /// <summary>The master's host as configured.</summary>
@@ -132,16 +129,16 @@ public sealed record MasterLinkFacts
     /// <summary>Seconds since anything came from the master; -1 without a link.</summary>
     public long LastIoSecondsAgo { get; init; } = -1;
 
-    /// <summary>Whether a full copy is being received.</summary>
+    /// <summary>Whether a snapshot is being received from the master.</summary>
     public bool SyncInProgress { get; init; }
 
-    /// <summary>Size of the copy in bytes; 0 when unknown.</summary>
+    /// <summary>The snapshot's size in bytes; 0 if unknown.</summary>
     public long SyncTotalBytes { get; init; }
 
-    /// <summary>Received bytes of the copy.</summary>
+    /// <summary>The bytes of the snapshot received so far.</summary>
     public long SyncReadBytes { get; init; }
 
-    /// <summary>Seconds since the transfer of the copy made progress.</summary>
+    /// <summary>Seconds since the snapshot transfer last made progress.</summary>
     public long SyncLastIoSecondsAgo { get; init; }
 
     /// <summary>Seconds since the link broke; -1 when it never was up.</summary>
@@ -151,29 +148,29 @@ public sealed record MasterLinkFacts
     public long ReadOffset { get; init; }
 }
 
-/// <summary>The lease by which a master writes.</summary>
-/// <param name="Right">Whether it has one.</param>
+/// <summary>The state of a master's write lease.</summary>
+/// <param name="Right">Whether the master may write.</param>
 /// <param name="RemainingMs">How long it lasts if it is not renewed.</param>
-/// <param name="Sentinels">How many sentinels stand behind it.</param>
+/// <param name="Sentinels">How many sentinels grant the lease.</param>
 public sealed record LeaseFacts(WriteRight Right, long RemainingMs, int Sentinels);
 
 /// <summary>The quorum of a shard, as a data node sees it.</summary>
-/// <param name="Standing">What the sentinels read: in which epoch the node's data stand, whether they are all that it ever confirmed, and who counts.</param>
+/// <param name="Standing">The member state that sentinels read: the epoch of the node's data, whether it still has everything it confirmed, and the quorum's members.</param>
 public sealed record QuorumFacts(string Standing)
 {
     /// <summary>The name under which the sentinels watch the shard.</summary>
     public string ShardName { get; init; } = "";
 
-    /// <summary>How many data nodes count.</summary>
+    /// <summary>The number of quorum members.</summary>
     public int Members { get; init; }
 
-    /// <summary>On a master: how many of them are there.</summary>
+    /// <summary>On a master: how many members are connected.</summary>
     public int? Present { get; init; }
 
     /// <summary>On a master: whether it answers clients.</summary>
     public bool? IsServing { get; init; }
 
-    /// <summary>On a master: up to where a majority has the stream.</summary>
+    /// <summary>On a master: the offset that a majority has confirmed.</summary>
     public long? CommittedOffset { get; init; }
 
     /// <summary>Why the node does not serve or confirm, and what to do about it; null: there is no such reason.</summary>
@@ -195,7 +192,7 @@ public sealed record ReplicationFacts
     /// <summary>The quorum; null: the shard has none.</summary>
     public QuorumFacts? Quorum { get; init; }
 
-    /// <summary>What the node says about its cluster; see <see cref="Slots.ClusterIds"/>.</summary>
+    /// <summary>The node's cluster id; see <see cref="Slots.ClusterIds"/>.</summary>
     public string ClusterId { get; init; } = "";
 
     /// <summary>How many backups and copies read the stream. They are not among the replicas.</summary>

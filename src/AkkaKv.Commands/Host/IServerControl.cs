@@ -2,7 +2,7 @@ using AkkaKv.Commands.Parameters;
 
 namespace AkkaKv.Commands.Host;
 
-/// <summary>The process around the engine: its clocks, its addresses, and what only it can do. Called on the thread that runs the engine.</summary>
+/// <summary>The server process as the engine sees it: clocks, addresses, files and other I/O. Called on the engine's thread.</summary>
 public interface IServerControl
 {
     /// <summary>A monotonic clock in nanoseconds, for measuring run times.</summary>
@@ -11,19 +11,16 @@ public interface IServerControl
     /// <summary>The wall clock, Unix time in microseconds, for TIME and MONITOR.</summary>
     long UnixTimeMicroseconds { get; }
 
-    /// <summary>What does not change while the process runs.</summary>
+    /// <summary>Facts about the process that are fixed at startup.</summary>
     ServerFacts Facts { get; }
 
     /// <summary>The certificates in force.</summary>
     TlsFacts Certificates => default;
 
-    /// <summary>What the process and its sockets have used so far.</summary>
+    /// <summary>The process's resource usage and network traffic so far.</summary>
     ProcessCounters GetCounters();
 
-    /// <summary>
-    /// Bytes of the buffers that connections hold now, outside of the engine: requests that wait or are executed, replies that the network has not taken. Without those of replicas, and without
-    /// those of connections that are closed, however late the engine hears of it. Asked for before every command while <c>maxmemory</c> is set.
-    /// </summary>
+    /// <summary>The bytes in connection buffers outside the engine: pending or executing requests, and unsent replies. Excludes replicas and closed connections, even if the engine has not seen the close yet. Read before every command while <c>maxmemory</c> is set.</summary>
     long ConnectionMemory => 0;
 
     /// <summary>The state of loading a data set; null when none is being loaded.</summary>
@@ -44,12 +41,12 @@ public interface IServerControl
     /// <summary>BGREWRITEAOF.</summary>
     SaveResult RewriteAof() => SaveResult.Failed("ERR Can't execute an AOF background rewriting. Please check the server logs for more information.");
 
-    /// <summary>Somebody waits for the disk: <see cref="HostEvents.FsyncProgressed"/> is to be called when it has taken more of the append-only file.</summary>
+    /// <summary>Requests a call of <see cref="HostEvents.FsyncProgressed"/> after the next fsync of the append-only file, because a client is waiting.</summary>
     void AwaitFsync()
     {
     }
 
-    /// <summary>DEBUG LOADAOF: loads the append-only file in the place of the data. Returns an error's text, or null.</summary>
+    /// <summary>DEBUG LOADAOF: replaces the data with the contents of the append-only file. Returns an error, or null.</summary>
     string? LoadAof() => "ERR there is no append-only file to load";
 
     /// <summary>Whether writes are refused because saving fails (<c>stop-writes-on-bgsave-error</c>).</summary>
@@ -58,32 +55,26 @@ public interface IServerControl
     /// <summary>Why writes are refused because the append-only file cannot be written; null: they are not.</summary>
     string? AofWriteError => null;
 
-    /// <summary>DEBUG RELOAD: saves the data, and loads what was saved in their place or beside them. Returns an error's text, or null.</summary>
+    /// <summary>DEBUG RELOAD: saves the data and loads it again, replacing or merging. Returns an error, or null.</summary>
     string? Reload(ReloadOptions options) => "ERR there is no file to reload from";
 
     /// <summary>Keeps a copy of the node's data files before keys are deleted that may exist nowhere else. Returns why it could not, or null.</summary>
     string? KeepFilesAside() => null;
 
-    /// <summary>FLUSHALL or FLUSHDB is about to remove keys: the last snapshot is to stay under another name.</summary>
+    /// <summary>Keeps the last snapshot under another name before FLUSHALL or FLUSHDB removes keys.</summary>
     void KeepSnapshotBeforeFlush()
     {
     }
 
-    /// <summary>FLUSHALL has removed all data: what is on the disk is not to come back.</summary>
+    /// <summary>Called after FLUSHALL, so that the host can keep the flushed data from being loaded again.</summary>
     void DataSetFlushed()
     {
     }
 
-    /// <summary>
-    /// A setting was changed by CONFIG SET and is in force for the engine; do what it means outside. Returns why it
-    /// cannot be done, in which case the engine takes it back, or null.
-    /// </summary>
+    /// <summary>Applies a CONFIG SET change outside the engine. Returns null, or an error, in which case the engine rolls the change back.</summary>
     string? ApplySetting(ConfigParameter setting);
 
-    /// <summary>
-    /// Every setting of one CONFIG SET was applied; do what depends on several of them together. Returns why it cannot be done, in which case the engine takes all of
-    /// them back, or null.
-    /// </summary>
+    /// <summary>Applies effects that depend on several settings, at the end of a CONFIG SET. Returns null, or an error, in which case the engine rolls back all of its changes.</summary>
     string? EndSettings() => null;
 
     /// <summary>CONFIG REWRITE. Returns an error's text, or null.</summary>
@@ -92,48 +83,36 @@ public interface IServerControl
     /// <summary>SHUTDOWN. Returns an error's text, or null when the process will end: the connection gets no reply then.</summary>
     string? Shutdown(ShutdownOptions options);
 
-    /// <summary>
-    /// Frees detached memory (UNLINK, FLUSHALL ASYNC) where it does not hold up commands. Called from the engine's thread; done at once unless the
-    /// host does better.
-    /// </summary>
+    /// <summary>Frees detached memory (UNLINK, FLUSHALL ASYNC) without delaying commands. Called on the engine's thread. The default implementation frees it at once.</summary>
     void FreeInBackground(IDisposable memory) => memory.Dispose();
 
-    /// <summary>
-    /// The engine has work left over: call <see cref="Execution.Housekeeping.ContinueWork"/> as soon as what waits already has had its turn. Hosts that do not
-    /// leave it to the next command and the next <see cref="Execution.Housekeeping.Cron"/>.
-    /// </summary>
+    /// <summary>Requests a call of <see cref="Execution.Housekeeping.ContinueWork"/> after the messages already queued. If the host ignores this, the work waits for the next command or <see cref="Execution.Housekeeping.Cron"/>.</summary>
     void RequestTurn()
     {
     }
 
-    /// <summary>A script or the engine has something to say to the operator; level 0 is for debugging, 1 verbose, 2 notable, 3 a warning.</summary>
+    /// <summary>Writes a log line for a script or the engine. Levels: 0 debug, 1 verbose, 2 notice, 3 warning.</summary>
     void Log(int level, string message)
     {
     }
 
-    /// <summary>
-    /// A script has run for so long that other clients are to be answered: give what they have sent to <see cref="CommandEngine.ExecuteWhileBusy"/> and send the
-    /// output. Called again and again until the script ends; must return soon.
-    /// </summary>
+    /// <summary>Serves other clients during a long-running script: pass their requests to <see cref="CommandEngine.ExecuteWhileBusy"/> and send the output. Called repeatedly until the script ends; must return quickly.</summary>
     void ServeWhileBusy()
     {
     }
 
-    /// <summary>PUBLISH on a node of a cluster with shards: the listeners at the other shards are to get it, too.</summary>
+    /// <summary>Forwards a PUBLISH to the subscribers on the other shards.</summary>
     void PublishElsewhere(ReadOnlySpan<byte> channel, ReadOnlySpan<byte> message)
     {
     }
 
-    /// <summary>
-    /// Sends keys to another server, without holding anything up; at the end call <see cref="HostEvents.EndMigration"/>, never from inside this call. False: this
-    /// host opens no connections.
-    /// </summary>
+    /// <summary>Starts sending keys to another server without blocking. Call <see cref="HostEvents.EndMigration"/> when done, never from inside this call. Returns false if this host cannot open connections.</summary>
     bool BeginMigration(Migrations.Migration migration) => false;
 
-    /// <summary>Whether it can have the present master execute requests that come too late for this server.</summary>
+    /// <summary>Whether the host can forward requests to the new master after a handover.</summary>
     bool PassesOn => false;
 
-    /// <summary>Has the present master execute a request, without holding anything up; at the end call <see cref="HostEvents.EndLateRequest"/>, never from inside this call.</summary>
+    /// <summary>Forwards a request to the new master without blocking. Call <see cref="HostEvents.EndLateRequest"/> when done, never from inside this call.</summary>
     void PassOn(Execution.LateRequest late)
     {
     }
@@ -145,31 +124,31 @@ public interface IServerControl
 
     /// <summary>Begins to move slots of this master to other shards, one move after the other. Returns why it cannot, or null.</summary>
     /// <param name="moves">The slots, and the shards that get them.</param>
-    /// <param name="joinsWaiting">They may go together with others that wait for their turn.</param>
+    /// <param name="joinsWaiting">Whether the moves may be merged with queued ones.</param>
     string? MoveSlots(IReadOnlyList<(IReadOnlyList<Slots.SlotRange> Slots, string ShardName)> moves, bool joinsWaiting = false) => "ERR This host moves no slots";
 
-    /// <summary>The error for a request to give slots away, if this master cannot; else null.</summary>
+    /// <summary>The error if this master cannot move slots away; otherwise null.</summary>
     string? MoveRefusal => null;
 
-    /// <summary>Keeps one slot at this master, unless its move is being decided. Other slots go on moving.</summary>
+    /// <summary>Cancels the move of one slot, unless the sentinels are already deciding it. Other slots keep moving.</summary>
     void CancelSlotMove(int slot)
     {
     }
 
-    /// <summary>Whether a slot of this master is on its way to another shard, or is going to be.</summary>
+    /// <summary>Whether a slot of this master is being moved, or is queued for a move.</summary>
     bool IsMoving(int slot) => false;
 
-    /// <summary>This master's shard gives all of its slots to the others, little by little, or takes its share again.</summary>
+    /// <summary>Starts or cancels the gradual move of all this shard's slots to other shards. After cancelling, the shard gets its share again.</summary>
     void LeaveCluster(bool leaves)
     {
     }
 
-    /// <summary>Tells another node of this one's cluster, which it is to join.</summary>
+    /// <summary>Invites another node to join this node's cluster.</summary>
     void Greet(Slots.ShardNode other)
     {
     }
 
-    /// <summary>This node is to belong to another shard, or to none, and starts anew for that.</summary>
+    /// <summary>Assigns this node to another shard, or to none, and restarts it.</summary>
     /// <param name="shardName">The shard; empty: none.</param>
     /// <param name="nodes">The shard's nodes, the master first.</param>
     void ChangePlace(string shardName, IReadOnlyList<Slots.ShardNode> nodes)
@@ -190,26 +169,24 @@ public interface IServerControl
     {
     }
 
-    /// <summary>Fills <paramref name="bytes"/> with random bytes that nobody can guess, for passwords.</summary>
+    /// <summary>Fills <paramref name="bytes"/> with cryptographically random bytes, for passwords.</summary>
     void FillRandom(Span<byte> bytes);
 
-    /// <summary>
-    /// The text of the file of users, each character one byte; if it cannot be read false and the reason.
-    /// </summary>
+    /// <summary>Reads the ACL file, one character per byte. On failure returns false and the reason.</summary>
     bool TryReadAclFile(string path, out string textOrError)
     {
         textOrError = "files are not read here";
         return false;
     }
 
-    /// <summary>Replaces the file of users as a whole. False if it cannot be written; the log says why.</summary>
+    /// <summary>Replaces the ACL file. Returns false, and logs the reason, if it cannot be written.</summary>
     bool TryWriteAclFile(string path, string text) => false;
 
     /// <summary>DEBUG SLEEP: the only time the engine's thread may be put to sleep.</summary>
     void Sleep(TimeSpan time);
 }
 
-/// <summary>What does not change while the process runs.</summary>
+/// <summary>Facts about the server process that are fixed at startup.</summary>
 public sealed record ServerFacts
 {
     /// <summary>The product's own version.</summary>
@@ -230,7 +207,7 @@ public sealed record ServerFacts
     /// <summary>The operating system, as uname prints name, release and machine.</summary>
     public string OperatingSystem { get; init; } = "";
 
-    /// <summary>What tells one build of the product from another, in hexadecimal digits.</summary>
+    /// <summary>The build's id, in hexadecimal digits.</summary>
     public string BuildId { get; init; } = "0";
 
     /// <summary>How the process waits for its sockets.</summary>
@@ -246,7 +223,7 @@ public sealed record ServerFacts
     public long SystemMemory { get; init; }
 }
 
-/// <summary>What the process and its sockets have used so far.</summary>
+/// <summary>The process's resource usage and network traffic so far.</summary>
 /// <param name="InputBytes">Bytes received from clients and replication.</param>
 /// <param name="OutputBytes">Bytes sent.</param>
 /// <param name="ResidentBytes">Resident memory of the process.</param>
@@ -254,17 +231,17 @@ public sealed record ServerFacts
 /// <param name="UserCpuSeconds">Processor time in user mode.</param>
 /// <param name="SystemCpuSeconds">Processor time in the kernel.</param>
 /// <param name="Collections">Garbage collections.</param>
-/// <param name="CollectionPauses">How long they have stopped all threads altogether.</param>
-/// <param name="Reads">Receives from sockets that brought something.</param>
+/// <param name="CollectionPauses">The total time for which garbage collections have stopped all threads.</param>
+/// <param name="Reads">Socket reads that returned data.</param>
 /// <param name="Writes">Sends to sockets.</param>
 public readonly record struct ProcessCounters(
     long InputBytes, long OutputBytes, long ResidentBytes, long ManagedBytes, double UserCpuSeconds, double SystemCpuSeconds,
     long Collections = 0, TimeSpan CollectionPauses = default, long Reads = 0, long Writes = 0);
 
 /// <summary>The state of loading a data set.</summary>
-/// <param name="StartedAtMs">Since when, Unix milliseconds.</param>
+/// <param name="StartedAtMs">When loading began, in Unix milliseconds.</param>
 /// <param name="TotalBytes">The size, 0 when unknown.</param>
-/// <param name="LoadedBytes">What is loaded.</param>
+/// <param name="LoadedBytes">The bytes loaded so far.</param>
 public sealed record LoadingFacts(long StartedAtMs, long TotalBytes, long LoadedBytes);
 
 /// <summary>The state of saving.</summary>
@@ -273,7 +250,7 @@ public sealed record PersistenceFacts
     /// <summary>When the data set was last saved, Unix seconds; at first the moment of the start.</summary>
     public long LastSaveSeconds { get; init; }
 
-    /// <summary>What <see cref="Execution.Propagation.Changes"/> was when the data set was last saved.</summary>
+    /// <summary>The value of <see cref="Execution.Propagation.Changes"/> at the last save.</summary>
     public long ChangesAtLastSave { get; init; }
 
     /// <summary>Whether a background save runs.</summary>
@@ -291,7 +268,7 @@ public sealed record PersistenceFacts
     /// <summary>Keys that the running background save has written.</summary>
     public long CurrentSaveKeys { get; init; }
 
-    /// <summary>Keys that the running background save will have written.</summary>
+    /// <summary>The total number of keys in the running background save.</summary>
     public long CurrentSaveKeysTotal { get; init; }
 
     /// <summary>How many saves succeeded since the start.</summary>
@@ -307,46 +284,46 @@ public sealed record PersistenceFacts
 /// <summary>How to save.</summary>
 public enum SaveKind
 {
-    /// <summary>SAVE: at once, and everybody waits.</summary>
+    /// <summary>SAVE: runs at once and blocks all clients.</summary>
     Foreground,
 
-    /// <summary>BGSAVE: beside the requests.</summary>
+    /// <summary>BGSAVE: runs in the background.</summary>
     Background,
 
-    /// <summary>As soon as it can be begun, beside the requests: BGSAVE inside a transaction.</summary>
+    /// <summary>BGSAVE inside a transaction: runs in the background as soon as it can start.</summary>
     Later,
 
-    /// <summary>BGSAVE SCHEDULE: beside the requests, at once or when what runs in the background is done.</summary>
+    /// <summary>BGSAVE SCHEDULE: runs in the background, at once or after the current background job.</summary>
     BackgroundOrLater,
 }
 
-/// <summary>What became of a wish to save.</summary>
+/// <summary>The result of a request to save or rewrite.</summary>
 /// <param name="Error">The error's text, with its code, or null.</param>
-/// <param name="IsScheduled">It will be begun later.</param>
+/// <param name="IsScheduled">Whether the save will start later.</param>
 public readonly record struct SaveResult(string? Error, bool IsScheduled)
 {
-    /// <summary>Done, or begun.</summary>
+    /// <summary>The save has finished or started.</summary>
     public static SaveResult Done => default;
 
-    /// <summary>It will be begun later.</summary>
+    /// <summary>The save will start later.</summary>
     public static SaveResult Scheduled => new(null, true);
 
     /// <summary>No save runs or is scheduled.</summary>
     public static SaveResult NothingToCancel => Failed("ERR Background saving is currently not in progress or scheduled");
 
-    /// <summary>It cannot be.</summary>
+    /// <summary>The save was refused or failed with this error.</summary>
     public static SaveResult Failed(string error) => new(error, false);
 }
 
 /// <summary>How DEBUG RELOAD loads the data.</summary>
-/// <param name="Saves">Save them first; otherwise the file is loaded that is there.</param>
-/// <param name="Flushes">What is loaded takes the place of the data; otherwise both are there at the end.</param>
-/// <param name="Merges">Of a key that is there already the file's value holds; otherwise that is an error.</param>
+/// <param name="Saves">Whether to save first; otherwise the existing file is loaded.</param>
+/// <param name="Flushes">Whether the loaded data replaces the current data; otherwise it is added.</param>
+/// <param name="Merges">Whether the file's value overwrites an existing key; otherwise a duplicate is an error.</param>
 public readonly record struct ReloadOptions(bool Saves, bool Flushes, bool Merges);
 
-/// <summary>How to end the server.</summary>
+/// <summary>The options of SHUTDOWN.</summary>
 /// <param name="Save">Save first; null: if saving is configured.</param>
 /// <param name="Now">Do not wait for lagging replicas.</param>
-/// <param name="Force">End although saving fails.</param>
-/// <param name="Abort">Take back a shutdown that waits.</param>
+/// <param name="Force">Shut down even if saving fails.</param>
+/// <param name="Abort">Cancel a pending shutdown.</param>
 public sealed record ShutdownOptions(bool? Save, bool Now, bool Force, bool Abort);

@@ -2,13 +2,13 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Commands.Host;
 
-/// <summary>The moves of slots as CLUSTER MIGRATION knows them: a task is asked for at the target, and has one id at both masters.</summary>
+/// <summary>Slot moves as CLUSTER MIGRATION tasks. A task is requested at the target, and has the same id on both masters.</summary>
 public interface ISlotTasks
 {
     /// <summary>The imports that this node has asked for and its own moves, the newest one first.</summary>
     IReadOnlyList<SlotTask> GetAll();
 
-    /// <summary>The moves of this node that wait for their turn, the newest one first.</summary>
+    /// <summary>This node's queued slot moves, newest first.</summary>
     IReadOnlyList<SlotMoveReport> GetWaitingMoves();
 
     /// <summary>Asks the master of another shard to move slots here. Returns the id of the task.</summary>

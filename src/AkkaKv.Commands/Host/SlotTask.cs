@@ -3,7 +3,7 @@ using AkkaKv.Slots;
 namespace AkkaKv.Commands.Host;
 
 /// <summary>A move of slots, as CLUSTER MIGRATION STATUS shows it.</summary>
-/// <param name="Id">The id that the target has drawn; the move's own if no target has asked for it.</param>
+/// <param name="Id">The id chosen by the target; the move's own id if the source started it.</param>
 /// <param name="Slots">The slots, in ascending order.</param>
 /// <param name="From">The source's shard.</param>
 /// <param name="To">The target's shard.</param>
@@ -25,7 +25,7 @@ public sealed record SlotTask(string Id, IReadOnlyList<SlotRange> Slots, string 
     /// <summary>The state, in Redis's words.</summary>
     public string State { get; init; } = Connecting;
 
-    /// <summary>The last obstacle; empty if there was none.</summary>
+    /// <summary>The last error; empty if there was none.</summary>
     public string Error { get; init; } = "";
 
     /// <summary>When it ended, Unix milliseconds; null while it goes on.</summary>
@@ -34,6 +34,6 @@ public sealed record SlotTask(string Id, IReadOnlyList<SlotRange> Slots, string 
     /// <summary>How long requests for the slots had to wait at the source.</summary>
     public long PauseMs { get; init; }
 
-    /// <summary>The slots as Redis writes them here: a single one is a range, too.</summary>
+    /// <summary>The slots in Redis's format for this reply, where a single slot is written as a range too.</summary>
     public string SlotText => string.Join(' ', Slots.Select(range => $"{range.First}-{range.Last}"));
 }

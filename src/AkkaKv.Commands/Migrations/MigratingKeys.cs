@@ -7,10 +7,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Migrations;
 
-/// <summary>
-/// The keys whose values are on the way to other servers. In Redis nothing else happens during MIGRATE; here writes that name such a key wait until it has gone or stays, so
-/// that no write is lost with it. What changes keys without naming them (scripts, FLUSHALL, expiry) is not held up: such a key is not removed at the end.
-/// </summary>
+/// <summary>The keys that MIGRATE is sending to other servers. Redis blocks the whole server for MIGRATE; here only writes that name such a key wait, so that none is lost. Changes that do not name their keys (scripts, FLUSHALL, expiry) do not wait; a key changed that way is not removed at the end.</summary>
 /// <remarks>While nothing migrates, all of this costs one comparison.</remarks>
 internal sealed class MigratingKeys
 {
@@ -32,7 +29,7 @@ internal sealed class MigratingKeys
     /// <summary>Whether any key migrates.</summary>
     public bool Any => _count > 0;
 
-    /// <summary>From here on the keys of <paramref name="migration"/> are guarded. Those that stay here in any case need not be.</summary>
+    /// <summary>Starts holding writes to the keys of <paramref name="migration"/>. Not needed with COPY, which keeps the keys.</summary>
     public void Add(Migration migration)
     {
         if (migration.KeepsKeys)
@@ -47,7 +44,7 @@ internal sealed class MigratingKeys
         }
     }
 
-    /// <summary>A key was changed or removed.</summary>
+    /// <summary>Marks a migrating key as changed.</summary>
     public void Touch(Database database, ReadOnlySpan<byte> key)
     {
         if (_count > 0 && _byDatabase[database.Index].GetAlternateLookup<ReadOnlySpan<byte>>().TryGetValue(key, out MigratingKey? migrating))
@@ -56,7 +53,7 @@ internal sealed class MigratingKeys
         }
     }
 
-    /// <summary>All keys of a database vanish or are exchanged for others.</summary>
+    /// <summary>Marks all migrating keys of a flushed or swapped database as changed.</summary>
     public void TouchAll(Database database)
     {
         foreach (MigratingKey key in _byDatabase[database.Index].Values)
@@ -76,9 +73,7 @@ internal sealed class MigratingKeys
         return Names(session, row, request);
     }
 
-    /// <summary>
-    /// The target has answered, or cannot: keys that it has are removed here, replicas are told, and the client that waits is answered.
-    /// </summary>
+    /// <summary>Completes a migration: removes the keys that the target accepted, propagates that, and replies to the client.</summary>
     public void End(Migration migration, MigrationResult result)
     {
         Dictionary<byte[], MigratingKey> guarded = _byDatabase[migration.DatabaseIndex];
@@ -90,7 +85,7 @@ internal sealed class MigratingKeys
             }
         }
 
-        // A server that became a replica meanwhile, or is about to, changes nothing of its own.
+        // A server that has become a replica, or is about to, must not remove keys itself.
         bool failsOver = !migration.KeepsKeys && (_engine.Replication.IsReplica || _engine.Pause.IsForFailover);
         bool changed = !migration.KeepsKeys && !failsOver && RemoveArrived(migration, result);
         _engine.Waiting.EndMigration(migration, reply => Answer(reply, migration, result, changed, failsOver));
@@ -120,7 +115,7 @@ internal sealed class MigratingKeys
         }
     }
 
-    /// <summary>The first error that the target replied; null if it replied none. As in Redis, what AUTH was answered counts only once a key was answered.</summary>
+    /// <summary>The target's first error reply; null if there was none. As in Redis, the reply to AUTH counts only once a key's reply has arrived.</summary>
     private static string? FirstError(Migration migration, MigrationResult result) =>
         result.Replies.Count <= migration.Preliminaries ? null : result.Replies.FirstOrDefault(reply => reply.StartsWith('-'));
 
@@ -169,7 +164,7 @@ internal sealed class MigratingKeys
         }
     }
 
-    /// <summary>To replicas a migration is a DEL.</summary>
+    /// <summary>Replicas receive a migration as a DEL.</summary>
     private void Propagate(Database database, List<byte[]> removed)
     {
         if (removed.Count == 0)

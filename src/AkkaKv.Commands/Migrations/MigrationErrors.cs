@@ -1,9 +1,9 @@
 namespace AkkaKv.Commands.Migrations;
 
-/// <summary>What clients are told about migrations that fail, in Redis's words where Redis can fail so.</summary>
+/// <summary>The error replies of MIGRATE, with Redis's texts where Redis has the same failure.</summary>
 internal static class MigrationErrors
 {
-    /// <summary>A key was changed by what does not name its keys while its value was on the way.</summary>
+    /// <summary>A key was changed during the transfer by a command that does not name its keys.</summary>
     public static ReadOnlySpan<byte> Changed =>
         "ERR a key was changed by a script or a command on many keys while it migrated: the target has its old value, and it is still here"u8;
 

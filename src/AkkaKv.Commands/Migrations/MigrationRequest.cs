@@ -16,7 +16,7 @@ internal readonly ref struct MigrationRequest
     /// <summary>COPY: the keys stay here.</summary>
     public bool Copy { get; private init; }
 
-    /// <summary>REPLACE: keys that are there go.</summary>
+    /// <summary>REPLACE: existing keys on the target are overwritten.</summary>
     public bool Replace { get; private init; }
 
     /// <summary>The position of the target's user name; 0 without AUTH2.</summary>
@@ -37,7 +37,7 @@ internal readonly ref struct MigrationRequest
     /// <summary>The target.</summary>
     public MigrationTarget Target { get; private init; }
 
-    /// <summary>Reads them; on failure the error is written and false returned.</summary>
+    /// <summary>Parses the arguments; on failure writes the error and returns false.</summary>
     public static bool TryRead(CommandContext context, out MigrationRequest request)
     {
         request = default;
@@ -106,7 +106,7 @@ internal readonly ref struct MigrationRequest
         return true;
     }
 
-    /// <summary>Finds the keys of a request that may be wrong, for COMMAND GETKEYS and access control. False: there are none.</summary>
+    /// <summary>Finds the keys of a possibly malformed request, for COMMAND GETKEYS and ACL checks. False if there are none.</summary>
     public static bool TryFindKeys(in Arguments request, out int first, out int count)
     {
         (first, count) = (KeyPosition, 1);
@@ -130,6 +130,6 @@ internal readonly ref struct MigrationRequest
         return request.Count > KeyPosition;
     }
 
-    /// <summary>A port that is none is 0, where nobody listens.</summary>
+    /// <summary>An invalid port becomes 0, so that connecting fails.</summary>
     private static int ReadPort(ReadOnlySpan<byte> text) => DecimalNumber.TryParse(text, out long port) && port is > 0 and <= ushort.MaxValue ? (int)port : 0;
 }

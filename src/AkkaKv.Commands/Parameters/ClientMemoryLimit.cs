@@ -9,12 +9,12 @@ namespace AkkaKv.Commands.Parameters;
 /// <param name="Percent">Percent of <c>maxmemory</c>, 0 to 100; 0: no share.</param>
 public readonly record struct ClientMemoryLimit(long Bytes, int Percent)
 {
-    /// <summary>A smaller limit is taken for this one, as in Redis: clients that nobody can connect as help nobody.</summary>
+    /// <summary>Smaller limits are raised to this, as in Redis, so that clients can still connect.</summary>
     private const long BytesMin = 128 * 1024;
 
     private const int PercentMax = 100;
 
-    /// <summary>Reads "100mb" or "5%"; returns what is wrong in Redis's words, or null.</summary>
+    /// <summary>Parses "100mb" or "5%". Returns Redis's error text, or null.</summary>
     public static string? Parse(string text, out ClientMemoryLimit limit)
     {
         limit = default;
@@ -24,7 +24,7 @@ public readonly record struct ClientMemoryLimit(long Bytes, int Percent)
             return percent > PercentMax ? "percentage argument must be less or equal to 100" : null;
         }
 
-        // Redis reads nothing as 0.
+        // Redis parses the empty string as 0.
         long bytes = 0;
         if (text.Length > 0 && !MemorySize.TryParse(text, out bytes))
         {
@@ -35,7 +35,7 @@ public readonly record struct ClientMemoryLimit(long Bytes, int Percent)
         return null;
     }
 
-    /// <summary>The limit in bytes; 0: none. A share of nothing is none.</summary>
+    /// <summary>The limit in bytes; 0 for none. A percentage means no limit if maxmemory is not set.</summary>
     public long BytesWith(long maxMemory)
     {
         long bytes = Percent > 0 ? (long)(maxMemory / (double)PercentMax * Percent) : Bytes;

@@ -5,7 +5,7 @@ namespace AkkaKv.Commands.Parameters;
 /// <summary>How much unsent output a class of clients may have.</summary>
 /// <param name="HardBytes">Beyond this the connection is closed at once; 0: no limit.</param>
 /// <param name="SoftBytes">Beyond this for <paramref name="SoftSeconds"/> it is closed; 0: no limit.</param>
-/// <param name="SoftSeconds">See there.</param>
+/// <param name="SoftSeconds">How long the soft limit may be exceeded.</param>
 public readonly record struct ClientOutputLimit(long HardBytes, long SoftBytes, int SoftSeconds);
 
 /// <summary>The <c>client-output-buffer-limit</c> parameter: a limit for each class of clients.</summary>
@@ -14,7 +14,7 @@ public static class ClientOutputLimits
     /// <summary>Redis's default.</summary>
     public const string Default = "normal 0 0 0 slave 268435456 67108864 60 pubsub 33554432 8388608 60";
 
-    /// <summary>What Redis says of words that are no limits of four each.</summary>
+    /// <summary>Redis's error when the arguments do not come in groups of four.</summary>
     public const string WrongCount = "Wrong number of arguments in buffer limit configuration.";
 
     /// <summary>In HOCON it is a section, which the gateway's settings read.</summary>

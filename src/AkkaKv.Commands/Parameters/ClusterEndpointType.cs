@@ -9,6 +9,6 @@ public enum ClusterEndpointType
     /// <summary>Its <c>cluster-announce-hostname</c>, if it has one.</summary>
     Hostname,
 
-    /// <summary>No host: the client uses the one that it has asked, with the port that it is told.</summary>
+    /// <summary>No host: the client uses the host that it is connected to, with the reported port.</summary>
     Unknown,
 }

@@ -1,9 +1,9 @@
 namespace AkkaKv.Commands.Parameters;
 
-/// <summary>A row of <see cref="Setting"/> for code that handles all rows alike, and so sees their values as text.</summary>
+/// <summary>The untyped view of a <see cref="Setting"/> row, which handles its value as text.</summary>
 public abstract class ConfigParameter(string name, string? alias, string? path, SettingTraits traits)
 {
-    /// <summary>What CONFIG GET shows instead of a secret that is set.</summary>
+    /// <summary>The text that CONFIG GET shows instead of a secret.</summary>
     public const string Mask = "********";
 
     /// <summary>The name in CONFIG and in a redis.conf.</summary>
@@ -15,28 +15,28 @@ public abstract class ConfigParameter(string name, string? alias, string? path, 
     /// <summary>Its path in reference.conf; null if it has none and is set in <c>akkakv.parameters</c> by its name.</summary>
     public string? Path => path;
 
-    /// <summary>Whether CONFIG SET changes it and something obeys it.</summary>
+    /// <summary>Whether CONFIG SET can change the parameter and the change has an effect.</summary>
     public bool IsAdjustable => !Is(SettingTraits.Fixed | SettingTraits.NoEffect);
 
-    /// <summary>How its values are written.</summary>
+    /// <summary>The type of the parameter's values.</summary>
     public abstract SettingType Type { get; }
 
-    /// <summary>Whether it has one of the traits.</summary>
+    /// <summary>Whether the parameter has any of these traits.</summary>
     public bool Is(SettingTraits any) => (traits & any) != 0;
 
     /// <summary>The value as text; CONFIG GET shows it unless it is a secret.</summary>
     public abstract string Show(ServerSettings settings);
 
-    /// <summary>What Redis says against a value, or null.</summary>
+    /// <summary>Validates a value. Returns Redis's error text, or null.</summary>
     public abstract string? Check(string text);
 
-    /// <summary>Sets the value from text; returns what is wrong with it in Redis's words, or null.</summary>
+    /// <summary>Sets the value from text. Returns Redis's error text, or null.</summary>
     public abstract string? Change(ServerSettings settings, string text);
 
-    /// <summary>Adds the value at <see cref="Path"/> to the others, unless its type leaves the reading to the setting's section.</summary>
+    /// <summary>Reads the value at <see cref="Path"/> and adds it to the other values, unless the setting's section reads it itself.</summary>
     public abstract SettingValues Read(ISettingSource source, SettingValues others);
 
-    /// <summary>Puts a value in force.</summary>
+    /// <summary>Copies this setting's value into the live settings.</summary>
     internal abstract void Copy(SettingValues from, ServerSettings to);
 
     /// <summary>Returns an action that restores the present value.</summary>
@@ -56,7 +56,7 @@ public sealed class Setting<T> : ConfigParameter
     /// <inheritdoc/>
     public override SettingType Type => _type;
 
-    /// <summary>The value of an engine that was given none: Redis's default. For a node, reference.conf stands over it.</summary>
+    /// <summary>The engine's default, which is Redis's. On a node, reference.conf overrides it.</summary>
     internal T Default => _default();
 
     /// <summary>The property of <see cref="ServerSettings"/> that holds the value; null if it has none.</summary>

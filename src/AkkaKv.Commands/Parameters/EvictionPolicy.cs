@@ -1,31 +1,31 @@
 namespace AkkaKv.Commands.Parameters;
 
-/// <summary>Which key goes first when memory is short.</summary>
+/// <summary>The order in which keys are evicted.</summary>
 public enum EvictionOrder
 {
-    /// <summary>None: writes are refused.</summary>
+    /// <summary>No key is evicted; writes are refused.</summary>
     None,
 
-    /// <summary>The one that was not used for the longest time.</summary>
+    /// <summary>The least recently used key first.</summary>
     LeastRecentlyUsed,
 
-    /// <summary>The one that was not changed for the longest time.</summary>
+    /// <summary>The least recently modified key first.</summary>
     LeastRecentlyModified,
 
-    /// <summary>The one that is used least.</summary>
+    /// <summary>The least frequently used key first.</summary>
     LeastFrequentlyUsed,
 
-    /// <summary>Any.</summary>
+    /// <summary>Random keys.</summary>
     Random,
 
-    /// <summary>The one that expires next.</summary>
+    /// <summary>The key that expires next first.</summary>
     EarliestExpiry,
 }
 
 /// <summary>One value of <c>maxmemory-policy</c>.</summary>
 /// <param name="Name">Redis's name for it.</param>
-/// <param name="Order">Which key goes first.</param>
-/// <param name="OnlyExpiring">Whether only keys with an expiry may go.</param>
+/// <param name="Order">The order in which keys are evicted.</param>
+/// <param name="OnlyExpiring">Whether only keys with an expiry can be evicted.</param>
 public sealed record EvictionPolicy(string Name, EvictionOrder Order, bool OnlyExpiring)
 {
     /// <summary>Nothing is evicted: the default.</summary>

@@ -1,6 +1,6 @@
 namespace AkkaKv.Commands.Parameters;
 
-/// <summary>Settings that name a file, and not where it is.</summary>
+/// <summary>Validates settings that must be a file name without a directory.</summary>
 public static class FileNames
 {
     /// <summary>Whether it is the name of a file, without a path.</summary>

@@ -5,7 +5,7 @@ public static class FilePermissions
 {
     private const int Max = 0x1ff;
 
-    /// <summary>Reads them; nothing is 0. Returns what is wrong, in Redis's words, or null.</summary>
+    /// <summary>Parses octal permissions; the empty string is 0. Returns Redis's error text, or null.</summary>
     public static string? Parse(string text, out int permissions)
     {
         permissions = 0;

@@ -12,7 +12,7 @@ internal static class LaterParametersWithoutEffect
 
     public static readonly ConfigParameter[] All =
     [
-        // How they serve clients, replicate and load. A damaged file or one of an unknown version is always refused here.
+        // How Redis and Valkey serve clients, replicate and load. AkkaKv always refuses a damaged file or one of an unknown version.
         Row("active-defrag-cycle-us", Whole(0, 100_000), 500),
         Row("aof-load-corrupt-tail-max-size", Number(0), 0),
         Row("dual-channel-replication-enabled", YesNo, false),
@@ -35,7 +35,7 @@ internal static class LaterParametersWithoutEffect
         Row("repl-rdb-channel", YesNo, true, Hidden),
         Row("replica-full-sync-buffer-limit", Size(0), 0),
 
-        // Their logs and crash reports. The log never has values or the arguments of commands here.
+        // Logs and crash reports. AkkaKv's log never contains values or command arguments.
         Row("debug-context", AnyText, "", Hidden),
         Row("enable-debug-assert", YesNo, false, Fixed | Hidden),
         Row("hide-user-data-from-log", YesNo, false),
@@ -48,7 +48,7 @@ internal static class LaterParametersWithoutEffect
         Row("array-sparse-kmin", Whole(0, 256), 5),
         Row("vset-force-single-threaded-execution", YesNo, false),
 
-        // Their cluster bus and their slot migration.
+        // The cluster bus and slot migration of Redis and Valkey.
         Row("cluster-announce-client-ipv4", AnyText, ""),
         Row("cluster-announce-client-ipv6", AnyText, ""),
         Row("cluster-announce-client-port", PortNumber, 0),
@@ -74,7 +74,7 @@ internal static class LaterParametersWithoutEffect
         Row("rdma-port", PortNumber, 0, OneValue),
         Row("rdma-rx-size", Whole(64 << 10, 16 << 20), 1 << 20, Fixed),
 
-        // What scripts may call.
+        // The Lua API available to scripts.
         Row("lua-enable-insecure-api", YesNo, false, OneValue | Hidden, alias: "lua-enable-deprecated-api"),
     ];
 

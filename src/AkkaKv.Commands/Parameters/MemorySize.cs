@@ -10,7 +10,7 @@ public static class MemorySize
         ("kb", 1L << 10), ("mb", 1L << 20), ("gb", 1L << 30), ("k", 1_000), ("m", 1_000_000), ("g", 1_000_000_000), ("b", 1), ("", 1),
     ];
 
-    /// <summary>Reads a size in bytes; false when the text is none.</summary>
+    /// <summary>Parses a size in bytes; false if the text is not a valid size.</summary>
     public static bool TryParse(string text, out long bytes)
     {
         bytes = 0;

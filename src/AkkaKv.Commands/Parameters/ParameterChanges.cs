@@ -4,16 +4,16 @@ namespace AkkaKv.Commands.Parameters;
 
 /// <summary>Why a parameter cannot be set.</summary>
 /// <param name="Name">The parameter, as it was named.</param>
-/// <param name="Reason">What is wrong, in Redis's words; null: there is no such parameter.</param>
+/// <param name="Reason">Redis's error text; null if there is no such parameter.</param>
 public sealed record ParameterProblem(string Name, string? Reason);
 
-/// <summary>CONFIG SET of several parameters: all are set or none, and what depends on several is done once, at the end.</summary>
+/// <summary>Applies a CONFIG SET atomically: all parameters or none. Effects that depend on several parameters run once, at the end.</summary>
 internal static class ParameterChanges
 {
-    /// <summary>Sets them; what was set before a failure is taken back. Returns what is wrong, or null.</summary>
-    /// <param name="engine">Whose they are.</param>
+    /// <summary>Sets the parameters, and rolls all of them back on failure. Returns the problem, or null.</summary>
+    /// <param name="engine">The engine whose settings change.</param>
     /// <param name="values">The parameters.</param>
-    /// <param name="session">Who sets them.</param>
+    /// <param name="session">The client that sent CONFIG SET.</param>
     public static ParameterProblem? Apply(CommandEngine engine, IReadOnlyList<(string Name, string Value)> values, ClientSession session)
     {
         values = [.. values.Where(value => !IsSettledAnyway(engine, value.Name, value.Value))];
@@ -26,7 +26,7 @@ internal static class ParameterChanges
                 return new ParameterProblem(name, null);
             }
 
-            // The old and the new name of one parameter may stand together, as in Redis: the last one holds.
+            // As in Redis, a parameter may be given under both its old and its new name; the last value wins.
             bool isFixed = parameter.Is(SettingTraits.Fixed);
             if (isFixed || !names.Add(name))
             {
@@ -63,7 +63,7 @@ internal static class ParameterChanges
             return new ParameterProblem(values[^1].Name, problem);
         }
 
-        // Not before: what the default user had, passwords of ACL SETUSER among it, could not be taken back by the parameter's old value.
+        // Done last, because a rollback of requirepass could not restore passwords that ACL SETUSER gave the default user.
         if (parameters.Contains(Setting.RequirePass))
         {
             engine.Access.SetDefaultPassword(engine.Settings.RequirePass);
@@ -77,7 +77,7 @@ internal static class ParameterChanges
         return null;
     }
 
-    /// <summary>Whether it is a parameter that only Redis can change at run time, and the value is the one that is in force.</summary>
+    /// <summary>Whether the request sets bind, port or tls-port to its current value. Only Redis can change these at run time, so this is accepted as a no-op.</summary>
     private static bool IsSettledAnyway(CommandEngine engine, string name, string value) =>
         ConfigTable.Find(name) is { Name: "bind" or "port" or "tls-port" } parameter && parameter.Show(engine.Settings) == value;
 

@@ -3,17 +3,14 @@ using static AkkaKv.Commands.Parameters.SettingTypes;
 
 namespace AkkaKv.Commands.Parameters;
 
-/// <summary>
-/// Parameters of Redis that tune or describe what is not here: its threads, forks and crash reports, its process under an init system, the bus of Redis Cluster. Clients and test suites
-/// read and set them, so they answer. One whose effect nobody could notice is kept as it is set; one that would promise something has the value that is true here, and no other.
-/// </summary>
+/// <summary>Redis parameters for features that AkkaKv lacks: its threads, forks, crash reports, init system support and cluster bus. They exist because clients and test suites read and set them. A parameter with no visible effect stores any value; one that would promise some behaviour accepts only the value that is true for AkkaKv.</summary>
 internal static class ParametersWithoutEffect
 {
     private const int ScoreMax = 2000;
 
     public static readonly ConfigParameter[] All =
     [
-        // How Redis does what is done otherwise here, with the same result.
+        // Redis internals that AkkaKv implements differently, with the same result.
         Row("activerehashing", YesNo, true),
         Row("active-defrag-max-scan-fields", Number(1), 1000),
         Row("aof-rewrite-incremental-fsync", YesNo, true),
@@ -30,13 +27,13 @@ internal static class ParametersWithoutEffect
         Row("replica-lazy-flush", YesNo, true, alias: "slave-lazy-flush"),
         Row("sanitize-dump-payload", Word("no", "yes", "clients"), "yes"),
 
-        // What a process of Redis says and shows.
+        // The crash reports, warnings and process title of Redis.
         Row("crash-log-enabled", YesNo, false),
         Row("crash-memcheck-enabled", YesNo, false),
         Row("ignore-warnings", AnyText, "", EmptyIsValue),
         Row("proc-title-template", CheckedText(ProcessTitle.Check), "{title} {listen-addr} {server-mode}", EmptyIsValue),
 
-        // How Redis Cluster finds its nodes and moves them. Here that is decided by the sentinels.
+        // Node discovery and replica migration in Redis Cluster. In AkkaKv the sentinels decide these.
         Row("cluster-allow-replica-migration", YesNo, true),
         Row("cluster-announce-bus-port", PortNumber, 0),
         Row("cluster-announce-ip", AnyText, ""),
@@ -53,7 +50,7 @@ internal static class ParametersWithoutEffect
         Row("use-exit-on-panic", YesNo, false, Hidden),
         Row("watchdog-period", Whole(0), 0, Hidden),
 
-        // What Redis lets change and is always so here.
+        // Parameters that Redis can change but that have one fixed value in AkkaKv.
         Row("aof-disable-auto-gc", YesNo, false, OneValue),
         Row("oom-score-adj", Word("no", "yes", "relative", "absolute"), "no", OneValue),
         Row("oom-score-adj-values", CheckedText(CheckScores), "0 200 800", OneValue | SeveralWords),
@@ -65,7 +62,7 @@ internal static class ParametersWithoutEffect
         Row("tls-session-cache-size", Whole(0), 20480, OneValue),
         Row("tls-session-cache-timeout", Whole(0), 300, OneValue),
 
-        // What Redis only reads at its start.
+        // Parameters that Redis reads only at startup.
         Row("always-show-logo", YesNo, false, Fixed),
         Row("aof_rewrite_cpulist", AnyText, "", Fixed, alias: "aof-rewrite-cpulist"),
         Row("bgsave_cpulist", AnyText, "", Fixed, alias: "bgsave-cpulist"),

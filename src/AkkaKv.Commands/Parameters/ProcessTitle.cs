@@ -1,11 +1,11 @@
 namespace AkkaKv.Commands.Parameters;
 
-/// <summary>The <c>proc-title-template</c> parameter, by which Redis names its process: a text with variables in braces; two open braces are one of the text.</summary>
+/// <summary>Validates <c>proc-title-template</c>, the template for Redis's process title. Variables are in braces, and two opening braces are a literal brace.</summary>
 internal static class ProcessTitle
 {
     private const string Wrong = "template format is invalid or contains unknown variables";
 
-    /// <summary>The variables, and whether they are empty in a title that Redis makes to try a template.</summary>
+    /// <summary>The variables, and whether each is empty when Redis validates a template.</summary>
     private static readonly Dictionary<string, bool> Variables = new(StringComparer.Ordinal)
     {
         ["title"] = true,
@@ -17,7 +17,7 @@ internal static class ProcessTitle
         ["config-file"] = false,
     };
 
-    /// <summary>What is wrong with a template, in Redis's words, or null.</summary>
+    /// <summary>Validates a template. Returns Redis's error text, or null.</summary>
     public static string? Check(string template)
     {
         string title = template.Replace("{{", "(", StringComparison.Ordinal);

@@ -3,13 +3,13 @@ using AkkaKv.Commands.Sessions;
 
 namespace AkkaKv.Commands.Parameters;
 
-/// <summary>Who may do what can harm the server.</summary>
+/// <summary>Which clients may use a feature that can harm the server.</summary>
 public enum ProtectedAction
 {
-    /// <summary>Nobody.</summary>
+    /// <summary>No client.</summary>
     No,
 
-    /// <summary>Everybody whose user may.</summary>
+    /// <summary>Every client whose ACL user allows it.</summary>
     Yes,
 
     /// <summary>Clients of the same machine.</summary>
@@ -19,7 +19,7 @@ public enum ProtectedAction
 /// <summary>The rule of <see cref="ProtectedAction"/>.</summary>
 internal static class ProtectedActions
 {
-    /// <summary>Whether a client may.</summary>
+    /// <summary>Whether the setting allows this client.</summary>
     public static bool Allows(this ProtectedAction action, ClientSession session) => action switch
     {
         ProtectedAction.Yes => true,

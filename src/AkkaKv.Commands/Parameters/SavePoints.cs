@@ -2,15 +2,15 @@ using System.Globalization;
 
 namespace AkkaKv.Commands.Parameters;
 
-/// <summary>When the data are saved by themselves: after so many seconds, if there were so many changes.</summary>
+/// <summary>A rule for automatic snapshots: save when both a time and a number of changes are reached.</summary>
 /// <param name="Seconds">Seconds since the last save, 1 or more.</param>
 /// <param name="Changes">Changes since the last save, 0 or more.</param>
 public readonly record struct SavePoint(long Seconds, long Changes);
 
-/// <summary>The <c>save</c> parameter: pairs of seconds and changes; empty: never by itself.</summary>
+/// <summary>The <c>save</c> parameter: pairs of seconds and changes. Empty disables automatic snapshots.</summary>
 public static class SavePoints
 {
-    /// <summary>What is wrong with the text, in Redis's words, or null.</summary>
+    /// <summary>Validates the text. Returns Redis's error text, or null.</summary>
     public static string? Check(string text) => TryParse(text, out _) ? null : "Invalid save parameters";
 
     /// <summary>Reads pairs of numbers with spaces between; false if the text is something else.</summary>

@@ -5,19 +5,16 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Commands.Parameters;
 
-/// <summary>
-/// The values that are in force on a server. Every one can be read by its row of <see cref="Setting"/>; those that the engine needs while it serves commands are
-/// plain properties, too, with Redis's defaults. The host fills them before the engine starts.
-/// </summary>
+/// <summary>A server's current settings. Each can be read through its <see cref="Setting"/> row. Those that the engine needs while serving commands are also plain properties, with Redis's defaults. The host fills them in before the engine starts.</summary>
 public sealed class ServerSettings : ISettingValues
 {
     /// <summary>The values that have no property. Replaced as a whole, so that any thread may read them.</summary>
     private volatile SettingValues _others = SettingValues.Defaults;
 
-    /// <summary><c>requirepass</c>: the password of the default user; empty: none is asked for.</summary>
+    /// <summary><c>requirepass</c>: the default user's password; empty for none.</summary>
     public string RequirePass { get; set; } = "";
 
-    /// <summary>The users at the start, lines of "user NAME rules" as in a file of users; each character is one byte.</summary>
+    /// <summary>The initial users in ACL file format, one line "user NAME rules" each; each character is one byte.</summary>
     public string UserLines { get; init; } = "";
 
     /// <summary><c>aclfile</c>: where the users are kept; empty: nowhere. Fixed when the server starts.</summary>
@@ -29,10 +26,10 @@ public sealed class ServerSettings : ISettingValues
     /// <summary><c>acl-pubsub-default</c>: whether new users may use all channels.</summary>
     public bool AclAllChannelsByDefault { get; set; }
 
-    /// <summary><c>enable-debug-command</c>: who may use DEBUG. Fixed when the server starts.</summary>
+    /// <summary><c>enable-debug-command</c>: which clients may use DEBUG. Fixed when the server starts.</summary>
     public ProtectedAction DebugCommand { get; set; } = ProtectedAction.Yes;
 
-    /// <summary><c>enable-protected-configs</c>: who may say where files are. Fixed when the server starts.</summary>
+    /// <summary><c>enable-protected-configs</c>: which clients may change file locations. Fixed when the server starts.</summary>
     public ProtectedAction ProtectedConfigs { get; set; } = ProtectedAction.No;
 
     /// <summary><c>rename-command</c>: the commands by the names that clients call them by. Fixed when the server starts.</summary>
@@ -47,19 +44,19 @@ public sealed class ServerSettings : ISettingValues
     /// <summary><c>databases</c>; fixed when the server starts.</summary>
     public int Databases { get; set; } = 16;
 
-    /// <summary><c>hz</c>: how often in a second the host calls <see cref="Execution.Housekeeping.Cron"/>, 1 to 500; what is beyond is taken for the nearest, as in Redis.</summary>
+    /// <summary><c>hz</c>: how many times per second the host calls <see cref="Execution.Housekeeping.Cron"/>. Clamped to 1 to 500, as in Redis.</summary>
     public int Hz { get; set => field = Math.Clamp(value, 1, 500); } = 10;
 
     /// <summary><c>maxclients</c>.</summary>
     public int MaxClients { get; set; } = 10000;
 
-    /// <summary><c>timeout</c>: idle clients are closed after so many seconds; 0: never.</summary>
+    /// <summary><c>timeout</c>: the seconds after which an idle client is disconnected; 0 for never.</summary>
     public int IdleTimeoutSeconds { get; set; }
 
-    /// <summary><c>protected-mode</c>: while anybody is the default user without a password, only clients of the same machine are served.</summary>
+    /// <summary><c>protected-mode</c>: serves only local clients while the default user has no password.</summary>
     public bool ProtectedMode { get; set; } = true;
 
-    /// <summary>Whether anybody is the default user without a password, as the users' rules have it now. Any thread may ask.</summary>
+    /// <summary>Whether the default user currently needs no password. Safe to read from any thread.</summary>
     public bool IsOpenToAnybody
     {
         get => Volatile.Read(ref field);
@@ -75,16 +72,16 @@ public sealed class ServerSettings : ISettingValues
     /// <summary><c>maxmemory</c> in bytes; 0: no limit.</summary>
     public long MaxMemory { get; set; }
 
-    /// <summary><c>maxmemory-clients</c>: what all clients together may take; who takes most is disconnected first.</summary>
+    /// <summary><c>maxmemory-clients</c>: the memory limit for all clients together. The largest client is disconnected first.</summary>
     public ClientMemoryLimit MaxMemoryClients { get; set; }
 
-    /// <summary><c>maxmemory-policy</c>: what is removed when memory is short.</summary>
+    /// <summary><c>maxmemory-policy</c>: which keys are evicted at the memory limit.</summary>
     public EvictionPolicy MaxMemoryPolicy { get; set; } = EvictionPolicy.NoEviction;
 
     /// <summary><c>maxmemory-samples</c>: keys of each database that LRU and LFU look at for one eviction.</summary>
     public int MaxMemorySamples { get; set; } = 5;
 
-    /// <summary><c>maxmemory-eviction-tenacity</c>, 0 to 100: how long one command may evict; 10 is half a millisecond, 100 without end.</summary>
+    /// <summary><c>maxmemory-eviction-tenacity</c>, 0 to 100: how long one command may evict. 10 is half a millisecond, and 100 is unlimited.</summary>
     public int MaxMemoryEvictionTenacity { get; set; } = 10;
 
     /// <summary><c>replica-ignore-maxmemory</c>: a replica leaves eviction to its master.</summary>
@@ -96,7 +93,7 @@ public sealed class ServerSettings : ISettingValues
     /// <summary><c>lfu-decay-time</c>: minutes after which a key's counter is lowered by one; 0: never.</summary>
     public int LfuDecayMinutes { get; set; } = 1;
 
-    /// <summary><c>proto-max-bulk-len</c> in bytes: also the longest string value, so that it is never more than the store takes.</summary>
+    /// <summary><c>proto-max-bulk-len</c> in bytes. It also limits string values, so it is capped at the store's maximum.</summary>
     public long ProtoMaxBulkLength { get; set => field = Math.Min(value, Database.MaxLength); } = Database.MaxLength;
 
     /// <summary><c>hll-sparse-max-bytes</c>: a sparse HyperLogLog that would become longer is made dense.</summary>
@@ -111,7 +108,7 @@ public sealed class ServerSettings : ISettingValues
     /// <summary><c>replica-priority</c>: lower is promoted first, 0 never.</summary>
     public int ReplicaPriority { get; set; } = 100;
 
-    /// <summary><c>cluster-replica-no-failover</c>: this node is never promoted by itself, whatever its priority.</summary>
+    /// <summary><c>cluster-replica-no-failover</c>: this node is never promoted automatically, whatever its priority.</summary>
     public bool IsNeverPromoted { get; set; }
 
     /// <summary>The priority by which the sentinels choose.</summary>
@@ -121,16 +118,16 @@ public sealed class ServerSettings : ISettingValues
     /// <summary><c>cluster-require-full-coverage</c>: while one shard has no master, no other one serves either.</summary>
     public bool RequiresFullCoverage { get; set; } = true;
 
-    /// <summary><c>cluster-allow-reads-when-down</c>: but for reads.</summary>
+    /// <summary><c>cluster-allow-reads-when-down</c>: reads are served even while a shard has no master.</summary>
     public bool AllowsReadsWhenDown { get; set; }
 
-    /// <summary><c>cluster-allow-pubsubshard-when-down</c>: but for the channels of shards.</summary>
+    /// <summary><c>cluster-allow-pubsubshard-when-down</c>: shard channels are served even while a shard has no master.</summary>
     public bool AllowsPubSubWhenDown { get; set; } = true;
 
-    /// <summary><c>cluster-preferred-endpoint-type</c>: what clients of the cluster are told to connect to.</summary>
+    /// <summary><c>cluster-preferred-endpoint-type</c>: the kind of address reported to cluster clients.</summary>
     public ClusterEndpointType PreferredEndpoint { get; set; }
 
-    /// <summary><c>cluster-slot-stats-enabled</c>: what CLUSTER SLOT-STATS counts beside keys.</summary>
+    /// <summary><c>cluster-slot-stats-enabled</c>: the metrics that CLUSTER SLOT-STATS collects besides key counts.</summary>
     public SlotMetrics SlotMetrics { get; set; }
 
     /// <summary><c>import-mode</c>: nothing expires or is evicted, because a tool copies another server's data to this one.</summary>
@@ -148,16 +145,16 @@ public sealed class ServerSettings : ISettingValues
     /// <summary><c>lazyfree-lazy-expire</c>: expired keys are freed, and propagated, as by UNLINK instead of DEL.</summary>
     public bool LazyFreeLazyExpire { get; set; }
 
-    /// <summary><c>activedefrag</c>: whether keys are moved together when there are many gaps between them.</summary>
+    /// <summary><c>activedefrag</c>: whether fragmented key memory is compacted.</summary>
     public bool ActiveDefrag { get; set; } = true;
 
-    /// <summary><c>active-defrag-ignore-bytes</c>: gaps of fewer bytes are left alone.</summary>
+    /// <summary><c>active-defrag-ignore-bytes</c>: the minimum waste in bytes at which defragmentation starts.</summary>
     public long ActiveDefragIgnoreBytes { get; set; } = 100 * 1024 * 1024;
 
-    /// <summary><c>active-defrag-threshold-lower</c>: gaps in percent of what is in use from which on it begins.</summary>
+    /// <summary><c>active-defrag-threshold-lower</c>: the waste, in percent of used memory, at which defragmentation starts.</summary>
     public int ActiveDefragThresholdLower { get; set; } = 10;
 
-    /// <summary><c>active-defrag-threshold-upper</c>: gaps in percent from which on it works hardest.</summary>
+    /// <summary><c>active-defrag-threshold-upper</c>: the waste, in percent of used memory, at which the effort is highest.</summary>
     public int ActiveDefragThresholdUpper { get; set; } = 100;
 
     /// <summary><c>active-defrag-cycle-min</c>: percent of the time at the lower threshold.</summary>
@@ -169,7 +166,7 @@ public sealed class ServerSettings : ISettingValues
     /// <summary><c>lazyfree-lazy-eviction</c>: evicted keys are freed, and propagated, as by UNLINK instead of DEL.</summary>
     public bool LazyFreeLazyEviction { get; set; }
 
-    /// <summary><c>lazyfree-lazy-user-flush</c>: FLUSHALL and FLUSHDB without a word mean ASYNC.</summary>
+    /// <summary><c>lazyfree-lazy-user-flush</c>: FLUSHALL and FLUSHDB default to ASYNC.</summary>
     public bool LazyFreeLazyUserFlush { get; set; }
 
     /// <summary><c>lazyfree-lazy-user-del</c>: DEL frees like UNLINK.</summary>
@@ -187,22 +184,22 @@ public sealed class ServerSettings : ISettingValues
     /// <summary><c>commandlog-reply-larger-than</c> in bytes; -1: nothing is logged.</summary>
     public long LargeReplyBytes { get; set; } = 1 << 20;
 
-    /// <summary><c>latency-monitor-threshold</c>: what takes so many milliseconds or longer is remembered for LATENCY; 0: nothing is.</summary>
+    /// <summary><c>latency-monitor-threshold</c>: LATENCY records events that take at least this many milliseconds; 0 disables it.</summary>
     public long LatencyMonitorThresholdMs { get; set; }
 
-    /// <summary><c>latency-tracking</c>: whether the run times of commands are counted by their length.</summary>
+    /// <summary><c>latency-tracking</c>: whether a latency histogram is kept for each command.</summary>
     public bool LatencyTracking { get; set; } = true;
 
-    /// <summary><c>latency-tracking-info-percentiles</c>: what INFO latencystats shows, 0 to 100.</summary>
+    /// <summary><c>latency-tracking-info-percentiles</c>: the percentiles in INFO latencystats, 0 to 100.</summary>
     public double[] LatencyPercentiles { get; set; } = [50, 99, 99.9];
 
     /// <summary><c>tracking-table-max-keys</c>: keys that are remembered for the caches of clients; 0: no limit.</summary>
     public long TrackingTableMaxKeys { get; set; } = 1_000_000;
 
-    /// <summary>How much of the time removing expired keys may take from clients that want it: 1, half, to 10, three quarters.</summary>
+    /// <summary><c>active-expire-effort</c>: the share of a busy server's time that expiry may use, from 1 (half) to 10 (three quarters).</summary>
     public int ActiveExpireEffort { get; set; } = 1;
 
-    /// <summary>The limits of compact encodings; from the engine's start on those of its store.</summary>
+    /// <summary>The size limits of compact encodings. Once the engine exists, this is its store's own instance.</summary>
     public EncodingLimits Encodings { get; internal set; } = new();
 
     /// <summary><c>notify-keyspace-events</c>.</summary>
@@ -219,16 +216,16 @@ public sealed class ServerSettings : ISettingValues
     /// <summary><c>busy-reply-threshold</c> in milliseconds: after it other clients are answered BUSY while a script runs; 0 or less: never.</summary>
     public long BusyReplyThresholdMs { get; set; } = 5000;
 
-    /// <summary>How much memory in bytes scripts, and functions, may cause Lua to take; what exceeds it fails.</summary>
+    /// <summary>The Lua memory limit in bytes, for scripts and separately for functions. A script that exceeds it fails.</summary>
     public long ScriptMemoryLimit { get; set; } = 512L * 1024 * 1024;
 
     /// <summary>Raised after a change of <see cref="NotifyKeyspaceEvents"/>.</summary>
     internal event Action? NotifyKeyspaceEventsChanged;
 
-    /// <summary>DEBUG SET-ACTIVE-EXPIRE: whether expired keys are looked for that nobody reads.</summary>
+    /// <summary>DEBUG SET-ACTIVE-EXPIRE: whether expired keys are removed in the background.</summary>
     public bool ActiveExpire { get; set; } = true;
 
-    /// <summary>DEBUG PAUSE-CRON: whether nothing is done regularly but ending waits whose time is over.</summary>
+    /// <summary>DEBUG PAUSE-CRON: whether periodic work is suspended, except for timeouts of blocked clients.</summary>
     public bool PausesCron { get; set; }
 
     /// <summary>DEBUG SET-SKIP-CHECKSUM-VALIDATION: whether RESTORE takes payloads with a wrong checksum.</summary>

@@ -16,7 +16,7 @@ namespace AkkaKv.Commands.Parameters;
 /// </remarks>
 public static class Setting
 {
-    /// <summary>Stands first, because the rows add themselves to it.</summary>
+    /// <summary>Must be declared first, because the rows add themselves to it.</summary>
     internal static readonly List<ConfigParameter> Rows = [];
 
     // Network and clients.
@@ -125,7 +125,7 @@ public static class Setting
     public static readonly Setting<int> StreamIdmpDurationSeconds = Row("stream-idmp-duration", Whole(1, 86_400), 100);
     public static readonly Setting<int> StreamIdmpMaxSize = Row("stream-idmp-maxsize", Whole(1, 10_000), 100);
 
-    // Search: after how long a query fails (0: never), and the dialect of one that names none.
+    // Search: the query timeout (0 for none) and the default query dialect.
     public static readonly Setting<int> SearchTimeoutMs = Row("search-timeout", Whole(0), 10_000);
     public static readonly Setting<int> SearchDefaultDialect = Row("search-default-dialect", Whole(1, 4), 1);
 
@@ -214,7 +214,7 @@ public static class Setting
     public static readonly Setting<TimeSpan> QuorumReplyTimeout =
         Row("quorum-reply-timeout", Milliseconds(100, 3_600_000), TimeSpan.FromSeconds(10), "akkakv.replication.quorum.reply-timeout");
 
-    // Observation.
+    // Logging and monitoring.
     public static readonly Setting<string> LogLevel = Row("loglevel", LogLevels, "notice", "akkakv.log.level");
     public static readonly Setting<string> LogFile = Row("logfile", AnyText, "", "akkakv.log.file", Fixed | OfOneNode | EmptyIsValue);
     public static readonly Setting<bool> SyslogEnabled = Row("syslog-enabled", YesNo, false, "akkakv.log.syslog.enabled", Fixed);

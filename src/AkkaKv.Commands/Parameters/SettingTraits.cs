@@ -1,16 +1,16 @@
 namespace AkkaKv.Commands.Parameters;
 
-/// <summary>What is special about a setting.</summary>
+/// <summary>Flags that describe how a setting is handled.</summary>
 [Flags]
 public enum SettingTraits
 {
-    /// <summary>Nothing.</summary>
+    /// <summary>An ordinary setting.</summary>
     None = 0,
 
-    /// <summary>It can only be set before the server starts.</summary>
+    /// <summary>The setting cannot be changed at run time.</summary>
     Fixed = 1 << 0,
 
-    /// <summary>Setting it could do harm outside of the server: <c>enable-protected-configs</c> says who may.</summary>
+    /// <summary>The setting could do harm outside the server, so <c>enable-protected-configs</c> guards it.</summary>
     Protected = 1 << 1,
 
     /// <summary>No log shows its value.</summary>
@@ -19,7 +19,7 @@ public enum SettingTraits
     /// <summary>CONFIG GET shows only that there is a value.</summary>
     Secret = 1 << 3,
 
-    /// <summary>It cannot be set for a whole shard: an address, a file, a place in the order of succession.</summary>
+    /// <summary>The setting is specific to one node, such as an address, a file or a promotion priority, and cannot be set for a whole shard.</summary>
     OfOneNode = 1 << 4,
 
     /// <summary>In a redis.conf each word of its value is an argument of the line.</summary>
@@ -31,10 +31,10 @@ public enum SettingTraits
     /// <summary>CONFIG REWRITE adds it to a redis.conf even with its default value, as Redis does.</summary>
     AlwaysWritten = 1 << 7,
 
-    /// <summary>Nothing obeys it. It is kept for clients that know it from Redis.</summary>
+    /// <summary>The setting has no effect. It exists for compatibility with Redis clients.</summary>
     NoEffect = 1 << 8,
 
-    /// <summary>It refuses every value but its default.</summary>
+    /// <summary>The setting accepts only its default value.</summary>
     OneValue = 1 << 9,
 
     /// <summary>It exists only in HOCON: neither CONFIG nor a redis.conf knows it.</summary>

@@ -75,12 +75,12 @@ internal static class SettingTypes
     public static readonly SettingType<double[]> Percentiles =
         new(ParsePercentiles, percentiles => string.Join(' ', percentiles.Select(percent => percent.ToString(CultureInfo.InvariantCulture))));
 
-    /// <summary>A number between 0 and 1, without these two.</summary>
+    /// <summary>A number between 0 and 1, exclusive.</summary>
     public static readonly SettingType<double> Probability = new(
         (text, ref value) => double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out value) && value is > 0 and < 1 ? null : "argument must be in the range (0, 1)",
         value => value.ToString("g", CultureInfo.InvariantCulture));
 
-    /// <summary>"host port". An address with colons, or a host that cannot be, stays in HOCON as REPLICAOF has it.</summary>
+    /// <summary>A master's address, "host port". HOCON gets host:port, unless the host contains a colon or a space; then the REPLICAOF form is kept.</summary>
     public static readonly SettingType<string> MasterAddress =
         AnyText with { Read = null, ToHocon = text => text.Contains(':') || text.IndexOf(' ') != text.LastIndexOf(' ') ? text : text.Replace(' ', ':') };
 
@@ -101,11 +101,11 @@ internal static class SettingTypes
     public static readonly SettingType<string> ClientAuth =
         Word("no", "yes", "optional") with { Read = Word("yes", "no", "optional").Read };
 
-    /// <summary>A text that passes a check, which returns what is wrong in Redis's words, or null.</summary>
+    /// <summary>A text validated by a function that returns Redis's error text, or null.</summary>
     public static SettingType<string> CheckedText(Func<string, string?> check) =>
         new((text, ref value) => check(value = text), text => text, (source, path) => source.Text(path)) { IsQuoted = true };
 
-    /// <summary>The name of a file without a path, with what Redis says against a path and against the empty text.</summary>
+    /// <summary>A file name without a directory. The arguments are Redis's errors for a path and for an empty name.</summary>
     public static SettingType<string> FileName(string ifPath, string? ifEmpty = null) =>
         CheckedText(text => (text.Length == 0 ? ifEmpty : null) ?? (FileNames.IsPlain(text) ? null : ifPath)) with
         {
@@ -129,7 +129,7 @@ internal static class SettingTypes
         value => Array.Find(choices, choice => EqualityComparer<T>.Default.Equals(choice.Value, value)).Word,
         (source, path) => source.Choice(path, choices));
 
-    /// <summary>What Redis says against a word that is none of these.</summary>
+    /// <summary>Redis's error for a value that is not one of these words.</summary>
     public static string NotOneOf(params IEnumerable<string> words) => "argument(s) must be one of the following: " + string.Join(", ", words);
 
     public static SettingType<int> Whole(int min, int max = int.MaxValue) => Counted(min, max, number => (int)number, value => value);
@@ -158,7 +158,7 @@ internal static class SettingTypes
             ToHocon = text => text + unit,
         };
 
-    /// <summary>A value that CONFIG has as an integer.</summary>
+    /// <summary>A value that CONFIG represents as an integer.</summary>
     private static SettingType<T> Counted<T>(long min, long max, Func<long, T> fromNumber, Func<T, long> toNumber) => new(
         (text, ref value) =>
         {

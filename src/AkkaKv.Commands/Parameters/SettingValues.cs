@@ -22,11 +22,11 @@ public sealed class SettingValues : ISettingValues
     public T Get<T>(Setting<T> setting)
         where T : notnull => _values.GetValueOrDefault(setting) is T value ? value : setting.Default;
 
-    /// <summary>The same with one value changed.</summary>
+    /// <summary>A copy with one value changed.</summary>
     public SettingValues With<T>(Setting<T> setting, T value)
         where T : notnull => new(new(_values) { [setting] = value });
 
-    /// <summary>Puts the values that were given in force.</summary>
+    /// <summary>Copies the explicitly set values into the live settings.</summary>
     public void CopyTo(ServerSettings settings)
     {
         foreach (ConfigParameter setting in Setting.Rows.Where(_values.ContainsKey))

@@ -2,7 +2,7 @@ using AkkaKv.Commands.Host;
 
 namespace AkkaKv.Commands.Parameters;
 
-/// <summary>The <c>shutdown-on-sigterm</c> and <c>shutdown-on-sigint</c> parameters: what a signal to end means, in the words of SHUTDOWN.</summary>
+/// <summary>The <c>shutdown-on-sigterm</c> and <c>shutdown-on-sigint</c> parameters: the SHUTDOWN options that apply when the signal arrives.</summary>
 public static class ShutdownOnSignal
 {
     internal const string Default = "default";
@@ -11,11 +11,11 @@ public static class ShutdownOnSignal
 
     private static readonly string[] WordsOfRedis = [Default, "save", "nosave", "now", "force"];
 
-    /// <summary>With Valkey's two, in the order in which CONFIG GET shows them. <c>failover</c> changes nothing: a master in a cluster always hands over first.</summary>
+    /// <summary>All options, including Valkey's two, in CONFIG GET's order. <c>failover</c> changes nothing: a master in a cluster always hands over first.</summary>
     private static readonly string[] Words = [.. WordsOfRedis, "safe", "failover"];
 
-    /// <summary>What the signal means now.</summary>
-    /// <param name="settings">The server's.</param>
+    /// <summary>The shutdown options currently configured for a signal.</summary>
+    /// <param name="settings">The server's settings.</param>
     /// <param name="isInterrupt">SIGINT; else SIGTERM.</param>
     public static ShutdownOptions Of(ServerSettings settings, bool isInterrupt)
     {

@@ -1,6 +1,6 @@
 namespace AkkaKv.Commands.Parameters;
 
-/// <summary>What is counted for each slot.</summary>
+/// <summary>The metrics collected for each slot.</summary>
 [Flags]
 public enum SlotMetrics
 {

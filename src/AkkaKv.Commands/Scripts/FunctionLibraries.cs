@@ -7,14 +7,14 @@ namespace AkkaKv.Commands.Scripts;
 
 /// <summary>A library of functions.</summary>
 /// <param name="Name">Its name.</param>
-/// <param name="Code">Its text with the first line.</param>
+/// <param name="Code">The library's source, including the header line.</param>
 /// <param name="Functions">Its functions.</param>
 internal sealed record FunctionLibrary(string Name, byte[] Code, IReadOnlyList<RegisteredFunction> Functions);
 
-/// <summary>The libraries of FUNCTION LOAD and their functions. They have a state of Lua of their own, made when it is needed first.</summary>
+/// <summary>The function libraries of FUNCTION LOAD. They share one Lua state, separate from EVAL's and created on first use.</summary>
 internal sealed class FunctionLibraries(ScriptRun host, ServerSettings settings)
 {
-    /// <summary>What a library or a function takes beside its text; an estimate.</summary>
+    /// <summary>The estimated overhead of a library or function, excluding its source.</summary>
     private const int EntryBytes = 200;
 
     private readonly SortedDictionary<string, FunctionLibrary> _libraries = new(StringComparer.Ordinal);
@@ -27,13 +27,13 @@ internal sealed class FunctionLibraries(ScriptRun host, ServerSettings settings)
     /// <summary>How many functions there are.</summary>
     public int FunctionCount => _functions.Count;
 
-    /// <summary>What texts and entries take in bytes.</summary>
+    /// <summary>The memory of the sources and entries, in bytes.</summary>
     public long Bytes { get; private set; }
 
-    /// <summary>What the state of Lua takes in bytes.</summary>
+    /// <summary>The memory of the Lua state, in bytes.</summary>
     public long LuaMemory => _lua?.UsedMemory ?? 0;
 
-    /// <summary>The state in which the functions run.</summary>
+    /// <summary>The Lua state in which the functions run.</summary>
     public LuaRuntime Lua
     {
         get
@@ -58,9 +58,9 @@ internal sealed class FunctionLibraries(ScriptRun host, ServerSettings settings)
         return _functions.GetAlternateLookup<ReadOnlySpan<char>>().TryGetValue(characters[..length], out RegisteredFunction? function) ? function : null;
     }
 
-    /// <summary>Loads a library. Returns what is wrong, or null and its name.</summary>
-    /// <param name="code">The text.</param>
-    /// <param name="replace">Whether a library of that name gives way.</param>
+    /// <summary>Loads a library and gives its name. Returns an error, or null.</summary>
+    /// <param name="code">The library's source.</param>
+    /// <param name="replace">Whether to replace an existing library of the same name.</param>
     /// <param name="name">The library's name.</param>
     public string? Load(byte[] code, bool replace, out string name)
     {
@@ -101,11 +101,11 @@ internal sealed class FunctionLibraries(ScriptRun host, ServerSettings settings)
         return null;
     }
 
-    /// <summary>Loads libraries. Returns what is wrong with one, in which case everything is as it was, or null.</summary>
-    /// <param name="codes">Their texts.</param>
-    /// <param name="keepsOthers">Whether those stay that there are.</param>
-    /// <param name="replaces">Whether one takes the place of one of its name.</param>
-    /// <param name="name">The name of the one with which something is wrong.</param>
+    /// <summary>Loads several libraries. Returns null, or the error in one of them, in which case nothing changes.</summary>
+    /// <param name="codes">The libraries' source code.</param>
+    /// <param name="keepsOthers">Whether existing libraries are kept.</param>
+    /// <param name="replaces">Whether a library replaces an existing one of the same name.</param>
+    /// <param name="name">The name of the library that failed.</param>
     public string? LoadAll(IReadOnlyList<byte[]> codes, bool keepsOthers, bool replaces, out string name)
     {
         byte[][] before = [.. All.Select(library => library.Code)];
@@ -139,7 +139,7 @@ internal sealed class FunctionLibraries(ScriptRun host, ServerSettings settings)
         return true;
     }
 
-    /// <summary>Removes all libraries. Returns the state of Lua, to be disposed of; null if there was none.</summary>
+    /// <summary>Removes all libraries. Returns the Lua state for the caller to dispose; null if there was none.</summary>
     public IDisposable? Clear()
     {
         LuaRuntime? old = _lua;
@@ -189,7 +189,7 @@ internal sealed class FunctionLibraries(ScriptRun host, ServerSettings settings)
         Bytes += library.Code.Length + EntryBytes;
         foreach (RegisteredFunction function in library.Functions)
         {
-            // Names that differ only in case are the same to FCALL: the first one holds, as in Redis.
+            // FCALL ignores case, so of names that differ only in case the first wins, as in Redis.
             _functions.TryAdd(function.Name, function);
             Bytes += EntryBytes;
         }

@@ -5,10 +5,10 @@ namespace AkkaKv.Commands.Scripts;
 
 /// <summary>The first line of a library: <c>#!lua name=mylib</c>.</summary>
 /// <param name="Name">The library's name.</param>
-/// <param name="Length">How many bytes belong to the line, its end not counted.</param>
+/// <param name="Length">The line's length in bytes, excluding the line end.</param>
 public readonly record struct LibraryHeader(string Name, int Length)
 {
-    /// <summary>Reads the line; returns what is wrong with it, or null.</summary>
+    /// <summary>Parses the header line. Returns an error, or null.</summary>
     public static string? Read(ReadOnlySpan<byte> code, out LibraryHeader header)
     {
         header = new LibraryHeader("", 0);

@@ -5,32 +5,30 @@ using AkkaKv.Scripting.Runtime;
 
 namespace AkkaKv.Commands.Scripts;
 
-/// <summary>A script that was seen before.</summary>
-/// <param name="Name">Its digest's digits.</param>
-/// <param name="Reference">Stands for the compiled script.</param>
-/// <param name="Flags">What it says about itself.</param>
-/// <param name="Source">Its text.</param>
+/// <summary>A compiled script in the script cache.</summary>
+/// <param name="Name">The script's SHA-1 in hexadecimal digits.</param>
+/// <param name="Reference">The Lua reference to the compiled script.</param>
+/// <param name="Flags">The flags that the script declares.</param>
+/// <param name="Source">The script's source.</param>
 internal sealed record CachedScript(string Name, int Reference, ScriptFlags Flags, byte[] Source)
 {
-    /// <summary>What an entry takes beside the text; an estimate.</summary>
+    /// <summary>The estimated overhead of a cache entry, excluding the source.</summary>
     private const int EntryBytes = 160;
 
-    /// <summary>What its text and its place in the cache take.</summary>
+    /// <summary>The memory of the source and its cache entry.</summary>
     public int Bytes => Source.Length + EntryBytes;
 
-    /// <summary>Whether the replicas know it, too.</summary>
+    /// <summary>Whether the script has been sent to the replicas.</summary>
     public bool IsShared { get; set; }
 
-    /// <summary>Whether it has to be watched while it runs.</summary>
+    /// <summary>Whether the script can run long enough to need busy-reply-threshold checks.</summary>
     public required bool MayTakeLong { get; init; }
 
-    /// <summary>The digest's digits as requests have them.</summary>
+    /// <summary>The SHA-1's hexadecimal digits as bytes, for comparison with requests.</summary>
     public byte[] Digits { get; } = Encoding.ASCII.GetBytes(Name);
 }
 
-/// <summary>
-/// The scripts of EVAL, compiled, until SCRIPT FLUSH: as in Redis 7.0 none is ever forgotten for another one. Their state of Lua is made when it is needed first.
-/// </summary>
+/// <summary>The compiled EVAL scripts. As in Redis 7.0, none is evicted until SCRIPT FLUSH. Their Lua state is created on first use.</summary>
 internal sealed class ScriptCache(IScriptHost host, ServerSettings settings)
 {
     private readonly Dictionary<ScriptDigest, CachedScript> _scripts = [];
@@ -43,13 +41,13 @@ internal sealed class ScriptCache(IScriptHost host, ServerSettings settings)
     /// <summary>How many scripts there are.</summary>
     public int Count => _scripts.Count;
 
-    /// <summary>What texts and entries take in bytes; the compiled scripts are part of <see cref="LuaMemory"/>.</summary>
+    /// <summary>The memory of the sources and entries, in bytes. Compiled code counts in <see cref="LuaMemory"/>.</summary>
     public long Bytes { get; private set; }
 
-    /// <summary>What the state of Lua takes in bytes.</summary>
+    /// <summary>The memory of the Lua state, in bytes.</summary>
     public long LuaMemory => _lua?.UsedMemory ?? 0;
 
-    /// <summary>The state in which the scripts run.</summary>
+    /// <summary>The Lua state in which the scripts run.</summary>
     public LuaRuntime Lua
     {
         get
@@ -66,7 +64,7 @@ internal sealed class ScriptCache(IScriptHost host, ServerSettings settings)
     /// <summary>The script whose digest has these digits; null if there is none.</summary>
     public CachedScript? Find(ReadOnlySpan<byte> digits)
     {
-        // Who calls a script mostly calls it again, and each call asks twice.
+        // Cache the last hit: clients tend to repeat a script, and each call looks it up twice.
         if (_foundLast is { } last && digits.SequenceEqual(last.Digits))
         {
             return last;
@@ -79,7 +77,7 @@ internal sealed class ScriptCache(IScriptHost host, ServerSettings settings)
     public CachedScript? FindBySource(ReadOnlySpan<byte> source) =>
         _foundLast is { } last && source.SequenceEqual(last.Source) ? last : _foundLast = Find(ScriptDigest.Of(source));
 
-    /// <summary>Compiles a script and keeps it. Returns null and what is wrong with it if it is none.</summary>
+    /// <summary>Compiles and caches a script. Returns null and an error if it is invalid.</summary>
     public CachedScript? Add(ScriptDigest digest, ReadOnlySpan<byte> source, out string? error)
     {
         Shebang shebang = Shebang.Read(source);
@@ -102,7 +100,7 @@ internal sealed class ScriptCache(IScriptHost host, ServerSettings settings)
         return script;
     }
 
-    /// <summary>Forgets everything. Returns the state of Lua, to be disposed of; null if there was none.</summary>
+    /// <summary>Removes all scripts. Returns the Lua state for the caller to dispose; null if there was none.</summary>
     public IDisposable? Clear()
     {
         LuaRuntime? old = _lua;

@@ -3,7 +3,7 @@ using System.Security.Cryptography;
 
 namespace AkkaKv.Commands.Scripts;
 
-/// <summary>The SHA-1 of a script's text: what EVALSHA calls it.</summary>
+/// <summary>The SHA-1 of a script's source, by which EVALSHA names it.</summary>
 internal readonly record struct ScriptDigest(ulong First, ulong Second, uint Third)
 {
     /// <summary>How many hexadecimal digits a digest has.</summary>

@@ -6,7 +6,7 @@ using AkkaKv.Scripting.Runtime;
 
 namespace AkkaKv.Commands.Scripts;
 
-/// <summary>Scripts and functions: what is cached and loaded, the rules before one runs, and the run.</summary>
+/// <summary>Holds the scripts and functions, checks whether one may run, and runs it.</summary>
 internal sealed class ScriptEngine : IDisposable
 {
     private readonly CommandEngine _engine;
@@ -28,7 +28,7 @@ internal sealed class ScriptEngine : IDisposable
     /// <summary>The scripts of EVAL.</summary>
     public ScriptCache Cache { get; }
 
-    /// <summary>Those of them that the replicas know, too.</summary>
+    /// <summary>The cached scripts that are also sent to the replicas.</summary>
     public SharedScripts Shared { get; }
 
     /// <summary>The libraries of functions.</summary>
@@ -41,9 +41,7 @@ internal sealed class ScriptEngine : IDisposable
         Functions.Clear()?.Dispose();
     }
 
-    /// <summary>
-    /// What the gates have to know of a request that runs a script: a script that says what it does is judged by that, any other by its command's row.
-    /// </summary>
+    /// <summary>The command flags for a request that runs a script: derived from the script's declared flags, or the command's own if it declares none.</summary>
     public CommandFlags FlagsOf(CommandRow row, in Arguments request)
     {
         ScriptFlags flags = ScriptFlagsOf(row, request);
@@ -61,13 +59,13 @@ internal sealed class ScriptEngine : IDisposable
 
     /// <summary>Runs a compiled script or a function and writes the reply.</summary>
     /// <param name="context">The running command, EVAL or FCALL.</param>
-    /// <param name="lua">The state of Lua.</param>
-    /// <param name="reference">What is to run.</param>
-    /// <param name="name">What messages call it.</param>
-    /// <param name="flags">What it says about itself.</param>
+    /// <param name="lua">The Lua state.</param>
+    /// <param name="reference">The Lua reference to the script or function.</param>
+    /// <param name="name">The name used in error messages.</param>
+    /// <param name="flags">The flags that the script declares.</param>
     /// <param name="keyCount">How many keys follow from the fourth argument on.</param>
     /// <param name="isEval">A script, not a function.</param>
-    /// <param name="mayTakeLong">Whether it can run long enough to be asked for.</param>
+    /// <param name="mayTakeLong">Whether the script can run long enough to need busy-reply-threshold checks.</param>
     public void Run(CommandContext context, LuaRuntime lua, int reference, string name, ScriptFlags flags, int keyCount, bool isEval, bool mayTakeLong)
     {
         const int firstKey = 3;
@@ -135,7 +133,7 @@ internal sealed class ScriptEngine : IDisposable
         }
     }
 
-    /// <summary>The rules of Redis's scriptPrepareForRun that are not those of any command.</summary>
+    /// <summary>The script-specific checks of Redis's scriptPrepareForRun.</summary>
     private bool MayBegin(CommandContext context, ScriptFlags flags, bool isReadOnly)
     {
         bool fromMaster = context.IsFromMaster;

@@ -10,12 +10,10 @@ using AkkaKv.Scripting.Runtime;
 
 namespace AkkaKv.Commands.Scripts;
 
-/// <summary>
-/// The script or function that is running: what it may do, what it has done, and the connection of its own on which it calls commands. There is one at a time.
-/// </summary>
+/// <summary>The running script or function: its permissions, its progress, and the internal session on which it calls commands. Only one runs at a time.</summary>
 internal sealed class ScriptRun : IScriptHost, ISessionHost
 {
-    /// <summary>A library has so long to register its functions, as in Redis.</summary>
+    /// <summary>The time limit for a library to register its functions, as in Redis.</summary>
     private const long LoadLimitMs = 500;
 
     private const int ReplicateToReplicas = 2;
@@ -31,7 +29,7 @@ internal sealed class ScriptRun : IScriptHost, ISessionHost
     private readonly SlotCheck _slots;
     private OwnedArguments? _request;
 
-    /// <summary>In a cluster: the slot of the keys that it has used last; -1 while it has none.</summary>
+    /// <summary>In a cluster: the slot of the keys that the script used last; -1 if it has used none.</summary>
     private int _slot;
 
     public ScriptRun(CommandEngine engine, CommandRunner runner)
@@ -45,22 +43,22 @@ internal sealed class ScriptRun : IScriptHost, ISessionHost
     /// <summary>The script's digest or the function's name; null when nothing runs.</summary>
     public string? Name { get; private set; }
 
-    /// <summary>Whether it is a script of EVAL, not a function.</summary>
+    /// <summary>Whether an EVAL script is running, rather than a function.</summary>
     public bool IsEval { get; private set; }
 
-    /// <summary>Whether it has run so long that other clients are answered BUSY.</summary>
+    /// <summary>Whether the script has exceeded busy-reply-threshold, so that other clients get BUSY.</summary>
     public bool IsBusy { get; private set; }
 
-    /// <summary>Whether it has written.</summary>
+    /// <summary>Whether the script has run a write command.</summary>
     public bool HasWritten { get; private set; }
 
-    /// <summary>The connection that runs it; null while a library is loaded.</summary>
+    /// <summary>The client that runs the script; null while a library is being loaded.</summary>
     public ClientSession? Caller { get; private set; }
 
     /// <summary>The database that the script has selected.</summary>
     public int DatabaseIndex => Session.DatabaseIndex;
 
-    /// <summary>The request that runs it; only known when it has become busy.</summary>
+    /// <summary>The request that started the script; set only once the script is busy.</summary>
     public OwnedArguments? Request => _request;
 
     /// <summary>The version of the protocol in which the script wants and gives replies.</summary>
@@ -69,7 +67,7 @@ internal sealed class ScriptRun : IScriptHost, ISessionHost
     /// <inheritdoc/>
     public bool ShortestDoubles => _engine.Settings.RepliesAsRedis8;
 
-    /// <summary>How long it has run.</summary>
+    /// <summary>How long the script has been running.</summary>
     public long ElapsedMs => (_engine.Server.TimestampNanoseconds - _startedNanoseconds) / 1_000_000;
 
     /// <inheritdoc/>
@@ -77,7 +75,7 @@ internal sealed class ScriptRun : IScriptHost, ISessionHost
 
     ConnectionBuffers ISessionHost.Buffers => default;
 
-    /// <summary>On which the script's commands run; it is no client's.</summary>
+    /// <summary>The internal session on which the script's commands run.</summary>
     private ClientSession Session => _session ??= new ClientSession(0, this, "lua", "", 0) { IsAuthenticated = true };
 
     /// <summary>A script or function begins for <paramref name="caller"/>.</summary>
@@ -111,7 +109,7 @@ internal sealed class ScriptRun : IScriptHost, ISessionHost
         Start();
     }
 
-    /// <summary>It is over.</summary>
+    /// <summary>Clears the state when the script ends.</summary>
     public void End()
     {
         Name = null;
@@ -219,7 +217,7 @@ internal sealed class ScriptRun : IScriptHost, ISessionHost
         _startedNanoseconds = _engine.Server.TimestampNanoseconds;
     }
 
-    /// <summary>The rules for commands in scripts, in the order of Redis's scriptCall. Empty: it may run.</summary>
+    /// <summary>Checks a command called by a script, in the order of Redis's scriptCall. Returns the error; empty if it may run.</summary>
     private ReadOnlySpan<byte> WhyNot(CommandRow row, in Arguments request)
     {
         if (!row.AcceptsCount(request.Count))
@@ -254,7 +252,7 @@ internal sealed class ScriptRun : IScriptHost, ISessionHost
             return foreign;
         }
 
-        // What has begun to write goes on: nobody can take back the half of it.
+        // A script that has started writing must continue, because its writes cannot be rolled back.
         if (HasWritten || fromMaster)
         {
             return default;
@@ -273,7 +271,7 @@ internal sealed class ScriptRun : IScriptHost, ISessionHost
         return memoryMatters && _engine.Settings.MaxMemory > 0 && _engine.MemoryLimit.IsOutOfMemory ? ErrorText.OutOfMemory : default;
     }
 
-    /// <summary>Why the state of the server forbids writing; empty: it does not.</summary>
+    /// <summary>The error if the server's state forbids writes; otherwise empty.</summary>
     public ReadOnlySpan<byte> WhyNoWrites()
     {
         IReplicationControl replication = _engine.Replication;

@@ -2,10 +2,10 @@ using AkkaKv.Scripting.Runtime;
 
 namespace AkkaKv.Commands.Scripts;
 
-/// <summary>What scripts see of the server.</summary>
+/// <summary>Creates Lua runtimes that report the configured Redis version.</summary>
 internal static class ScriptWorld
 {
-    /// <summary>A new state of Lua that presents itself as that version of Redis.</summary>
+    /// <summary>A new Lua state that reports the given Redis version.</summary>
     public static LuaRuntime NewRuntime(IScriptHost host, RedisVersion version) => new(host, version.Number(), VersionNumber(Version.Parse(version.Number())));
 
     /// <summary>Redis's form of a version as a number: a byte for each part.</summary>

@@ -4,22 +4,19 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Scripts;
 
-/// <summary>
-/// The scripts that clients of routers call by their digests. A master tells its replicas each of them, so that a client which goes on at the next master after a planned change finds there what it has
-/// loaded, as it finds its data. Who is connected to a node itself is disconnected then, at which libraries forget what they have loaded; of its scripts nobody is told, as in Redis 7.
-/// </summary>
+/// <summary>Replicates the scripts that routed clients call by SHA-1, so that they still exist on the new master after a planned failover. Scripts of direct clients are not replicated, as in Redis 7: those clients are disconnected at a failover, and their libraries then reload the scripts.</summary>
 internal sealed class SharedScripts(CommandEngine engine)
 {
-    /// <summary>Scripts of EVAL are shared up to this number: a program that makes a new one for each call never calls them by their digests.</summary>
+    /// <summary>The limit on replicated EVAL scripts. An application that generates a new script for each call never uses EVALSHA.</summary>
     private const int OfEvalMax = 1_000;
 
     private readonly CommandRow _load = engine.Table.FindServed("script|load"u8)!;
     private readonly CommandRow _flush = engine.Table.FindServed("script|flush"u8)!;
 
-    /// <summary>Whether a router's client changes by the command what the shard has in common.</summary>
+    /// <summary>Whether the command changes the shard's shared scripts when sent through a router.</summary>
     public bool Has(CommandRow row) => row == _load || row == _flush;
 
-    /// <summary>A script was loaded, or called by its digest.</summary>
+    /// <summary>Shares a script that was loaded or called by SHA-1, if its client needs that.</summary>
     public void Used(ClientSession by, CachedScript script)
     {
         if (!script.IsShared && IsMeant(by))
@@ -28,7 +25,7 @@ internal sealed class SharedScripts(CommandEngine engine)
         }
     }
 
-    /// <summary>A script was seen for the first time, by EVAL.</summary>
+    /// <summary>Shares a script that EVAL has seen for the first time, if its client needs that.</summary>
     public void Evaluated(ClientSession by, CachedScript script)
     {
         if (IsMeant(by) && engine.Scripts.Cache.Count <= OfEvalMax)
@@ -37,7 +34,7 @@ internal sealed class SharedScripts(CommandEngine engine)
         }
     }
 
-    /// <summary>SCRIPT FLUSH has forgotten all of them.</summary>
+    /// <summary>Replicates a routed SCRIPT FLUSH.</summary>
     public void Flushed(ClientSession by)
     {
         if (by.IsRouted && engine.TellsReplicas)
@@ -46,7 +43,7 @@ internal sealed class SharedScripts(CommandEngine engine)
         }
     }
 
-    /// <summary>Tells the replicas all of them.</summary>
+    /// <summary>Sends all shared scripts to the replicas.</summary>
     public void Repeat()
     {
         foreach (CachedScript script in engine.Scripts.Cache.All)
@@ -58,7 +55,7 @@ internal sealed class SharedScripts(CommandEngine engine)
         }
     }
 
-    /// <summary>All of them, for a shard that takes over slots: who calls them there has loaded them here.</summary>
+    /// <summary>The sources of all shared scripts, for the target of a slot move, where clients will call them next.</summary>
     public IEnumerable<byte[]> GetSources() => engine.Scripts.Cache.All.Where(script => script.IsShared).Select(script => script.Source);
 
     private static bool IsMeant(ClientSession by) => by.IsRouted || by.Import is not null || by.Kind == SessionKind.Master;

@@ -4,10 +4,10 @@ using AkkaKv.Scripting.Runtime;
 
 namespace AkkaKv.Commands.Scripts;
 
-/// <summary>The first line of a script, where it says what it is: <c>#!lua flags=no-writes,allow-oom</c>.</summary>
-/// <param name="Flags">What it says about itself; <see cref="ScriptFlags.Compatibility"/> without such a line.</param>
-/// <param name="Length">How many bytes belong to the line, its end not counted; 0 without one.</param>
-/// <param name="Error">What is wrong with the line; null when nothing is.</param>
+/// <summary>The optional first line of a script, which declares its engine and flags: <c>#!lua flags=no-writes,allow-oom</c>.</summary>
+/// <param name="Flags">The declared flags; <see cref="ScriptFlags.Compatibility"/> without such a line.</param>
+/// <param name="Length">The line's length in bytes, excluding the line end; 0 without one.</param>
+/// <param name="Error">The error if the line is invalid; otherwise null.</param>
 internal readonly record struct Shebang(ScriptFlags Flags, int Length, string? Error)
 {
     /// <summary>Reads the line of <paramref name="source"/>.</summary>
@@ -55,7 +55,7 @@ internal readonly record struct Shebang(ScriptFlags Flags, int Length, string? E
         return new Shebang(flags, length, null);
     }
 
-    /// <summary>The bytes of the first line without its end; -1 if it has none. A zero byte ends the text there, as in C.</summary>
+    /// <summary>The length of the first line, excluding the line end; -1 if there is no line end. A zero byte ends the text, as in C.</summary>
     public static int LengthOf(ReadOnlySpan<byte> source)
     {
         int end = source.IndexOfAny((byte)'\n', (byte)0);

@@ -4,14 +4,14 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Sessions;
 
-/// <summary>BLPOP and its like: until one of several keys holds something for the command.</summary>
+/// <summary>Blocked in BLPOP or a similar command until one of its keys has data.</summary>
 /// <param name="Request">The request that waits.</param>
 /// <param name="Row">Its command.</param>
-/// <param name="DatabaseIndex">The database that was selected when it came: that number, whatever contents SWAPDB gives it.</param>
-/// <param name="Wait">How it goes on.</param>
+/// <param name="DatabaseIndex">The index of the selected database. The wait stays with this index after SWAPDB.</param>
+/// <param name="Wait">How the command resumes.</param>
 public sealed record BlockedOnKeys(OwnedArguments Request, CommandRow Row, int DatabaseIndex, KeyWait Wait) : BlockedState
 {
-    /// <summary>Its places in the queues of the keys, one for each different key.</summary>
+    /// <summary>The session's nodes in the keys' wait queues, one per distinct key.</summary>
     internal List<LinkedListNode<ClientSession>> Queued { get; } = [];
 
     /// <summary>The keys of <see cref="Queued"/>.</summary>

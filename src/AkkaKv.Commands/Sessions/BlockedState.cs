@@ -8,14 +8,14 @@ public abstract record BlockedState
     /// <summary>Unix milliseconds at which waiting ends; <see cref="long.MaxValue"/>: never.</summary>
     public required long DeadlineMs { get; set; }
 
-    /// <summary>Whether CLIENT UNBLOCK may end it.</summary>
+    /// <summary>Whether CLIENT UNBLOCK may end the wait.</summary>
     public virtual bool CanBeUnblocked => true;
 
-    /// <summary>Its place among all that wait.</summary>
+    /// <summary>The session's node in the list of blocked sessions.</summary>
     internal LinkedListNode<ClientSession>? Place { get; set; }
 }
 
-/// <summary>Held back: the request runs when what holds it back has ended.</summary>
+/// <summary>A request that is held before execution, and runs when the hold ends.</summary>
 public abstract record HeldBack(OwnedArguments Request) : BlockedState
 {
     /// <inheritdoc/>
@@ -28,10 +28,10 @@ public sealed record BlockedByPause(OwnedArguments Request) : HeldBack(Request);
 /// <summary>Held back because it would change a key that migrates.</summary>
 public sealed record BlockedByMigration(OwnedArguments Request) : HeldBack(Request);
 
-/// <summary>Held back while it is decided which shard has the slots of its keys.</summary>
+/// <summary>Held until the owner of its keys' slots is decided.</summary>
 public sealed record BlockedByMove(OwnedArguments Request) : HeldBack(Request);
 
-/// <summary>Until the new master has answered in this server's place.</summary>
+/// <summary>Waiting for the new master's reply to a forwarded request.</summary>
 public sealed record BlockedBySuccessor(Execution.LateRequest Request) : BlockedState
 {
     /// <inheritdoc/>
@@ -48,9 +48,9 @@ public sealed record BlockedByTarget(Migrations.Migration Migration) : BlockedSt
 /// <summary>WAIT: until <paramref name="Replicas"/> replicas have acknowledged <paramref name="Offset"/>.</summary>
 public sealed record BlockedForReplicas(int Replicas, long Offset) : BlockedState;
 
-/// <summary>WAITAOF: until this server's disk, if <paramref name="Local"/> says so, and those of <paramref name="Replicas"/> replicas have what was written.</summary>
-/// <param name="Local">Whether to wait for the own disk.</param>
+/// <summary>WAITAOF: waiting until <paramref name="Replicas"/> replicas, and this server if <paramref name="Local"/> is set, have fsynced the client's writes.</summary>
+/// <param name="Local">Whether to wait for the local fsync.</param>
 /// <param name="Replicas">How many replicas to wait for.</param>
-/// <param name="FileOffset">The place in the own append-only file.</param>
+/// <param name="FileOffset">The position in the local append-only file.</param>
 /// <param name="Offset">The replication offset.</param>
 public sealed record BlockedForFsync(bool Local, int Replicas, long FileOffset, long Offset) : BlockedState;

@@ -15,20 +15,20 @@ public enum SessionKind
     /// <summary>A replica of this server.</summary>
     Replica,
 
-    /// <summary>The link from this server's master: its commands pass the gates that clients meet, and get no replies.</summary>
+    /// <summary>The link from this server's master. Its commands bypass most checks for clients and get no replies.</summary>
     Master,
 }
 
 /// <summary>Whether a connection gets replies (CLIENT REPLY).</summary>
 public enum ReplyMode
 {
-    /// <summary>Yes.</summary>
+    /// <summary>Replies are sent.</summary>
     On,
 
-    /// <summary>No.</summary>
+    /// <summary>Replies are suppressed.</summary>
     Off,
 
-    /// <summary>Not for the next command.</summary>
+    /// <summary>The next command's reply is suppressed.</summary>
     SkipNext,
 }
 
@@ -55,16 +55,16 @@ public sealed class ClientSession
     /// <summary>A number that is never used again while the process runs. A router's clients have numbers that the router gives them.</summary>
     public long Id { get; internal set; }
 
-    /// <summary>Whether a router opened it for a client of its own (CLIENT ROUTED): it wants the master and nobody else.</summary>
+    /// <summary>Whether a router opened this connection for its clients (CLIENT ROUTED). Only a master may serve it.</summary>
     public bool IsRouted { get; internal set; }
 
-    /// <summary>It has sent CHECKPOINT MARK, which takes an administrator's rights.</summary>
+    /// <summary>Whether the client is a backup tool: it has sent CHECKPOINT MARK, which needs administrator permissions.</summary>
     internal bool IsBackupTool { get; set; }
 
-    /// <summary>Null unless its router has proved that it knows the cluster's secret.</summary>
+    /// <summary>The router link's state; null unless a router has proved that it knows the cluster's secret.</summary>
     public RouterLink? Router { get; internal set; }
 
-    /// <summary>What a router must answer to prove that.</summary>
+    /// <summary>The challenge that a router must answer to prove that it knows the cluster's secret.</summary>
     internal string? RouterChallenge { get; set; }
 
     /// <summary>The client's last command as its router has reported it.</summary>
@@ -76,16 +76,16 @@ public sealed class ClientSession
     /// <summary>The address that the client connected to, as operators see it.</summary>
     public string ShownLocalAddress => Router is { Role: not RouterLinkRole.Shared } link ? link.LocalAddress : LocalAddress;
 
-    /// <summary>Whether whoever has it notices a change of roles without being disconnected: routers, and sentinels, which name their connections alike everywhere.</summary>
+    /// <summary>Whether the client notices role changes without being disconnected. True for routers, and for sentinels, which are recognised by their connection names.</summary>
     public bool FindsMasterItself => IsRouted || IsSentinel;
 
-    /// <summary>Whether it wanted to write where only a master may.</summary>
+    /// <summary>Whether the client had a write refused with READONLY.</summary>
     internal bool WantedMaster { get; set; }
 
-    /// <summary>Whether it came for the master that this server was, and asks its successor through it until it is idle.</summary>
+    /// <summary>Whether the client connected while this server was the master, and has its requests forwarded to the new master until it is idle.</summary>
     internal bool IsFormer { get; set; }
 
-    /// <summary>Whether a sentinel has it.</summary>
+    /// <summary>Whether the connection belongs to a sentinel, judging by its name.</summary>
     public bool IsSentinel =>
         Name.StartsWith("sentinel-", StringComparison.Ordinal) && (Name.EndsWith("-cmd", StringComparison.Ordinal) || Name.EndsWith("-pubsub", StringComparison.Ordinal));
 
@@ -98,7 +98,7 @@ public sealed class ClientSession
     /// <summary>The address that the client connected to.</summary>
     public string LocalAddress { get; }
 
-    /// <summary>Whether it has come by a Unix socket, so from the same machine.</summary>
+    /// <summary>Whether the client is connected through a Unix socket, and so is local.</summary>
     public bool IsUnix { get; set; }
 
     /// <summary>Unix milliseconds of the connection's start.</summary>
@@ -127,7 +127,7 @@ public sealed class ClientSession
         }
     }
 
-    /// <summary>The commands by the names that it calls them by: those of <c>rename-command</c>, but Redis's own where a stream of commands comes, from a master or a file.</summary>
+    /// <summary>The command table for this session, after <c>rename-command</c>. Streams from a master or a file use the original names.</summary>
     internal CommandTable Commands { get; set; } = CommandTable.Default;
 
     /// <summary>The selected database.</summary>
@@ -142,25 +142,25 @@ public sealed class ClientSession
     /// <summary>CLIENT SETINFO's lib-ver.</summary>
     public string LibraryVersion { get; set; } = "";
 
-    /// <summary>The name of the user it acts for.</summary>
+    /// <summary>The name of the session's ACL user.</summary>
     public string User => Account?.Name ?? AccessControl.DefaultName;
 
-    /// <summary>The user it acts for; null: it may do everything.</summary>
+    /// <summary>The session's ACL user; null means unrestricted.</summary>
     internal AclUser? Account { get; set; }
 
-    /// <summary>Whether it has given a valid password. Without a configured one nobody is asked for it.</summary>
+    /// <summary>Whether the client has authenticated. Not required if the default user has no password.</summary>
     public bool IsAuthenticated { get; set; }
 
     /// <summary>The command that came last, whether it ran, was queued or was refused; null if there is none of that name.</summary>
     public CommandRow? LastCommand { get; internal set; }
 
-    /// <summary>Whether something was executed whose reply may tell of data; a refusal tells of nothing. The host sets it back.</summary>
+    /// <summary>Whether the session has executed a command whose reply may reveal data. Refused commands do not count. The host resets it.</summary>
     public bool HasTouchedData { get; set; }
 
     /// <summary>Like <see cref="HasTouchedData"/>, but EXEC itself does not count. A sentinel changes a node's role in a transaction.</summary>
     public bool HasRunDataCommand { get; set; }
 
-    /// <summary>What the commands executed since the host set this back have done to data.</summary>
+    /// <summary>The effects on data of the commands executed since the host last reset this.</summary>
     public RequestEffects Effects { get; set; }
 
     /// <summary>The open transaction; null outside one.</summary>
@@ -169,16 +169,16 @@ public sealed class ClientSession
     /// <summary>The watched keys.</summary>
     public WatchList Watched { get; } = new();
 
-    /// <summary>What it listens to; null when it never did.</summary>
+    /// <summary>The session's subscriptions; null if it never subscribed.</summary>
     public Channels.Subscriptions? Subscriptions { get; internal set; }
 
-    /// <summary>Whether it listens to any channel, pattern or shard channel.</summary>
+    /// <summary>Whether the session subscribes to any channel, pattern or shard channel.</summary>
     public bool IsSubscribed => Subscriptions is { Count: > 0 };
 
-    /// <summary>Its client-side caching; null when it is off.</summary>
+    /// <summary>The session's client-side caching state; null if tracking is off.</summary>
     public Tracking.SessionTracking? Tracking { get; internal set; }
 
-    /// <summary>Whether it watches all commands (MONITOR).</summary>
+    /// <summary>Whether the session is in MONITOR mode.</summary>
     public bool IsMonitor { get; internal set; }
 
     /// <summary>CLIENT NO-EVICT.</summary>
@@ -187,48 +187,46 @@ public sealed class ClientSession
     /// <summary>CLIENT NO-TOUCH.</summary>
     public bool IsNoTouch { get; set; }
 
-    /// <summary>READONLY: a replica of a cluster may answer it.</summary>
+    /// <summary>READONLY: the client accepts reads from a cluster replica.</summary>
     public bool ReadsReplicas { get; set; }
 
-    /// <summary>What it brings from another shard; null: it is no such connection.</summary>
+    /// <summary>The slot import that this connection carries; null for other connections.</summary>
     internal Cluster.SlotImport? Import { get; set; }
 
-    /// <summary>CLIENT CAPA redirect: a replica outside a cluster sends it to the master.</summary>
+    /// <summary>CLIENT CAPA redirect: a replica outside a cluster redirects this client to the master.</summary>
     internal bool TakesRedirects { get; set; }
 
-    /// <summary>CLIENT IMPORT-SOURCE: in <c>import-mode</c> it repeats another server's commands, and that server decides what has expired.</summary>
+    /// <summary>CLIENT IMPORT-SOURCE: in <c>import-mode</c> this client replays another server's commands, and that server decides what has expired.</summary>
     internal bool IsImportSource { get; set; }
 
-    /// <summary>CLIENT CAPA replay: as an import source it sends a replication stream, some of whose effects no client's command can have.</summary>
+    /// <summary>CLIENT CAPA replay: this import source sends a replication stream, which may have effects that ordinary clients cannot cause.</summary>
     internal bool ReplaysStream { get; set; }
 
-    /// <summary>It executes the stream of a Redis 8, which propagates XGROUP CREATE without the limit that it has put on ENTRIESREAD.</summary>
+    /// <summary>Whether the stream comes from Redis 8, which propagates XGROUP CREATE without the cap that it applied to ENTRIESREAD.</summary>
     public bool IsFromRedis8 { get; set; }
 
-    /// <summary>What it has sent and received.</summary>
+    /// <summary>The connection's traffic counters.</summary>
     internal SessionTraffic Traffic { get; } = new();
 
     /// <summary>CLIENT REPLY.</summary>
     public ReplyMode ReplyMode { get; internal set; }
 
-    /// <summary>Why it waits; null when it does not.</summary>
+    /// <summary>Why the session is blocked; null if it is not.</summary>
     public BlockedState? Blocked { get; internal set; }
 
-    /// <summary>The connection ends when its output is sent; nothing of it is executed any more.</summary>
+    /// <summary>Whether the connection closes once its output is sent. No more of its requests are executed.</summary>
     public bool IsClosing { get; internal set; }
 
-    /// <summary>What <see cref="SessionRegistry.Bytes"/> includes for it beside its fixed cost.</summary>
+    /// <summary>This session's share of <see cref="SessionRegistry.Bytes"/>, excluding the fixed cost.</summary>
     internal long CountedStateBytes { get; set; }
 
-    /// <summary>
-    /// The replication offset behind this session's last command, so behind all its writes: what WAIT waits for.
-    /// </summary>
+    /// <summary>The replication offset after this session's last command, which WAIT waits for.</summary>
     public long WriteOffset { get; internal set; }
 
     /// <summary>Whether its replies are to be dropped: the link from a master, CLIENT REPLY OFF.</summary>
     internal bool IsMuted => Kind == SessionKind.Master || ReplyMode != ReplyMode.On;
 
-    /// <summary>A request begins: it is answered or not. CLIENT REPLY SKIP holds for the one command behind it, which may be another CLIENT REPLY.</summary>
+    /// <summary>Decides whether the starting request gets a reply. CLIENT REPLY SKIP applies to the one next command, which may be another CLIENT REPLY.</summary>
     internal void BeginReply()
     {
         Reply.Muted = IsMuted;
@@ -238,7 +236,7 @@ public sealed class ClientSession
         }
     }
 
-    /// <summary>The request will begin once more, later: what CLIENT REPLY SKIP said of it holds then.</summary>
+    /// <summary>Restores a consumed CLIENT REPLY SKIP, because the request is held and will start again.</summary>
     internal void PostponeReply()
     {
         if (Reply.Muted && ReplyMode == ReplyMode.On)

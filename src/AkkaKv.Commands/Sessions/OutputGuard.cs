@@ -2,26 +2,23 @@ using AkkaKv.Commands.Parameters;
 
 namespace AkkaKv.Commands.Sessions;
 
-/// <summary>
-/// Watches how much unsent output one client lets pile up, by the rule of Redis's client-output-buffer-limit: beyond the hard limit it is
-/// too much at once, beyond the soft one after some time without a break. Time is monotonic milliseconds.
-/// </summary>
+/// <summary>Applies client-output-buffer-limit to one client's unsent output. Exceeding the hard limit disconnects at once; exceeding the soft limit does after a continuous period. Times are monotonic milliseconds.</summary>
 public struct OutputGuard
 {
-    /// <summary>So much of a client's output counts for nothing in Redis: it has a fixed buffer for it. Limits below it disconnect nobody who gets short replies.</summary>
+    /// <summary>Output up to this size does not count, like Redis's fixed reply buffer. So even tiny limits never disconnect a client with short replies.</summary>
     private const long FreeBytes = 16 * 1024;
 
     private long? _overSoftSinceMs;
 
-    /// <summary>Whether the client has to be disconnected.</summary>
+    /// <summary>Whether the hard limit is exceeded, so that the client must be disconnected.</summary>
     /// <param name="limit">The limit of its class.</param>
-    /// <param name="unsentBytes">What it has not been sent, before anything of it is given to the network.</param>
+    /// <param name="unsentBytes">The client's unsent bytes, measured before any are handed to the network.</param>
     public static bool IsBeyondHardLimit(in ClientOutputLimit limit, long unsentBytes) => limit.HardBytes > 0 && unsentBytes - FreeBytes > limit.HardBytes;
 
-    /// <summary>Whether the time begins or goes on after which it has to be disconnected.</summary>
+    /// <summary>Whether the soft limit is exceeded, so that its timer runs.</summary>
     public static bool IsBeyondSoftLimit(in ClientOutputLimit limit, long unsentBytes) => limit.SoftBytes > 0 && unsentBytes - FreeBytes > limit.SoftBytes;
 
-    /// <summary>To be asked several times a second while it is beyond a limit, whether or not anything is sent to it: whether it has to be disconnected.</summary>
+    /// <summary>Whether the client must be disconnected. Call several times a second while it exceeds a limit, even if nothing is sent to it.</summary>
     public bool IsTooMuch(in ClientOutputLimit limit, long unsentBytes, long nowMs)
     {
         if (IsBeyondHardLimit(limit, unsentBytes))

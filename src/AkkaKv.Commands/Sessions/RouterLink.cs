@@ -3,13 +3,13 @@ namespace AkkaKv.Commands.Sessions;
 /// <summary>What a router uses a connection for.</summary>
 public enum RouterLinkRole
 {
-    /// <summary>For many clients, or for itself.</summary>
+    /// <summary>Shared by many clients, or used by the router itself.</summary>
     Shared,
 
-    /// <summary>For one client, which CLIENT LIST shows at another shard.</summary>
+    /// <summary>Dedicated to one client, which CLIENT LIST shows on another shard.</summary>
     Extra,
 
-    /// <summary>For one client, which CLIENT LIST shows at this shard.</summary>
+    /// <summary>Dedicated to one client, which CLIENT LIST shows on this shard.</summary>
     Home,
 }
 

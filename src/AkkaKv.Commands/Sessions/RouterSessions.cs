@@ -1,9 +1,9 @@
 namespace AkkaKv.Commands.Sessions;
 
-/// <summary>What a data node remembers for routers, which reconnect after a lost connection and must learn whether their client may go on.</summary>
+/// <summary>Recent disconnects and user changes, from which a reconnecting router learns whether its client may continue.</summary>
 public sealed class RouterSessions(CommandEngine engine)
 {
-    /// <summary>A router asks within milliseconds, so the newest are enough.</summary>
+    /// <summary>How many deliberately closed client ids are kept. A router asks within milliseconds, so the newest are enough.</summary>
     private const int DismissedMax = 100_000;
 
     private readonly HashSet<long> _dismissed = [];
@@ -35,11 +35,11 @@ public sealed class RouterSessions(CommandEngine engine)
 
     internal void UsersChanged() => _usersChangedAtMs = MonotonicMs;
 
-    /// <summary>Also true if this node has started since.</summary>
+    /// <summary>Whether users have changed, or this node has started, within the given time.</summary>
     internal bool HaveUsersChangedWithin(long ageMs) => MonotonicMs - _usersChangedAtMs <= ageMs;
 
     internal void UserRemoved(string name) => _removedUsersAtMs[name] = MonotonicMs;
 
-    /// <summary>A user that was removed and created again is another user.</summary>
+    /// <summary>Whether the user was deleted within the given time. A recreated user counts as a different one.</summary>
     internal bool WasRemovedWithin(string name, long ageMs) => _removedUsersAtMs.TryGetValue(name, out long removedAtMs) && MonotonicMs - removedAtMs < ageMs;
 }

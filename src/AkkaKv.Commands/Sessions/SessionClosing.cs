@@ -3,7 +3,7 @@ namespace AkkaKv.Commands.Sessions;
 /// <summary>Closes connections from inside the engine. The host then calls <see cref="CommandEngine.Disconnect"/>.</summary>
 public sealed class SessionClosing(CommandEngine engine)
 {
-    /// <summary>The client of <paramref name="session"/> sends no more. If its command waits for others, that ends with the connection, as in Redis; else it may still read its replies.</summary>
+    /// <summary>Handles a client that has stopped sending. If its command is blocked on other clients, the connection is aborted, as in Redis; otherwise it may still read its replies.</summary>
     public void HangUp(ClientSession session)
     {
         if (session.Blocked is not (null or Search.BlockedByQuery))
@@ -12,7 +12,7 @@ public sealed class SessionClosing(CommandEngine engine)
         }
     }
 
-    /// <summary>Closes a connection from inside: what it still sends is not executed.</summary>
+    /// <summary>Closes a connection after its output is sent. Further requests are not executed.</summary>
     internal void Close(ClientSession session, string reason)
     {
         if (session.IsClosing)
@@ -25,7 +25,7 @@ public sealed class SessionClosing(CommandEngine engine)
         session.Host.Close(reason);
     }
 
-    /// <summary>Closes a connection from inside at once: what it has not been sent is lost.</summary>
+    /// <summary>Closes a connection at once and drops its unsent output.</summary>
     internal void Abort(ClientSession session, string reason)
     {
         if (session.IsClosing)
@@ -39,7 +39,7 @@ public sealed class SessionClosing(CommandEngine engine)
         session.Host.Abort(reason);
     }
 
-    /// <summary>Like <see cref="Abort"/>, where the client itself is meant: a router does not connect again for it.</summary>
+    /// <summary>Like <see cref="Abort"/>, but deliberately ends the client, so that a router does not reconnect for it.</summary>
     internal void Dismiss(ClientSession session, string reason)
     {
         engine.Routers.Dismiss(session);

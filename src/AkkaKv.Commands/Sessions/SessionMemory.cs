@@ -2,16 +2,10 @@ using AkkaKv.Commands.Execution;
 
 namespace AkkaKv.Commands.Sessions;
 
-/// <summary>
-/// What a session takes of the managed heap besides its buffers: estimates of what .NET gives on 64 bits for each thing that a client can have in any number, with its share of the tables in which
-/// it is found. All of it is known without looking at the things one by one.
-/// </summary>
+/// <summary>Estimates a session's managed memory, excluding its buffers. Each watched key, subscription or prefix has a fixed 64-bit .NET cost that includes its share of the lookup tables, so totals need no traversal.</summary>
 internal static class SessionMemory
 {
-    /// <summary>
-    /// The fixed cost of a session: what the managed heap gives for it, its reply writer and its empty output, with room for what its
-    /// registration takes. A test measures it: 344 bytes with .NET 10 on x64.
-    /// </summary>
+    /// <summary>The fixed cost of a session: the object, its reply writer, its empty output buffer and its registry entry. A test measures 344 bytes with .NET 10 on x64.</summary>
     public const long SessionBytes = 512;
 
     private const long WatchedKeyBytes = 192;
@@ -19,16 +13,16 @@ internal static class SessionMemory
     private const long PrefixBytes = 320;
     private const long AwaitedKeyBytes = 256;
 
-    /// <summary>What a watched key takes.</summary>
+    /// <summary>The memory of a watched key.</summary>
     public static long OfWatchedKey(int length) => WatchedKeyBytes + length;
 
-    /// <summary>What listening to a channel or a pattern takes.</summary>
+    /// <summary>The memory of a channel or pattern subscription.</summary>
     public static long OfSubscription(int length) => SubscriptionBytes + length;
 
-    /// <summary>What a prefix of CLIENT TRACKING takes.</summary>
+    /// <summary>The memory of a CLIENT TRACKING prefix.</summary>
     public static long OfPrefix(int length) => PrefixBytes + length;
 
-    /// <summary>What the session has asked the server to remember: queued and waiting requests, watched keys, subscriptions, prefixes.</summary>
+    /// <summary>The memory of a session's state: queued and blocked requests, watched keys, subscriptions and prefixes.</summary>
     public static long OfState(ClientSession session) =>
         (session.Transaction?.QueuedBytes ?? 0)
         + session.Watched.Bytes

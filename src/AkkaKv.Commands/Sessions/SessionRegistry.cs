@@ -12,13 +12,13 @@ public sealed class SessionRegistry
     /// <summary>How many connections are open, those of replicas and of the master included.</summary>
     public int Count => _sessions.Count;
 
-    /// <summary>What all of them take in memory besides the buffers of their connections.</summary>
+    /// <summary>The memory of all sessions, excluding connection buffers.</summary>
     internal long Bytes => (_sessions.Count * SessionMemory.SessionBytes) + _stateBytes;
 
     /// <summary>The id that the newest connection was given.</summary>
     internal long LastId => _lastId;
 
-    /// <summary>How many of them are clients.</summary>
+    /// <summary>The number of ordinary client connections.</summary>
     public int ClientCount => _sessions.Values.Count(session => session.Kind == SessionKind.Normal);
 
     /// <summary>The open connections by ascending id. A copy: it may be walked while connections are closed.</summary>
@@ -34,7 +34,7 @@ public sealed class SessionRegistry
         return session;
     }
 
-    /// <summary>Gives a connection another number. False if somebody has it, or if the connection is known by its own already.</summary>
+    /// <summary>Changes a session's id. False if the id is taken, or if the tracking table may already refer to the old one.</summary>
     internal bool TryRename(ClientSession session, long id)
     {
         if (session.Id != id && (session.Tracking is not null || !_sessions.TryAdd(id, session)))
@@ -58,7 +58,7 @@ public sealed class SessionRegistry
         return _sessions.Remove(session.Id);
     }
 
-    /// <summary>What the session has asked the server to remember may be more now, or less.</summary>
+    /// <summary>Updates the memory counted for a session's state.</summary>
     internal void Recount(ClientSession session)
     {
         long bytes = SessionMemory.OfState(session);

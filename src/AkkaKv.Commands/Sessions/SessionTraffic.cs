@@ -5,10 +5,10 @@ internal sealed class SessionTraffic
 {
     public long RequestBytes { get; set; }
 
-    /// <summary>Without messages that the connection did not ask for.</summary>
+    /// <summary>The bytes of replies, excluding pushed messages.</summary>
     public long ReplyBytes { get; set; }
 
-    /// <summary>Requests that came, also those that were refused or queued.</summary>
+    /// <summary>The number of requests received, including refused and queued ones.</summary>
     public long Requests { get; set; }
 
     /// <summary>Commands that ran.</summary>

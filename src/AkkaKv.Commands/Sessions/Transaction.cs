@@ -28,7 +28,7 @@ public sealed class Transaction
 
     /// <summary>Queues a command.</summary>
     /// <param name="row">Its row.</param>
-    /// <param name="flags">What this request may do: a script may say so itself, and then EXEC is judged by that, as in Redis.</param>
+    /// <param name="flags">The request's effective flags. A script may declare its own, which then apply to EXEC, as in Redis.</param>
     /// <param name="request">The request; it is copied.</param>
     internal void Add(CommandRow row, CommandFlags flags, in Arguments request)
     {

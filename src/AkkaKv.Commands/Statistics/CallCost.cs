@@ -3,7 +3,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Statistics;
 
-/// <summary>What one command has cost.</summary>
+/// <summary>The run time and traffic of one command.</summary>
 /// <param name="Nanoseconds">Its run time, without the time in which it waited.</param>
 /// <param name="RequestBytes">The size of the request; 0 if a script made it.</param>
 /// <param name="ReplyBytes">The size of the reply.</param>

@@ -5,11 +5,8 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Statistics;
 
-/// <summary>Enters each command once in the statistics, the command logs and the hot keys.</summary>
-/// <remarks>
-/// A command that waits for keys runs in two parts, and is entered with their sum when it has its reply. Redis 7.0 counts the call when the wait begins, and logs nothing
-/// after a timeout. Redis 8.8 does both when the wait ends, however it ends.
-/// </remarks>
+/// <summary>Records each command once in the statistics, the command logs and the hot keys.</summary>
+/// <remarks>A command that blocks on keys runs in two parts, and is recorded with their sum when it replies. Redis 7.0 counts the call when it blocks, and logs nothing after a timeout. Redis 8.8 does both when the wait ends, however it ends.</remarks>
 internal sealed class CallRecorder(CommandEngine engine)
 {
     private readonly ServerSettings _settings = engine.Settings;
@@ -22,14 +19,14 @@ internal sealed class CallRecorder(CommandEngine engine)
     /// <summary>The collection that HOTKEYS START began, running or stopped; null if there is none.</summary>
     public HotKeys? HotKeys { get; set; }
 
-    /// <summary>A command has its reply, or waits for something other than keys.</summary>
+    /// <summary>Records a command that has replied, or that blocks on something other than keys.</summary>
     public void Ran(ClientSession session, CommandRow row, in Arguments request, in CallCost cost, bool failed, long nowMs)
     {
         _statistics.RecordCall(row, cost.Nanoseconds, failed);
         Log(session, row, request, cost, nowMs);
     }
 
-    /// <summary>A command has found nothing and waits for keys.</summary>
+    /// <summary>Records that a command blocks on keys.</summary>
     public void BeganWait(BlockedOnKeys wait, long nanoseconds)
     {
         wait.Nanoseconds = nanoseconds;
@@ -39,7 +36,7 @@ internal sealed class CallRecorder(CommandEngine engine)
         }
     }
 
-    /// <summary>A command that waited for keys has its reply, which took <paramref name="nanoseconds"/> more.</summary>
+    /// <summary>Records a blocked command that has replied, which took another <paramref name="nanoseconds"/>.</summary>
     public void EndedWait(ClientSession session, BlockedOnKeys wait, long nanoseconds, long replyBytes, bool failed, long nowMs)
     {
         Arguments request = wait.Request.View;
@@ -66,7 +63,7 @@ internal sealed class CallRecorder(CommandEngine engine)
         }
     }
 
-    /// <summary>A negative threshold is never reached, because it is huge without its sign.</summary>
+    /// <summary>Compares as unsigned, so that a negative threshold is never reached.</summary>
     private static bool Reaches(long amount, long threshold) => (ulong)amount >= (ulong)threshold;
 
     private void Log(ClientSession session, CommandRow row, in Arguments request, in CallCost cost, long nowMs)

@@ -8,7 +8,7 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Commands.Statistics;
 
 /// <summary>One command that was slow or large.</summary>
-/// <param name="Id">A number that grows.</param>
+/// <param name="Id">An increasing entry id.</param>
 /// <param name="TimeSeconds">When it ran, Unix seconds.</param>
 /// <param name="Amount">Its run time in microseconds, or its size in bytes.</param>
 /// <param name="Arguments">The command, shortened.</param>

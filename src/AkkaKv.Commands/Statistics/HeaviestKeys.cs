@@ -1,13 +1,10 @@
 namespace AkkaKv.Commands.Statistics;
 
 /// <summary>Finds the keys with the largest sums in a fixed number of counters.</summary>
-/// <remarks>
-/// A key competes for the counters of one bucket. In a full bucket its amount is taken from the smallest counter, and it gets that counter when the amount is the larger
-/// one (a weighted majority vote). So a sum may be too low but never too high, and many cold keys do not add up to a hot one.
-/// </remarks>
+/// <remarks>Each key competes for the counters of one bucket. If the bucket is full, the key's amount is subtracted from the smallest counter, and the key takes that counter over when it goes negative (a weighted majority vote). So a sum may be too low but never too high, and many cold keys do not add up to a hot one.</remarks>
 internal sealed class HeaviestKeys
 {
-    /// <summary>Of a longer key only so many bytes are kept and shown.</summary>
+    /// <summary>Longer key names are truncated to this length.</summary>
     private const int NameBytesMax = 1024;
 
     private const int BucketBits = 8;
@@ -15,7 +12,7 @@ internal sealed class HeaviestKeys
 
     private readonly Counter[] _counters = new Counter[CountersPerBucket << BucketBits];
 
-    /// <summary>FNV-1a, mixed so that the high bits depend on the last bytes too. It has no seed, so that a simulation repeats itself.</summary>
+    /// <summary>FNV-1a, mixed so that the high bits depend on the last bytes too. It has no seed, so that simulations are reproducible.</summary>
     public static ulong Hash(ReadOnlySpan<byte> key)
     {
         ulong hash = 14695981039346656037;

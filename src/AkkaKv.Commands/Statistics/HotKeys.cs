@@ -6,7 +6,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Commands.Statistics;
 
-/// <summary>What HOTKEYS START was asked for.</summary>
+/// <summary>The options of HOTKEYS START.</summary>
 internal sealed class HotKeysOptions
 {
     public bool ByTime { get; set; }
@@ -16,17 +16,17 @@ internal sealed class HotKeysOptions
     /// <summary>How many keys are shown for each metric.</summary>
     public int Count { get; set; } = 10;
 
-    /// <summary>0: until HOTKEYS STOP.</summary>
+    /// <summary>How long to collect; 0 means until HOTKEYS STOP.</summary>
     public long DurationMs { get; set; }
 
-    /// <summary>One of so many commands is counted for its keys.</summary>
+    /// <summary>One in this many commands is sampled.</summary>
     public int SampleRatio { get; set; } = 1;
 
-    /// <summary>Null: all.</summary>
+    /// <summary>The slots to observe; null for all.</summary>
     public BitArray? Slots { get; set; }
 }
 
-/// <summary>The run time and the bytes of some commands.</summary>
+/// <summary>The total run time and bytes of a set of commands.</summary>
 internal sealed class HotKeysTotal
 {
     public long Nanoseconds { get; private set; }
@@ -39,7 +39,7 @@ internal sealed class HotKeysTotal
 /// <summary>One collection of HOTKEYS. The keys of a command share its cost equally; a script's cost goes to the keys that it was given.</summary>
 internal sealed class HotKeys(CommandEngine engine, HotKeysOptions options, long startedAtMs)
 {
-    /// <summary>The list of a larger request is not kept for the next one.</summary>
+    /// <summary>The largest key list capacity that is kept between requests.</summary>
     private const int KeptPositionsMax = 1024;
 
     private readonly List<(int Position, KeySpec Spec)> _keys = [];
@@ -51,10 +51,10 @@ internal sealed class HotKeys(CommandEngine engine, HotKeysOptions options, long
 
     public long StartedAtMs => startedAtMs;
 
-    /// <summary>In nanoseconds; null if it was not asked for.</summary>
+    /// <summary>The top keys by run time in nanoseconds; null if not requested.</summary>
     public HeaviestKeys? ByTime { get; } = options.ByTime ? new HeaviestKeys() : null;
 
-    /// <summary>Null if it was not asked for.</summary>
+    /// <summary>The top keys by bytes; null if not requested.</summary>
     public HeaviestKeys? ByBytes { get; } = options.ByBytes ? new HeaviestKeys() : null;
 
     public HotKeysTotal All { get; } = new();
@@ -62,7 +62,7 @@ internal sealed class HotKeys(CommandEngine engine, HotKeysOptions options, long
     /// <summary>The commands in the selected slots.</summary>
     public HotKeysTotal Selected { get; } = new();
 
-    /// <summary>Those of them that were drawn.</summary>
+    /// <summary>The sampled commands in the selected slots.</summary>
     public HotKeysTotal Sampled { get; } = new();
 
     /// <summary>The processor time of the whole process during the collection.</summary>
@@ -92,7 +92,7 @@ internal sealed class HotKeys(CommandEngine engine, HotKeysOptions options, long
 
     public void Record(CommandRow row, in Arguments request, in CallCost cost, long nowMs)
     {
-        // The commands of a transaction are counted in place of EXEC, and a script in place of its commands.
+        // A transaction's commands are counted instead of EXEC, and a script instead of its commands.
         if (!IsActive(nowMs) || row == engine.ExecRow || cost.RequestBytes == 0 || row.Parent?.Name == "hotkeys")
         {
             return;

@@ -3,10 +3,7 @@ using System.Runtime.CompilerServices;
 
 namespace AkkaKv.Commands.Statistics;
 
-/// <summary>
-/// How the run times of one command are distributed: for each power of two of nanoseconds 16 classes of equal width, so that a time is known to about 6 percent.
-/// Times beyond a second count as one, as in Redis.
-/// </summary>
+/// <summary>The distribution of one command's run times. Each power of two of nanoseconds has 16 equal buckets, giving about 6 percent precision. Longer times count as one second, as in Redis.</summary>
 public sealed class LatencyHistogram
 {
     private const int ClassBits = 4;
@@ -14,13 +11,13 @@ public sealed class LatencyHistogram
     private const int PowersMax = 31;
     private const long LongestNanoseconds = 1_000_000_000;
 
-    // What Redis shows first: 1024 ns. The marks are those of its HDR histograms of two significant digits.
+    // Redis's first reported bucket is 1024 ns. Bucket bounds match its HDR histograms with two significant digits.
     private const int FirstShownPower = 10;
     private const int RedisClassBits = 7;
 
     private readonly long[] _counts = new long[PowersMax * Classes];
 
-    /// <summary>Number of times.</summary>
+    /// <summary>The number of recorded run times.</summary>
     public long Count { get; private set; }
 
     /// <summary>Adds a time.</summary>
@@ -31,7 +28,7 @@ public sealed class LatencyHistogram
         Count++;
     }
 
-    /// <summary>The time, in microseconds, that <paramref name="percent"/> of all are not longer than.</summary>
+    /// <summary>The run time at the given percentile, in microseconds.</summary>
     public double PercentileMicroseconds(double percent)
     {
         long wanted = Math.Max(1, (long)Math.Ceiling(Count * percent / 100));
@@ -48,9 +45,7 @@ public sealed class LatencyHistogram
         return 0;
     }
 
-    /// <summary>
-    /// How many times were no longer than 1, 2, 4, … microseconds, in LATENCY HISTOGRAM's form: only where more are than at the mark before.
-    /// </summary>
+    /// <summary>The cumulative counts up to 1, 2, 4, … microseconds, as in LATENCY HISTOGRAM. Buckets that add nothing are omitted.</summary>
     public IEnumerable<(long Microseconds, long Count)> Cumulative()
     {
         long seen = 0;

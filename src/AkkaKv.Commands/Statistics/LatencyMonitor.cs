@@ -1,14 +1,12 @@
 namespace AkkaKv.Commands.Statistics;
 
-/// <summary>
-/// Remembers what took at least <c>latency-monitor-threshold</c>, by kind of event: the latest 160 samples of each, of one second only the longest, as Redis does.
-/// </summary>
+/// <summary>Records events that take at least <c>latency-monitor-threshold</c>. As in Redis, it keeps the latest 160 samples per event, and only the longest within each second.</summary>
 public sealed class LatencyMonitor
 {
     /// <summary>A command that is not flagged as fast.</summary>
     public const string Command = "command";
 
-    /// <summary>A command that is.</summary>
+    /// <summary>A command that is flagged as fast.</summary>
     public const string FastCommand = "fast-command";
 
     /// <summary>One search for expired keys.</summary>
@@ -24,7 +22,7 @@ public sealed class LatencyMonitor
     /// <summary>The event of that name, in any case; null if it has not occurred.</summary>
     public LatencyEvent? Find(string name) => _events.GetValueOrDefault(name.ToLowerInvariant());
 
-    /// <summary>Something took <paramref name="milliseconds"/>, which is long enough to be remembered.</summary>
+    /// <summary>Records an event that took <paramref name="milliseconds"/> and so reached the threshold.</summary>
     internal void Add(string name, long milliseconds, long nowMs)
     {
         if (!_events.TryGetValue(name, out LatencyEvent? happened))
@@ -38,7 +36,7 @@ public sealed class LatencyMonitor
     /// <summary>Forgets the samples of an event. False if there are none.</summary>
     internal bool Forget(string name) => _events.Remove(name.ToLowerInvariant());
 
-    /// <summary>Forgets everything; returns of how many events.</summary>
+    /// <summary>Removes all samples. Returns the number of events removed.</summary>
     internal int ForgetAll()
     {
         int count = _events.Count;
@@ -48,7 +46,7 @@ public sealed class LatencyMonitor
 }
 
 /// <summary>The samples of one kind of event.</summary>
-/// <param name="Name">Redis's name of it.</param>
+/// <param name="Name">Redis's name for the event.</param>
 public sealed record LatencyEvent(string Name)
 {
     private readonly List<(long TimeSeconds, long Milliseconds)> _samples = [];
@@ -56,7 +54,7 @@ public sealed record LatencyEvent(string Name)
     /// <summary>The samples, the oldest first: Unix seconds and duration.</summary>
     public IReadOnlyList<(long TimeSeconds, long Milliseconds)> Samples => _samples;
 
-    /// <summary>The longest of all, forgotten ones included, in milliseconds.</summary>
+    /// <summary>The longest duration ever recorded, including dropped samples, in milliseconds.</summary>
     public long LongestMs { get; private set; }
 
     internal void Add(long timeSeconds, long milliseconds, int samplesMax)

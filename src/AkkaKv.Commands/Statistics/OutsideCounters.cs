@@ -2,16 +2,13 @@ using AkkaKv.Commands.Host;
 
 namespace AkkaKv.Commands.Statistics;
 
-/// <summary>
-/// Counters that INFO shows and somebody else keeps, who never sets them back: sockets, replication, files. CONFIG RESETSTAT remembers what they were, and INFO shows what
-/// has been added since.
-/// </summary>
+/// <summary>INFO counters kept by components that never reset them: sockets, replication and files. CONFIG RESETSTAT records their values, and INFO shows the increase since then.</summary>
 internal readonly record struct OutsideCounters(
     long InputBytes, long OutputBytes, long Reads, long Writes, long ReplicationInputBytes, long ReplicationOutputBytes,
     long SyncFull, long SyncPartialOk, long SyncPartialErr, long Saves, long AofRewrites, long DelayedFsyncs,
     long DefragmentationMoves, long DefragmentationMisses, long DefragmentationMs)
 {
-    /// <summary>What they are now.</summary>
+    /// <summary>Reads the current counter values.</summary>
     public static OutsideCounters Read(CommandEngine engine)
     {
         ProcessCounters process = engine.Server.GetCounters();
@@ -23,7 +20,7 @@ internal readonly record struct OutsideCounters(
             engine.Defragmentation.Moves, engine.Defragmentation.Misses, engine.Defragmentation.TotalMs);
     }
 
-    /// <summary>What they have counted since CONFIG RESETSTAT.</summary>
+    /// <summary>The increase of each counter since CONFIG RESETSTAT.</summary>
     public static OutsideCounters SinceReset(CommandEngine engine) => Read(engine).Since(engine.Statistics.OutsideAtReset);
 
     private OutsideCounters Since(in OutsideCounters start) => new(

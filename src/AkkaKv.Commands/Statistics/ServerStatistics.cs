@@ -2,7 +2,7 @@ using AkkaKv.Commands.Table;
 
 namespace AkkaKv.Commands.Statistics;
 
-/// <summary>What INFO counts. CONFIG RESETSTAT sets it back.</summary>
+/// <summary>The counters that INFO reports. CONFIG RESETSTAT resets them.</summary>
 public sealed class ServerStatistics
 {
     private readonly CommandStatistics[] _commands;
@@ -29,7 +29,7 @@ public sealed class ServerStatistics
     /// <summary>Reads that found a key.</summary>
     public long KeyspaceHits { get; internal set; }
 
-    /// <summary>Reads that found none.</summary>
+    /// <summary>Reads of missing keys.</summary>
     public long KeyspaceMisses { get; internal set; }
 
     /// <summary>Keys removed because they expired.</summary>
@@ -38,10 +38,10 @@ public sealed class ServerStatistics
     /// <summary>Fields of hashes removed because they expired.</summary>
     public long ExpiredFields { get; internal set; }
 
-    /// <summary>How often the search for expired keys ended with its quota and not with the keys.</summary>
+    /// <summary>How often an expiry cycle ran out of time before it ran out of expired keys.</summary>
     public long ExpiryCyclesCutShort { get; internal set; }
 
-    /// <summary>How long expired keys were searched for that nobody read, in nanoseconds.</summary>
+    /// <summary>The time spent on background expiry, in nanoseconds.</summary>
     public long ExpiryCycleNanoseconds { get; internal set; }
 
     /// <summary>Keys removed to keep maxmemory.</summary>
@@ -56,7 +56,7 @@ public sealed class ServerStatistics
     /// <summary>Clients other than replicas that were disconnected because of <c>client-output-buffer-limit</c>.</summary>
     public long OutputLimitDisconnections { get; set; }
 
-    /// <summary>What others had counted when the statistics were set back last.</summary>
+    /// <summary>The external counters at the last CONFIG RESETSTAT.</summary>
     internal OutsideCounters OutsideAtReset { get; private set; }
 
     /// <summary>Error replies.</summary>
@@ -65,10 +65,10 @@ public sealed class ServerStatistics
     /// <summary>Commands of the master that this replica could not execute.</summary>
     public long UnexpectedErrorReplies { get; set; }
 
-    /// <summary>The most memory that was in use whenever it was looked at, in bytes.</summary>
+    /// <summary>The highest sampled memory usage, in bytes.</summary>
     public long PeakMemory { get; private set; }
 
-    /// <summary>When that was, Unix seconds.</summary>
+    /// <summary>The time of the memory peak, in Unix seconds.</summary>
     public long PeakMemoryAtSeconds { get; private set; }
 
     /// <summary>
@@ -76,22 +76,22 @@ public sealed class ServerStatistics
     /// </summary>
     public TimeSpan LongestCollectionPause { get; private set; }
 
-    /// <summary>The longest time for which the data were at one thing, and all clients waited.</summary>
+    /// <summary>The longest keyspace turn, during which all other clients waited.</summary>
     public TimeSpan LongestTurn { get; set; }
 
-    /// <summary>The most processor time that was used in such a time; measured only while <c>latency-monitor-threshold</c> is set.</summary>
+    /// <summary>The most processor time used in one turn; measured only while <c>latency-monitor-threshold</c> is set.</summary>
     public TimeSpan LongestTurnProcessorTime { get; set; }
 
     /// <summary>Turns of the keyspace, each for one batch of requests or one piece of other work. INFO shows them as cycles of the event loop.</summary>
     public long TurnCount { get; set; }
 
-    /// <summary>How long they took altogether.</summary>
+    /// <summary>The total duration of all turns.</summary>
     public TimeSpan TurnTime { get; set; }
 
     /// <summary>Turns per second over the last seconds.</summary>
     public RateMeter Turns { get; } = new();
 
-    /// <summary>Microseconds per second that they took.</summary>
+    /// <summary>Microseconds per second spent in turns.</summary>
     public RateMeter TurnMicroseconds { get; } = new();
 
     /// <summary>Executed commands per second over the last seconds.</summary>
@@ -100,10 +100,10 @@ public sealed class ServerStatistics
     /// <summary>Received bytes per second over the last seconds.</summary>
     public RateMeter InputBytes { get; } = new();
 
-    /// <summary>Received from masters.</summary>
+    /// <summary>Bytes per second received from masters.</summary>
     public RateMeter ReplicationInputBytes { get; } = new();
 
-    /// <summary>Given to replicas.</summary>
+    /// <summary>Bytes per second sent to replicas.</summary>
     public RateMeter ReplicationOutputBytes { get; } = new();
 
     /// <summary>Sent bytes per second over the last seconds.</summary>
@@ -132,7 +132,7 @@ public sealed class ServerStatistics
         CommandsProcessed++;
     }
 
-    /// <summary>A command that waited has its reply; the call itself was counted when it began to wait.</summary>
+    /// <summary>Adds the time and outcome of a blocked command's reply. The call itself was counted when it blocked.</summary>
     internal void RecordServed(CommandRow row, long nanoseconds, bool failed)
     {
         ref CommandStatistics command = ref _commands[row.Id];
@@ -152,7 +152,7 @@ public sealed class ServerStatistics
 
     internal void RecordError(ReadOnlySpan<byte> code)
     {
-        // As Redis 7.2: so many different first words can only be noise.
+        // As in Redis 7.2, limit the number of distinct error prefixes; more can only be noise.
         const int codesMax = 128;
         ErrorReplies++;
         string name = System.Text.Encoding.UTF8.GetString(code);
@@ -208,15 +208,15 @@ public sealed class ServerStatistics
 /// <summary>The figures of one command.</summary>
 public struct CommandStatistics
 {
-    /// <summary>How often it ran.</summary>
+    /// <summary>How many times the command ran.</summary>
     public long Calls { get; internal set; }
 
-    /// <summary>How long it ran altogether.</summary>
+    /// <summary>The command's total run time.</summary>
     public long Nanoseconds { get; internal set; }
 
-    /// <summary>How often it answered an error.</summary>
+    /// <summary>How many times the command replied with an error.</summary>
     public long Failed { get; internal set; }
 
-    /// <summary>How often a gate refused it.</summary>
+    /// <summary>How many times the command was rejected before it ran.</summary>
     public long Rejected { get; internal set; }
 }

@@ -105,6 +105,6 @@ public static class AclCategoryNames
     /// <summary>The category of a name, in any case; none if there is no such one.</summary>
     public static AclCategories Find(string name) => All.FirstOrDefault(pair => pair.Name.Equals(name, StringComparison.OrdinalIgnoreCase)).Category;
 
-    /// <summary>Whether Redis has a category only with a module. Those come after its own.</summary>
+    /// <summary>Whether Redis has the category only with a module. Such categories follow the core ones in the enumeration.</summary>
     public static bool IsOfModule(AclCategories category) => category > AclCategories.Scripting;
 }

@@ -69,10 +69,10 @@ public sealed class BuiltInModule
     /// <summary>Its options in INFO.</summary>
     public required string Options { get; init; }
 
-    /// <summary>A server that knows this command has the module in a version with all of its types and writing commands.</summary>
+    /// <summary>The module's newest command. A server that knows it supports all of the module's types and write commands.</summary>
     public required string NewestCommand { get; init; }
 
-    /// <summary>The names that may follow the path in its <c>loadmodule</c> line, each with the parameter that the next word sets.</summary>
+    /// <summary>The arguments of the module's <c>loadmodule</c> line, each with the parameter that its value sets.</summary>
     public IReadOnlyList<(string Name, string Parameter)> LoadArguments { get; init; } = [];
 
     /// <summary>Whether Redis shows the names of its commands in upper case, in errors, COMMAND and INFO.</summary>

@@ -11,34 +11,34 @@ public sealed record CommandArgument
     /// <summary>The type, as COMMAND DOCS names it.</summary>
     public required string Type { get; init; }
 
-    /// <summary>The word that stands before the value, or alone; null: none. Empty: an empty argument.</summary>
+    /// <summary>The keyword that precedes the value or stands alone; null for none. An empty token is an empty argument.</summary>
     public string? Token { get; init; }
 
-    /// <summary>Which of the command's key specifications finds it; -1: it is no key.</summary>
+    /// <summary>The index of the key specification that finds this argument; -1 if it is not a key.</summary>
     public int KeySpec { get; init; } = -1;
 
     /// <summary>The Redis version that introduced it; empty: the command's.</summary>
     public string Since { get; init; } = "";
 
-    /// <summary>The version from which on it should not be used; empty: it may be.</summary>
+    /// <summary>The version in which the argument was deprecated; empty if it is not.</summary>
     public string DeprecatedSince { get; init; } = "";
 
-    /// <summary>Whether it may be left out.</summary>
+    /// <summary>Whether the argument is optional.</summary>
     public bool IsOptional { get; init; }
 
-    /// <summary>Whether it may be repeated.</summary>
+    /// <summary>Whether the argument may be repeated.</summary>
     public bool IsMultiple { get; init; }
 
     /// <summary>Whether the token is repeated with it.</summary>
     public bool RepeatsToken { get; init; }
 
-    /// <summary>What it consists of (a block), or of which it is one (oneof).</summary>
+    /// <summary>The members of a block, or the alternatives of a oneof.</summary>
     public IReadOnlyList<CommandArgument> Parts { get; init; } = [];
 
-    /// <summary>Whether it is one of its parts.</summary>
+    /// <summary>Whether the argument is a choice among its parts.</summary>
     public bool IsChoice => Type == CommandSyntax.Choice;
 
-    /// <summary>As people write it: <c>[EX &lt;seconds&gt; | KEEPTTL]</c>.</summary>
+    /// <summary>The usage notation: <c>[EX &lt;seconds&gt; | KEEPTTL]</c>.</summary>
     public string Usage
     {
         get

@@ -1,13 +1,13 @@
 namespace AkkaKv.Commands.Table;
 
-/// <summary>What the gates need to know about a command. The names that clients see are those of <c>COMMAND INFO</c>, see <see cref="CommandFlagNames"/>.</summary>
+/// <summary>The properties of a command that are checked before it runs. <see cref="CommandFlagNames"/> has their names in <c>COMMAND INFO</c>.</summary>
 [Flags]
 public enum CommandFlags
 {
     /// <summary>No property.</summary>
     None = 0,
 
-    /// <summary>May change data: refused by read-only replicas and when too few replicas listen, propagated.</summary>
+    /// <summary>May change data. Such a command is propagated, and is refused on read-only replicas or when too few replicas are connected.</summary>
     Write = 1 << 0,
 
     /// <summary>Reads data and changes none.</summary>
@@ -31,7 +31,7 @@ public enum CommandFlags
     /// <summary>Allowed while the data set is being loaded.</summary>
     Loading = 1 << 7,
 
-    /// <summary>Allowed on a replica without a link to its master that does not serve stale data.</summary>
+    /// <summary>Allowed on a replica whose master link is down, even with replica-serve-stale-data off.</summary>
     Stale = 1 << 8,
 
     /// <summary>Not shown by MONITOR.</summary>
@@ -73,7 +73,7 @@ public enum CommandFlags
     /// <summary>Allowed for a RESP2 connection that has subscriptions. Not shown to clients.</summary>
     SubscribedContext = 1 << 21,
 
-    /// <summary>Runs a script, which may say itself what it does. Not shown to clients.</summary>
+    /// <summary>Runs a script, which may declare its own flags. Not shown to clients.</summary>
     RunsScript = 1 << 22,
 
     /// <summary>Only shown to clients, for a row with a <see cref="CommandRow.Module"/>.</summary>

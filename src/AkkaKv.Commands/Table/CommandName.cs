@@ -6,7 +6,7 @@ namespace AkkaKv.Commands.Table;
 /// <summary>Packs a command's name into one word, so that looking it up needs no loop over its letters.</summary>
 internal static class CommandName
 {
-    /// <summary>Up to this length, names of the same length and word are equal but for their case.</summary>
+    /// <summary>Up to this length, two names with equal length and packed word are equal, ignoring case.</summary>
     public const int WholeLengthMax = sizeof(ulong);
 
     private const ulong EachByte = 0x0101010101010101;
@@ -22,7 +22,7 @@ internal static class CommandName
             _ => 0,
         };
 
-        // The sums carry into a byte's top bit from 'A' on, and after 'Z'.
+        // Finds the capitals: the first sum sets a byte's top bit from 'A' on, the second after 'Z'.
         ulong low = word & (0x7F * EachByte);
         ulong capitals = (low + ((0x80 - 'A') * EachByte)) & ~(low + ((0x7F - 'Z') * EachByte)) & ~word & (0x80 * EachByte);
         return word | (capitals >> 2);

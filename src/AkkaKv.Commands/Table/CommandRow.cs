@@ -6,10 +6,7 @@ namespace AkkaKv.Commands.Table;
 /// <summary>Runs a command: reads its arguments, changes the data, writes the reply.</summary>
 public delegate void CommandHandler(CommandContext context);
 
-/// <summary>
-/// One command or subcommand, as data. The gates read the flags, COMMAND and ACL the rest. A row without handler is known to Redis but not
-/// served: it answers as an unknown command and is not listed.
-/// </summary>
+/// <summary>One command or subcommand in the command table. The gates read its flags; COMMAND and ACL read the rest. A row without a handler exists in Redis but is not implemented: it replies as an unknown command and is not listed.</summary>
 public sealed class CommandRow
 {
     private readonly CommandFlags _flags;
@@ -41,22 +38,22 @@ public sealed class CommandRow
     /// <summary>The name that messages and statistics show: <c>get</c>, <c>config|set</c>.</summary>
     public string FullName { get; private set; }
 
-    /// <summary>The number of arguments with the command name and, in a subcommand, its own; negative: at least so many.</summary>
+    /// <summary>The number of arguments, including the command and subcommand names. A negative value means at least that many.</summary>
     public int Arity { get; }
 
-    /// <summary>The version of Redis or Valkey that introduced it; of a command of our own the version of Redis that was the newest then.</summary>
+    /// <summary>The Redis or Valkey version that introduced the command. For AkkaKv's own commands, the newest Redis version at the time.</summary>
     public string Since { get; }
 
-    /// <summary>What the gates need to know.</summary>
+    /// <summary>The command's flags as of Redis 7.0.</summary>
     public CommandFlags Flags => _flags;
 
-    /// <summary>Whether its reply may tell of data: those of a shard with a quorum wait until a majority has what they tell of.</summary>
+    /// <summary>Whether the reply may reveal data. On a shard with a quorum, such a reply waits until a majority has that data.</summary>
     public bool IsAboutData { get; }
 
-    /// <summary>Like <see cref="IsAboutData"/>, but false for EXEC, whose transaction may be all administration.</summary>
+    /// <summary>Like <see cref="IsAboutData"/>, but false for EXEC, whose transaction may contain only administrative commands.</summary>
     internal bool IsDataCommand { get; }
 
-    /// <summary>Of a write: with which options it may run twice.</summary>
+    /// <summary>For a write: with which options it is safe to run twice.</summary>
     internal RepeatRule RepeatRule { get; }
 
     /// <summary>The group under which it is documented.</summary>
@@ -68,13 +65,13 @@ public sealed class CommandRow
     /// <summary>The ACL categories: those given and those that follow from the flags.</summary>
     public AclCategories Categories { get; init; }
 
-    /// <summary>Where its keys are.</summary>
+    /// <summary>The key specifications, which locate the key arguments.</summary>
     public IReadOnlyList<KeySpec> Keys { get; init; } = [];
 
-    /// <summary>Where its key stands, if it always has exactly one at that place; else 0.</summary>
+    /// <summary>The argument position of the key, if the command always has exactly one there; otherwise 0.</summary>
     public int OnlyKeyAt { get; private set; }
 
-    /// <summary>Which elements it touches: those of requests that arrived together are loaded at the same time.</summary>
+    /// <summary>Which elements of a value the command touches, for prefetching.</summary>
     public TouchedElements Touches { get; init; }
 
     /// <summary>What a router does with it. Every row of <see cref="CommandTable.Default"/> has a rule.</summary>
@@ -83,16 +80,13 @@ public sealed class CommandRow
     /// <summary>One sentence for COMMAND DOCS.</summary>
     public required string Summary { get; init; }
 
-    /// <summary>
-    /// Redis's tips for clients that spread commands over several servers, with blanks between them: to which to send it, how to make one reply of theirs, whether the same data always
-    /// give the same reply. Empty: none.
-    /// </summary>
+    /// <summary>Redis's space-separated command tips for cluster clients: where to send the command, how to merge the replies, and whether the reply is deterministic.</summary>
     public string Tips { get; init; } = "";
 
     /// <summary>Its arguments in the notation of <see cref="CommandSyntax"/>; empty: none.</summary>
     public string Syntax { get; init; } = "";
 
-    /// <summary>Its arguments, for COMMAND DOCS and HELP. Read anew from <see cref="Syntax"/> whenever somebody asks.</summary>
+    /// <summary>The arguments, for COMMAND DOCS and HELP. Parsed from <see cref="Syntax"/> on each access.</summary>
     public IReadOnlyList<CommandArgument> Arguments => CommandSyntax.Parse(Syntax);
 
     /// <summary>The complexity as a formula, for COMMAND DOCS.</summary>
@@ -104,7 +98,7 @@ public sealed class CommandRow
     /// <summary>Whether the command is Redis's own tool and not documented for users.</summary>
     public bool IsInternal { get; init; }
 
-    /// <summary>Runs it; null when it is not served, or for a container, which only its subcommands run.</summary>
+    /// <summary>The command's handler; null if it is not implemented or only has subcommands.</summary>
     public CommandHandler? Handler { get; }
 
     /// <summary>The rows of a container's subcommands.</summary>
@@ -119,13 +113,13 @@ public sealed class CommandRow
         }
     } = [];
 
-    /// <summary>Whether it is a container.</summary>
+    /// <summary>Whether the command has subcommands.</summary>
     public bool HasSubcommands { get; private init; }
 
     /// <summary>The container of a subcommand.</summary>
     public CommandRow? Parent { get; private set; }
 
-    /// <summary>Its place in the table's statistics arrays.</summary>
+    /// <summary>The row's index in the statistics arrays.</summary>
     public int Id { get; private set; } = -1;
 
     /// <summary>Whether clients can run it: it, or one of its subcommands, has a handler.</summary>

@@ -1,14 +1,14 @@
 namespace AkkaKv.Commands.Table;
 
 /// <summary>
-/// Reads the notation in which rows give their arguments, which are divided by blanks:
+/// Parses the notation in which rows describe their arguments, separated by spaces:
 /// <list type="bullet">
-/// <item><c>name</c>: a string; <c>name.int</c>, <c>name.double</c>, <c>name.time</c>, <c>name.pattern</c>, <c>name.key</c>: another type; a digit behind it is the number of the
-/// key specification that finds the key, 0 if there is none</item>
-/// <item><c>TOKEN=name</c>: behind a word; <c>name!TOKEN</c>: the word alone</item>
+/// <item><c>name</c>: a string; <c>name.int</c>, <c>name.double</c>, <c>name.time</c>, <c>name.pattern</c>, <c>name.key</c>: another type; a trailing digit is the index of the
+/// key specification that finds the key, 0 by default</item>
+/// <item><c>TOKEN=name</c>: a value after a keyword; <c>name!TOKEN</c>: the keyword alone</item>
 /// <item><c>name(a|b)</c>: one of them; <c>name{a b}</c>: all of them</item>
-/// <item><c>^6.2.0</c>: since that version; <c>>6.2.0</c>: not to be used since that version</item>
-/// <item><c>+</c>: may be repeated, <c>++</c>: with its word; <c>[…]</c>: may be left out</item>
+/// <item><c>^6.2.0</c>: since that version; <c>>6.2.0</c>: deprecated since that version</item>
+/// <item><c>+</c>: may be repeated, <c>++</c>: repeated with its keyword; <c>[…]</c>: optional</item>
 /// </list>
 /// </summary>
 internal ref struct CommandSyntax
@@ -34,7 +34,7 @@ internal ref struct CommandSyntax
     private CommandSyntax(string text) => _rest = text;
 
     /// <summary>The arguments that a row's text describes.</summary>
-    /// <exception cref="FormatException">The text follows no rule.</exception>
+    /// <exception cref="FormatException">The text is not valid syntax notation.</exception>
     public static IReadOnlyList<CommandArgument> Parse(string text)
     {
         if (text.Length == 0)

@@ -2,15 +2,13 @@ using System.Text;
 
 namespace AkkaKv.Commands.Table;
 
-/// <summary>
-/// All commands, from the rows of each group. Rows without handler are known but not served. Looking a command up takes no memory.
-/// </summary>
+/// <summary>The table of all commands. Rows without a handler are known but not implemented. Lookups allocate nothing.</summary>
 public sealed class CommandTable
 {
     private const int SlotBits = 10;
     private const int SlotCount = 1 << SlotBits;
 
-    /// <summary>The rows by the names by which clients call them. What a command is called and what it is are two things: see <see cref="Renamed"/>.</summary>
+    /// <summary>A hash table of the rows by the names that clients use, which may differ from the rows' own; see <see cref="Renamed"/>.</summary>
     private readonly (ulong Word, byte[] Name, CommandRow Row)[] _slots = new (ulong, byte[], CommandRow)[SlotCount];
 
     private CommandTable(params ReadOnlySpan<(CommandGroup Group, CommandRow[] Rows)> groups)
@@ -57,7 +55,7 @@ public sealed class CommandTable
         }
     }
 
-    /// <summary>The table.</summary>
+    /// <summary>The table of all commands under their original names.</summary>
     public static CommandTable Default { get; } = new(
         (CommandGroup.Generic, GenericRows.Rows),
         (CommandGroup.String, StringRows.Rows),
@@ -100,11 +98,9 @@ public sealed class CommandTable
         return new CommandTable([.. groups]);
     }
 
-    /// <summary>
-    /// The same commands, one of which is called by another name (Redis's <c>rename-command</c>). Its row stays as it is: messages, statistics and access rules go on calling it what Redis calls it.
-    /// </summary>
+    /// <summary>A copy of the table with one command renamed (<c>rename-command</c>). The row is unchanged, so errors, statistics and ACL rules keep the original name.</summary>
     /// <param name="row">The command.</param>
-    /// <param name="name">Its new name, in ASCII, which no other command has; empty: nobody can call it.</param>
+    /// <param name="name">The new ASCII name, which must be unused; empty disables the command.</param>
     public CommandTable Renamed(CommandRow row, string name) => new(this, row, Encoding.ASCII.GetBytes(name));
 
     /// <summary>All rows, containers and plain commands, by name.</summary>

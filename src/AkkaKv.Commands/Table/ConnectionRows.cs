@@ -7,7 +7,7 @@ namespace AkkaKv.Commands.Table;
 /// <summary>The commands on the connection itself.</summary>
 internal static class ConnectionRows
 {
-    /// <summary>Valkey's filters, which CLIENT KILL and CLIENT LIST share. Blanks divide them.</summary>
+    /// <summary>The syntax of Valkey's additional filters for CLIENT KILL and CLIENT LIST, separated by spaces.</summary>
     private const string MoreFilters =
         "[MAXAGE=maxage.int^7.4.0] [NAME=name] [IDLE=idle.int] [FLAGS=flags] [LIB-NAME=lib-name] [LIB-VER=lib-ver] [DB=db.int] [CAPA=capa] [IP=ip]"
         + " [NOT-ID=client-id.int+] [NOT-TYPE=type] [NOT-USER=username] [NOT-ADDR=ip:port] [NOT-LADDR=ip:port] [NOT-NAME=name] [NOT-FLAGS=flags]"

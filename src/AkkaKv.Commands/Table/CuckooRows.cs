@@ -27,7 +27,7 @@ internal static class CuckooRows
             Complexity = "O(k+i)",
         },
 
-        // Redis calls it read-only, although it changes the filter and is propagated.
+        // Redis flags CF.COMPACT as read-only, although it changes the filter and is propagated.
         new("cf.compact", 2, "1.0.0", Write, CuckooChangeCommands.Compact)
         {
             Categories = AclCategories.Cuckoo,

@@ -2,13 +2,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Table;
 
-/// <summary>
-/// The keys that COMMAND GETKEYS shows. The request is not executed and may be wrong: where a key specification does not fit, Redis counts the keys once more and reads their number as C's
-/// atoi does, so that <c>SINTERCARD 1.5 a</c> has a key.
-/// </summary>
+/// <summary>Finds the keys for COMMAND GETKEYS, whose request is not executed and may be malformed. If a key specification does not fit, Redis falls back to parsing the key count like C's atoi, so <c>SINTERCARD 1.5 a</c> has one key.</summary>
 internal static class DescribedKeys
 {
-    /// <summary>Stands for keys of which it is not known how they are used.</summary>
+    /// <summary>The specification for keys whose access flags are unknown.</summary>
     private static readonly KeySpec Unflagged = KeySpec.Range("", 0);
 
     /// <summary>Adds the positions of the keys, each with the specification that found it; none if the request makes no sense.</summary>
@@ -25,7 +22,7 @@ internal static class DescribedKeys
         {
             CountLoosely(request, begin.Position + count.NumberIndex, begin.Position + count.FirstKey, keys);
 
-            // ZUNIONSTORE and its like have their target before the number.
+            // ZUNIONSTORE and similar commands have their destination before the key count.
             if (keys.Count > 0 && row.Keys[0].Find is KeyRange)
             {
                 keys.Add((1, Unflagged));

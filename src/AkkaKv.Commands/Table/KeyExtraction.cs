@@ -15,12 +15,12 @@ public static class KeyExtraction
     /// <param name="row">The command.</param>
     /// <param name="request">The request.</param>
     /// <param name="keys">Gets the positions.</param>
-    /// <param name="withChannels">Whether the channels of a shard count, which have slots as keys do.</param>
+    /// <param name="withChannels">Whether to include shard channels, which hash to slots like keys.</param>
     public static bool TryFind(CommandRow row, in Arguments request, List<(int Position, KeySpec Spec)> keys, bool withChannels = false)
     {
         if (row.Name == "migrate")
         {
-            // Its word KEYS may also be a password.
+            // MIGRATE needs its own parser, because a password may also be spelled KEYS.
             return TryFindMigrating(row, request, keys);
         }
 
@@ -33,7 +33,7 @@ public static class KeyExtraction
 
             if (spec.Begin is SearchUnknown)
             {
-                // No search finds what SORT's STORE names, because its patterns may be called so too; and keys that patterns make are no arguments.
+                // A keyword search cannot find SORT's destination, because a pattern may also be spelled STORE. Keys produced by patterns are not arguments.
                 int target = row.Name == "sort" && spec.Flags.StartsWith("OW", StringComparison.Ordinal) ? SortRequest.FindTarget(request) : 0;
                 if (target > 0)
                 {

@@ -17,7 +17,7 @@ internal static class KeyFlags
         _ => spec.Flags,
     };
 
-    /// <summary>Whether BITFIELD has no operation that writes. One that is not understood counts as such.</summary>
+    /// <summary>Whether BITFIELD has only read operations. An unrecognised operation counts as a write.</summary>
     private static bool OnlyGets(in Arguments request)
     {
         for (int i = 2; i < request.Count; i++)

@@ -5,10 +5,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Table;
 
-/// <summary>What a port that runs its commands itself, as a sentinel's does, needs of its table: the checks before a command, COMMAND, and HELP.</summary>
+/// <summary>Command lookup, arity checks, COMMAND and HELP for a port that executes its own commands, such as a sentinel's.</summary>
 public static class PortCommands
 {
-    /// <summary>The row that a request means; null if it is none, with the error that a data node gives, too.</summary>
+    /// <summary>The row for a request; null if it is invalid, with the same error that a data node gives.</summary>
     /// <param name="table">The port's commands.</param>
     /// <param name="request">The request, whose command the table has.</param>
     /// <param name="error">Why there is no row.</param>

@@ -3,7 +3,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Table;
 
-/// <summary>Commands that have the write flag for the sake of an option, and only read without it.</summary>
+/// <summary>Recognises read-only uses of commands that have the write flag only because of an option.</summary>
 internal static class ReadingForms
 {
     /// <summary>True only if the request cannot write. An argument that merely looks like such an option counts as one.</summary>

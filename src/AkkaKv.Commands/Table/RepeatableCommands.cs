@@ -8,9 +8,7 @@ public static class RepeatableCommands
     /// <summary>Whether the command may be repeated whatever its options are.</summary>
     public static bool Has(CommandRow command) => command.Has(CommandFlags.ReadOnly) || command.RepeatRule == RepeatRule.Always;
 
-    /// <summary>
-    /// What a request does to data. EXEC does nothing itself. A worker that waits for work (BLPOP) cannot learn what it has taken from an error either, so asking again costs it nothing more.
-    /// </summary>
+    /// <summary>A request's effects on data. EXEC has none itself. A blocking pop (BLPOP) counts as having none: an error would not tell the client what it had taken either, so retrying loses nothing more.</summary>
     internal static RequestEffects EffectsOf(CommandRow command, in Arguments request, bool isInTransaction)
     {
         if (command.Has(CommandFlags.ReadOnly))

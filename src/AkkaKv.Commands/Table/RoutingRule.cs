@@ -29,7 +29,7 @@ public enum RouteTo
     /// <summary>Every shard that has slots.</summary>
     Owners,
 
-    /// <summary>Every shard that has slots searches them, and one merges their parts.</summary>
+    /// <summary>Every shard that has slots runs the search, and one merges the partial results.</summary>
     Query,
 
     /// <summary>The first shard and then all others, so that all define their search indexes alike.</summary>
@@ -41,7 +41,7 @@ public enum RouteTo
     /// <summary>The router handles it, as its <see cref="RouterAction"/> says.</summary>
     Router,
 
-    /// <summary>Nowhere: the client gets the rule's reason.</summary>
+    /// <summary>The command is refused with the rule's reason.</summary>
     Refused,
 }
 
@@ -57,10 +57,10 @@ public enum MergeBy
     /// <summary>The smallest number; of arrays, the smallest at each index.</summary>
     Minimum,
 
-    /// <summary>Like <see cref="Sum"/>, or the first reply that is no error.</summary>
+    /// <summary>Like <see cref="Sum"/>, or the first reply that is not an error.</summary>
     OneSucceeds,
 
-    /// <summary>One array with the elements of all.</summary>
+    /// <summary>One array with the elements of all replies.</summary>
     Elements,
 
     /// <summary>One array in the order of the request's keys.</summary>
@@ -88,7 +88,7 @@ public enum MergeBy
 /// <summary>What a router must do for a command besides forwarding it.</summary>
 public enum RouterAction
 {
-    /// <summary>Nothing.</summary>
+    /// <summary>The router only forwards the command.</summary>
     None,
 
     /// <summary>AUTH or HELLO.</summary>
@@ -100,7 +100,7 @@ public enum RouterAction
     /// <summary>Begins or ends subscriptions, and is answered by one confirmation for each.</summary>
     Subscription,
 
-    /// <summary>CLIENT CACHING, which belongs to the next command.</summary>
+    /// <summary>CLIENT CACHING, which applies to the next command.</summary>
     Caching,
 
     /// <summary>CLIENT REPLY.</summary>
@@ -127,7 +127,7 @@ public enum RouterAction
     /// <summary>UNWATCH.</summary>
     Unwatch,
 
-    /// <summary>Brings a script's text.</summary>
+    /// <summary>Carries a script's source.</summary>
     DefineScript,
 
     /// <summary>Names scripts by their digests.</summary>
@@ -136,7 +136,7 @@ public enum RouterAction
     /// <summary>SCRIPT FLUSH.</summary>
     FlushScripts,
 
-    /// <summary>Others can see whether it overtakes the client's earlier requests.</summary>
+    /// <summary>Publishes a message. Subscribers would notice if it overtook the client's earlier requests.</summary>
     Publish,
 
     /// <summary>Changes users, or settings that the router obeys.</summary>
@@ -152,31 +152,31 @@ public enum RouterAction
     Internal,
 }
 
-/// <summary>Which of a request's keys, counted from 0, has arguments that any shard would refuse; -1 if none has.</summary>
+/// <summary>Returns the zero-based index of a key whose arguments any shard would refuse; -1 if there is none.</summary>
 public delegate int MalformedKeyFinder(in Arguments request);
 
 /// <summary>What a router does with a command.</summary>
-/// <param name="To">Where it goes.</param>
+/// <param name="To">Where the command is sent.</param>
 /// <param name="Merge">How several replies become one.</param>
 public sealed record RoutingRule(RouteTo To, MergeBy Merge = MergeBy.First)
 {
-    /// <summary>What else the router does.</summary>
+    /// <summary>The router's additional action.</summary>
     public RouterAction Action { get; init; }
 
     /// <summary>Whether a command for several shards changes something there.</summary>
     public bool Changes { get; init; }
 
-    /// <summary>Is asked before a write is split. If it names a key, only that key's part is sent, so the client gets the error and no shard has changed.</summary>
+    /// <summary>Called before a write is split. If it finds a malformed key, only that key's part is sent, so the client gets the error and no shard changes.</summary>
     public MalformedKeyFinder? FindMalformedKey { get; init; }
 
-    /// <summary>Why it is refused.</summary>
+    /// <summary>The error text for a refused command.</summary>
     public string Reason { get; init; } = "";
 
     /// <summary>This rule with an action.</summary>
     public RoutingRule And(RouterAction action) => this with { Action = action };
 }
 
-/// <summary>The rules, as rows spell them.</summary>
+/// <summary>Shorthands for the routing rules in the command table.</summary>
 internal static class Route
 {
     public static RoutingRule ByKeys { get; } = new(RouteTo.Keys);

@@ -6,7 +6,7 @@ using static AkkaKv.Commands.Table.CommandFlags;
 
 namespace AkkaKv.Commands.Table;
 
-/// <summary>The commands on inspecting and configuring the server.</summary>
+/// <summary>The commands that inspect and configure the server.</summary>
 internal static class ServerInspectionRows
 {
     public static readonly CommandRow[] Rows =

@@ -3,21 +3,21 @@ namespace AkkaKv.Commands.Table;
 /// <summary>Which elements of its key's value a command touches, as far as its request tells.</summary>
 public enum TouchedElements
 {
-    /// <summary>None, all, or what only the command itself knows.</summary>
+    /// <summary>No element, all elements, or elements that only the handler can determine.</summary>
     Unknown,
 
-    /// <summary>That named by the argument behind the key.</summary>
+    /// <summary>The element named by the argument after the key.</summary>
     Named,
 
-    /// <summary>That named by the last argument.</summary>
+    /// <summary>The element named by the last argument.</summary>
     NamedLast,
 
-    /// <summary>One at random.</summary>
+    /// <summary>A random element.</summary>
     Random,
 
-    /// <summary>The lowest of a sorted set.</summary>
+    /// <summary>The lowest-scored element of a sorted set.</summary>
     Lowest,
 
-    /// <summary>The highest of a sorted set.</summary>
+    /// <summary>The highest-scored element of a sorted set.</summary>
     Highest,
 }

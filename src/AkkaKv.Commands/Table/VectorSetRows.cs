@@ -6,7 +6,7 @@ namespace AkkaKv.Commands.Table;
 /// <summary>The commands on vector sets.</summary>
 internal static class VectorSetRows
 {
-    // Redis describes the key of every one of them like this, so even those that only read need the permission to write it.
+    // Redis uses this key specification for all vector set commands, so even reads need write permission on the key.
     private static readonly KeySpec[] FirstKey = [KeySpec.Range("RW access update", 1)];
 
     public static readonly CommandRow[] Rows =

@@ -9,7 +9,7 @@ namespace AkkaKv.Commands.Text;
 /// </summary>
 public readonly struct ExtendedFloat
 {
-    /// <summary>Redis reads no number written with more bytes than this.</summary>
+    /// <summary>The longest number text that Redis parses, in bytes.</summary>
     public const int MaxTextLength = 5 * 1024 - 1;
 
     private const int MantissaBits = 64;
@@ -46,7 +46,7 @@ public readonly struct ExtendedFloat
     /// <summary>The number nearest to numerator/denominator; the numerator is not negative, the denominator positive.</summary>
     internal static ExtendedFloat Divide(bool negative, BigInteger numerator, BigInteger denominator)
     {
-        // Two bits more than the mantissa keep the half visible; whatever lies below them only matters as "not zero".
+        // Two extra bits beyond the mantissa are enough for rounding; lower bits matter only as zero or non-zero.
         long shift = MantissaBits + 2 - (numerator.GetBitLength() - denominator.GetBitLength());
         BigInteger quotient = shift >= 0
             ? BigInteger.DivRem(numerator << (int)shift, denominator, out BigInteger remainder)
@@ -54,7 +54,7 @@ public readonly struct ExtendedFloat
         return Round(negative, quotient, (int)-shift, !remainder.IsZero);
     }
 
-    /// <summary>The number nearest to magnitude * 2^exponent, where <paramref name="more"/> says that a little more was cut off.</summary>
+    /// <summary>The number nearest to magnitude * 2^exponent. <paramref name="more"/> is the sticky bit: non-zero lower bits were dropped.</summary>
     internal static ExtendedFloat Round(bool negative, BigInteger magnitude, int exponent, bool more)
     {
         if (magnitude.IsZero)
@@ -87,7 +87,7 @@ public readonly struct ExtendedFloat
         return exponent > MaxExponent ? Infinity(negative) : new ExtendedFloat(negative, (ulong)magnitude, exponent);
     }
 
-    /// <summary>The rounded sum; infinite when it leaves the range. Adding infinities is the caller's to refuse.</summary>
+    /// <summary>The rounded sum; infinite on overflow. The caller must reject infinite operands.</summary>
     public static ExtendedFloat operator +(ExtendedFloat left, ExtendedFloat right)
     {
         if (left.IsInfinite || right.IsInfinite)
@@ -143,7 +143,7 @@ public readonly struct ExtendedFloat
         return System.Text.Encoding.ASCII.GetBytes(_negative && text != "0" ? "-" + text : text);
     }
 
-    /// <summary>A thousand times the number, rounded as a product is, then up to an integer; false when 64 bits do not hold that.</summary>
+    /// <summary>Multiplies by 1000 with normal rounding, then rounds up to an integer; false if the result overflows 64 bits.</summary>
     public bool TryGetThousandfoldCeiling(out long value)
     {
         ExtendedFloat product = Round(_negative, new BigInteger(_mantissa) * 1000, _exponent, false);
@@ -166,7 +166,7 @@ public readonly struct ExtendedFloat
         return _negative ? -value : value;
     }
 
-    /// <summary>magnitude / 2^shift to the nearest integer, ties to even unless more than the half was there.</summary>
+    /// <summary>Rounds magnitude / 2^shift to the nearest integer. Ties go to even, unless the sticky bit is set.</summary>
     private static BigInteger RoundedShift(BigInteger magnitude, int shift, bool more)
     {
         BigInteger kept = magnitude >> shift;

@@ -87,7 +87,7 @@ public static class ExtendedFloatReader
         return true;
     }
 
-    /// <summary>Reads "e-12" or nothing. Exponents beyond all range are cut, they overflow or vanish all the same.</summary>
+    /// <summary>Parses an optional exponent such as "e-12". Huge exponents are clamped, because they overflow or underflow anyway.</summary>
     private static bool TryReadExponent(ReadOnlySpan<byte> text, byte letter, out int exponent)
     {
         exponent = 0;

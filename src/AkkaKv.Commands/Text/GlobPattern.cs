@@ -1,16 +1,10 @@
 namespace AkkaKv.Commands.Text;
 
-/// <summary>
-/// Redis's glob patterns (KEYS, SCAN MATCH, PSUBSCRIBE, CONFIG GET, ACL): <c>*</c> any run, <c>?</c> any one byte, <c>[abc]</c>,
-/// <c>[^abc]</c> and <c>[a-z]</c> one byte of a set, <c>\x</c> the byte x itself. Bytes, not characters. Takes no memory, and its time is
-/// bounded by pattern length times text length: only the last star is ever tried again, because what an earlier one could still
-/// swallow the last one can swallow too.
-/// </summary>
+/// <summary>Redis's glob patterns (KEYS, SCAN MATCH, PSUBSCRIBE, CONFIG GET, ACL): <c>*</c> any run, <c>?</c> any one byte, <c>[abc]</c>, <c>[^abc]</c> and <c>[a-z]</c> one byte of a set, <c>\x</c> the byte x itself. Matches bytes, not characters, and allocates nothing. Time is bounded by pattern length times text length: only the last star backtracks, because it can absorb anything that an earlier star could.</summary>
 public static class GlobPattern
 {
-    /// <summary>Whether the whole <paramref name="text"/> fits <paramref name="pattern"/>. Case is that of ASCII letters.</summary>
-    /// <remarks>An empty text fits only an empty pattern, not even <c>*</c>: so Redis's matcher answers, and its callers take
-    /// <see cref="IsMatchAll"/> patterns before they ask.</remarks>
+    /// <summary>Whether the whole <paramref name="text"/> matches <paramref name="pattern"/>. Case folding is ASCII only.</summary>
+    /// <remarks>As in Redis, an empty text matches only an empty pattern, not even <c>*</c>. Callers therefore check <see cref="IsMatchAll"/> first.</remarks>
     public static bool IsMatch(ReadOnlySpan<byte> pattern, ReadOnlySpan<byte> text, bool ignoreCase = false)
     {
         if (text.IsEmpty)

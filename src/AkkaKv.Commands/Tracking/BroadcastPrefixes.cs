@@ -3,7 +3,7 @@ using AkkaKv.Commands.Sessions;
 
 namespace AkkaKv.Commands.Tracking;
 
-/// <summary>Who wants to hear of all changes to keys that begin with a prefix, and what has changed since they were last told.</summary>
+/// <summary>The key prefixes of CLIENT TRACKING BCAST, with their subscribers and the keys changed since the last invalidation message.</summary>
 internal sealed class BroadcastPrefixes
 {
     private readonly Dictionary<byte[], Audience> _audiences = new(ByteKeyComparer.Instance);
@@ -11,10 +11,10 @@ internal sealed class BroadcastPrefixes
     /// <summary>Number of prefixes.</summary>
     public int Count => _audiences.Count;
 
-    /// <summary>Whether somebody must be told something.</summary>
+    /// <summary>Whether invalidation messages are pending.</summary>
     public bool HasChanges { get; private set; }
 
-    /// <summary>The connection listens to the prefix.</summary>
+    /// <summary>Subscribes a connection to a prefix.</summary>
     public void Add(ClientSession session, byte[] prefix)
     {
         if (!_audiences.TryGetValue(prefix, out Audience? audience))
@@ -25,7 +25,7 @@ internal sealed class BroadcastPrefixes
         audience.Sessions.Add(session);
     }
 
-    /// <summary>The connection listens no longer.</summary>
+    /// <summary>Unsubscribes a connection from a prefix.</summary>
     public void Remove(ClientSession session, byte[] prefix)
     {
         if (_audiences.TryGetValue(prefix, out Audience? audience) && audience.Sessions.Remove(session) && audience.Sessions.Count == 0)
@@ -34,7 +34,7 @@ internal sealed class BroadcastPrefixes
         }
     }
 
-    /// <summary>A key was changed by a connection's command, or by nobody's.</summary>
+    /// <summary>Records a changed key. The session is null for expiry and eviction.</summary>
     public void Changed(ClientSession? by, ReadOnlySpan<byte> key)
     {
         foreach ((byte[] prefix, Audience audience) in _audiences)
@@ -47,7 +47,7 @@ internal sealed class BroadcastPrefixes
         }
     }
 
-    /// <summary>Tells each listener of a prefix what has changed under it, in the order of the keys' bytes.</summary>
+    /// <summary>Sends each prefix's subscribers its changed keys, in byte order.</summary>
     public void Flush(Action<ClientSession, IReadOnlyList<byte[]>> tell)
     {
         HasChanges = false;
@@ -77,7 +77,7 @@ internal sealed class BroadcastPrefixes
     {
         public HashSet<ClientSession> Sessions { get; } = [];
 
-        /// <summary>The changed keys, and who changed each last.</summary>
+        /// <summary>The changed keys, each with the session that changed it last.</summary>
         public Dictionary<byte[], ClientSession?> Changes { get; } = new(ByteKeyComparer.Instance);
     }
 }

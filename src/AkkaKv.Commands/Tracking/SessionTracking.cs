@@ -1,28 +1,28 @@
 namespace AkkaKv.Commands.Tracking;
 
-/// <summary>Which keys of its reads a tracking connection is told about.</summary>
+/// <summary>Which of a connection's reads are tracked for invalidation.</summary>
 public enum TrackingSelection
 {
-    /// <summary>All.</summary>
+    /// <summary>All reads.</summary>
     Everything,
 
-    /// <summary>Those of commands that follow CLIENT CACHING YES.</summary>
+    /// <summary>Only reads that follow CLIENT CACHING YES.</summary>
     OptIn,
 
-    /// <summary>All but those of commands that follow CLIENT CACHING NO.</summary>
+    /// <summary>All reads except those that follow CLIENT CACHING NO.</summary>
     OptOut,
 }
 
-/// <summary>What a connection asked for with CLIENT TRACKING ON.</summary>
+/// <summary>A connection's options from CLIENT TRACKING ON.</summary>
 public sealed class SessionTracking
 {
-    /// <summary>BCAST: it is told about all keys with its prefixes, whether it has read them or not.</summary>
+    /// <summary>BCAST: the client is notified of all keys with its prefixes, whether it has read them or not.</summary>
     public bool IsBroadcast { get; init; }
 
     /// <summary>OPTIN, OPTOUT or neither.</summary>
     public TrackingSelection Selection { get; init; }
 
-    /// <summary>NOLOOP: it is not told about its own changes.</summary>
+    /// <summary>NOLOOP: the client is not notified of its own changes.</summary>
     public bool IsNoLoop { get; init; }
 
     /// <summary>The connection that gets the messages instead; 0: this one.</summary>
@@ -37,7 +37,7 @@ public sealed class SessionTracking
     /// <summary>The prefixes of BCAST.</summary>
     public List<byte[]> Prefixes { get; init; } = [];
 
-    /// <summary>What they take in memory.</summary>
+    /// <summary>The memory used by the prefixes.</summary>
     internal long PrefixBytes { get; set; }
 
     /// <summary>Whether the keys that the running command reads are remembered.</summary>

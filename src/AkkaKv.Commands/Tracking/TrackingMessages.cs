@@ -3,16 +3,13 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Tracking;
 
-/// <summary>
-/// The messages of client-side caching: pushes where RESP3 is spoken; where it is not, messages of the channel <c>__redis__:invalidate</c> to the connection that
-/// they are redirected to, if that listens.
-/// </summary>
+/// <summary>Sends the invalidation messages of client-side caching: as pushes in RESP3, or in RESP2 on the channel <c>__redis__:invalidate</c> to the redirect target, if it is subscribed.</summary>
 internal static class TrackingMessages
 {
     /// <summary>The channel of connections that speak RESP2.</summary>
     public static ReadOnlySpan<byte> Channel => "__redis__:invalidate"u8;
 
-    /// <summary>Tells <paramref name="session"/>, or whom it redirects to, that keys are out of date; null: all are.</summary>
+    /// <summary>Sends <paramref name="session"/>, or its redirect target, an invalidation for the keys; null invalidates all keys.</summary>
     public static void Send(SessionRegistry sessions, ClientSession session, IReadOnlyList<byte[]>? keys)
     {
         if (session.Tracking is not { } tracking)
@@ -82,7 +79,7 @@ internal static class TrackingMessages
 
     private static void Write(ClientSession target, Action<ReplyWriter> write)
     {
-        // CLIENT REPLY OFF concerns replies, not messages.
+        // CLIENT REPLY OFF suppresses replies, not invalidation messages.
         bool muted = target.Reply.Muted;
         target.Reply.Muted = false;
         write(target.Reply);

@@ -6,16 +6,13 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Tracking;
 
-/// <summary>
-/// Server-assisted client-side caching: which connections may have which keys in their caches, and the messages that tell them when one changes. Keys are known by
-/// name alone, whatever their database, as in Redis (tracking.c).
-/// </summary>
+/// <summary>Server-assisted client-side caching: tracks which connections may have cached which keys, and sends invalidations. As in Redis (tracking.c), keys are tracked by name, regardless of database.</summary>
 public sealed class TrackingTable
 {
-    // How many keys are dropped in one go that are more than tracking-table-max-keys; to find them takes a look at the table from its beginning.
+    // How many keys beyond tracking-table-max-keys are dropped per step. Each step scans the table from its start.
     private const int DropsPerRound = 128;
 
-    // What a key and one of its readers take on the managed heap: estimates.
+    // The estimated managed memory of a tracked key and of one reader.
     private const int KeyBytes = 160;
     private const int ReaderBytes = 24;
 
@@ -32,27 +29,27 @@ public sealed class TrackingTable
     /// <summary>Connections that track.</summary>
     public int ClientCount { get; private set; }
 
-    /// <summary>Keys that somebody may have cached.</summary>
+    /// <summary>The number of keys that clients may have cached.</summary>
     public long KeyCount => _readers.Count;
 
     /// <summary>Pairs of a key and a connection that may have it cached.</summary>
     public long ItemCount { get; private set; }
 
-    /// <summary>What the remembered keys take in memory.</summary>
+    /// <summary>The memory used by the tracked keys.</summary>
     internal long Bytes => (_readers.Count * (long)KeyBytes) + (ItemCount * ReaderBytes) + _nameBytes;
 
-    /// <summary>Prefixes that somebody listens to.</summary>
+    /// <summary>The number of BCAST prefixes with subscribers.</summary>
     public long PrefixCount => _broadcasts.Count;
 
-    /// <summary>The connection whose command runs, or is served after it has waited: it gets its messages behind the command's reply.</summary>
+    /// <summary>The connection whose command is running or being served. Its invalidations are deferred until after the reply.</summary>
     internal ClientSession? Current { get; set; }
 
-    /// <summary>The connection tracks from now on, as it says; what was remembered for it stays.</summary>
+    /// <summary>Turns tracking on with the given options. Keys already tracked for the connection are kept.</summary>
     internal void Enable(ClientSession session, SessionTracking tracking)
     {
         if (session.Tracking is { } old)
         {
-            // Prefixes add up until tracking is switched off; the empty one, which no PREFIX stands for, may be given again.
+            // Prefixes accumulate until tracking is turned off. The empty prefix, implied when no PREFIX is given, may be repeated.
             tracking.Prefixes.InsertRange(0, old.Prefixes.Where(prefix => !tracking.Prefixes.Contains(prefix, ByteKeyComparer.Instance)));
         }
         else
@@ -68,7 +65,7 @@ public sealed class TrackingTable
         }
     }
 
-    /// <summary>The connection tracks no longer. Keys remembered for it are forgotten when they change.</summary>
+    /// <summary>Turns tracking off. The connection's tracked keys are removed when they next change.</summary>
     internal void Disable(ClientSession session)
     {
         if (session.Tracking is not { } tracking)
@@ -85,7 +82,7 @@ public sealed class TrackingTable
         ClientCount--;
     }
 
-    /// <summary>The connection has read the keys of the request and may keep them.</summary>
+    /// <summary>Tracks the request's keys, which the connection has read and may cache.</summary>
     internal void RememberKeys(ClientSession session, CommandRow row, in Arguments request)
     {
         _keys.Clear();
@@ -111,7 +108,7 @@ public sealed class TrackingTable
         }
     }
 
-    /// <summary>A key was changed or removed by <paramref name="by"/>; null: by nobody's command (it expired or was evicted).</summary>
+    /// <summary>Invalidates a key changed or removed by <paramref name="by"/>, which is null for expiry and eviction.</summary>
     internal void Invalidate(ClientSession? by, ReadOnlySpan<byte> key)
     {
         if (ClientCount == 0 && _readers.Count == 0)
@@ -136,7 +133,7 @@ public sealed class TrackingTable
         }
     }
 
-    /// <summary>All keys are gone: whoever tracks drops all that it has.</summary>
+    /// <summary>Tells every tracking client to drop its whole cache.</summary>
     internal void InvalidateAll()
     {
         _readers.Clear();
@@ -156,7 +153,7 @@ public sealed class TrackingTable
         }
     }
 
-    /// <summary>The reply of <see cref="Current"/> is written: it gets the messages that had to wait for that.</summary>
+    /// <summary>Sends the invalidations that were deferred until the reply of <see cref="Current"/> was written.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     internal void EndReply()
     {
@@ -177,7 +174,7 @@ public sealed class TrackingTable
         _ownKeys.Clear();
     }
 
-    /// <summary>A command is done, and whoever waited for what it did is served: sends what had to wait for that.</summary>
+    /// <summary>Sends deferred and broadcast invalidations, after a command has finished and blocked clients have been served.</summary>
     internal void EndCommand()
     {
         EndReply();
@@ -188,10 +185,10 @@ public sealed class TrackingTable
         }
     }
 
-    /// <summary>Whether there are more keys than that; 0: no limit.</summary>
+    /// <summary>Whether more keys are tracked than the limit; 0 means no limit.</summary>
     internal bool Exceeds(long keysMax) => keysMax > 0 && KeyCount > keysMax;
 
-    /// <summary>Drops some of the keys that are more than <paramref name="keysMax"/>, telling their readers to drop them too.</summary>
+    /// <summary>Invalidates some of the keys in excess of <paramref name="keysMax"/>.</summary>
     internal void DropSome(long keysMax)
     {
         int surplus = (int)Math.Min(KeyCount - keysMax, DropsPerRound);

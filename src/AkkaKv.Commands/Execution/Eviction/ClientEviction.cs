@@ -3,18 +3,15 @@ using AkkaKv.Commands.Sessions;
 
 namespace AkkaKv.Commands.Execution.Eviction;
 
-/// <summary>
-/// Keeps the memory of all clients together below <c>maxmemory-clients</c>: whoever takes most is disconnected first. Replicas, the master and the source of a slot move are no
-/// clients, and who has said CLIENT NO-EVICT counts and stays.
-/// </summary>
+/// <summary>Keeps the total memory of clients below <c>maxmemory-clients</c> by disconnecting the largest first. Replicas, the master and the source of a slot move are not counted. Clients with CLIENT NO-EVICT are counted but never disconnected.</summary>
 internal sealed class ClientEviction(CommandEngine engine)
 {
     private readonly List<(long Bytes, ClientSession Session)> _clients = [];
 
-    // What clients took when nobody was left who could be disconnected; 0: all was well.
+    // The clients' memory when it last exceeded the limit with no client left to evict; 0 if it was within the limit.
     private long _bytesInVain;
 
-    /// <summary>To be called between requests. It costs an addition while clients are below the limit, or have taken no more since it could not be kept.</summary>
+    /// <summary>Enforces the limit; call between requests. Costs one addition while clients are below the limit, or have not grown since eviction last failed.</summary>
     public void Keep()
     {
         long limit = engine.Settings.MaxMemoryClients.BytesWith(engine.Settings.MaxMemory);
@@ -26,7 +23,7 @@ internal sealed class ClientEviction(CommandEngine engine)
         }
     }
 
-    /// <summary>To be called several times a second: who could not be disconnected then may be now.</summary>
+    /// <summary>Retries eviction, because more clients may be evictable now. Call several times a second.</summary>
     public void Cron()
     {
         _bytesInVain = 0;

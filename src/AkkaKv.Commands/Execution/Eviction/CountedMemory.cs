@@ -2,24 +2,19 @@ using AkkaKv.Commands.Host;
 
 namespace AkkaKv.Commands.Execution.Eviction;
 
-/// <summary>
-/// The memory that <c>maxmemory</c> limits: the data, the connections of clients with their buffers, what they have the server remember, the backlog's part of the replication buffer. As
-/// in Redis, what replicas have not fetched yet does not count: evicting for it would make more of it.
-/// </summary>
-/// <remarks>Every part is a sum that its owner keeps up to date, so the figure is exact whenever somebody asks, and asking costs a few additions.</remarks>
+/// <summary>The memory that <c>maxmemory</c> limits: data, client connections and buffers, tracked keys and scripts, and the replication backlog. As in Redis, output pending for replicas does not count, because evicting keys would only add to it.</summary>
+/// <remarks>Each component keeps its own running total, so the figure is always exact and costs a few additions.</remarks>
 internal static class CountedMemory
 {
-    /// <summary>Bytes that count now.</summary>
+    /// <summary>The bytes that count towards maxmemory now.</summary>
     public static long Of(CommandEngine engine) => engine.Store.UsedMemory + engine.Replication.BacklogMemory + Remembered(engine) + OfClients(engine);
 
-    /// <summary>Sessions of all connections, and the buffers of all but those that belong to replicas.</summary>
+    /// <summary>The memory of all sessions, and of the connection buffers except those of replicas.</summary>
     public static long OfClients(CommandEngine engine) => engine.Sessions.Bytes + engine.Server.ConnectionMemory;
 
-    /// <summary>What is remembered for nobody in particular: keys that clients have cached, texts of scripts and libraries.</summary>
+    /// <summary>Memory not tied to one client: the tracking table, and the source of scripts and function libraries.</summary>
     public static long Remembered(CommandEngine engine) => engine.Tracking.Bytes + engine.Scripts.Cache.Bytes + engine.Scripts.Functions.Bytes;
 
-    /// <summary>
-    /// The backlog's part of the replication buffer. What is beyond its size was kept for a replica, also right after that has left and before it is cut off.
-    /// </summary>
+    /// <summary>The backlog's part of the replication buffer. Anything beyond the backlog size is held for a replica, or for one that has just left, and does not count.</summary>
     public static long BacklogOf(ReplicationFacts replication) => replication.BacklogActive ? Math.Min(replication.BufferBytes, replication.BacklogSize) : 0;
 }

@@ -2,18 +2,15 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace AkkaKv.Commands.Execution.Eviction;
 
-/// <summary>
-/// The best keys to evict among all that samples have shown so far, across samples and databases: so a small sample finds keys nearly as good as a
-/// look at all of them would. Redis's pool of 16; the slots and their keys are reused, so in steady state nothing is allocated.
-/// </summary>
+/// <summary>The 16 best eviction candidates across all samples and databases, as in Redis. With the pool, small samples choose nearly as well as a full scan. Entries and key buffers are reused, so steady state allocates nothing.</summary>
 internal sealed class EvictionPool
 {
     public const int Size = 16;
 
-    // A slot keeps room for keys up to this length; that of a longer one is given up with it.
+    // The largest key buffer that a pool entry keeps when the pool is cleared.
     private const int KeptRoom = 4096;
 
-    // Those in use come first, by ascending score.
+    // Used entries come first, by ascending score.
     private readonly EvictionCandidate[] _slots = new EvictionCandidate[Size];
     private int _count;
 
@@ -27,10 +24,10 @@ internal sealed class EvictionPool
 
     public int Count => _count;
 
-    /// <summary>Takes a key in, if there is room or it is better than the worst.</summary>
+    /// <summary>Adds a key if the pool has room or the key scores higher than the worst candidate.</summary>
     /// <param name="database">The number of its database.</param>
     /// <param name="key">The key; it is copied.</param>
-    /// <param name="score">The higher, the rather it is evicted.</param>
+    /// <param name="score">Keys with higher scores are evicted first.</param>
     public void Offer(int database, ReadOnlySpan<byte> key, long score)
     {
         int place = 0;
@@ -61,7 +58,7 @@ internal sealed class EvictionPool
         _slots[place] = slot;
     }
 
-    /// <summary>Takes the best candidate out; it is valid until something is offered.</summary>
+    /// <summary>Removes the best candidate. It stays valid until the next offer.</summary>
     public bool TryTake([NotNullWhen(true)] out EvictionCandidate? best)
     {
         best = _count > 0 ? _slots[--_count] : null;

@@ -3,10 +3,7 @@ using AkkaKv.Keyspace;
 
 namespace AkkaKv.Commands.Execution.Eviction;
 
-/// <summary>
-/// Keeps the memory below <c>maxmemory</c>: before every command, and between commands when one command's share of time was not enough. The rules are
-/// those of Redis 7.0's performEvictions.
-/// </summary>
+/// <summary>Keeps memory below <c>maxmemory</c> by evicting before every command, and between commands if the time limit was too short. Follows Redis 7.0's performEvictions.</summary>
 internal sealed class MemoryLimit
 {
     private const int KeysBetweenChecks = 16;
@@ -28,29 +25,26 @@ internal sealed class MemoryLimit
         _victims = new VictimSearch(engine);
     }
 
-    /// <summary>Whether memory was short when the running command passed its gate, and nothing could be done: what deny-oom commands are refused for.</summary>
+    /// <summary>Whether memory exceeded the limit before the running command and nothing could be evicted. Commands flagged deny-oom are then refused.</summary>
     public bool IsOutOfMemory { get; private set; }
 
-    /// <summary>Bytes that the limit is about.</summary>
+    /// <summary>The bytes that count towards maxmemory.</summary>
     public long CountedBytes => CountedMemory.Of(_engine);
 
-    /// <summary>For how long the memory was above the limit, altogether, in milliseconds; also while it is being evicted for.</summary>
+    /// <summary>The total time that memory was above the limit, including during eviction, in milliseconds.</summary>
     public long ExceededMs => (_exceededNanoseconds + CurrentNanoseconds) / 1_000_000;
 
-    /// <summary>For how long it has been above the limit now, in milliseconds; 0 if it is not.</summary>
+    /// <summary>How long memory has currently been above the limit, in milliseconds; 0 if it is not.</summary>
     public long CurrentlyExceededMs => CurrentNanoseconds / 1_000_000;
 
-    /// <summary>What keys and values take, without what was removed and is being freed.</summary>
+    /// <summary>The memory of keys and values, excluding removed values that are still being freed.</summary>
     private long UsedByData => _engine.Store.UsedMemory - _engine.Store.ReclaimBytes;
 
     private long CurrentNanoseconds => _isExceeded ? _engine.Server.TimestampNanoseconds - _exceededSince : 0;
 
-    /// <summary>
-    /// Evicts until the memory fits, or the time of one command is used up: then eviction goes on between commands, and the answer is yes, because it
-    /// does make progress. False: the memory does not fit, and there is nothing to evict.
-    /// </summary>
+    /// <summary>Evicts until memory fits or the time limit is reached; in the latter case eviction continues between commands. Returns false only if memory does not fit and nothing can be evicted.</summary>
     /// <param name="nowMs">Unix milliseconds.</param>
-    /// <param name="replyBytes">Memory of replies that wait for the end of the turn and that no figure includes yet.</param>
+    /// <param name="replyBytes">The memory of replies buffered until the end of the turn, which is not counted elsewhere yet.</param>
     public bool Keep(long nowMs, long replyBytes = 0)
     {
         ServerSettings settings = _engine.Settings;
@@ -64,7 +58,7 @@ internal sealed class MemoryLimit
         return state != EvictionState.Exhausted;
     }
 
-    /// <summary>Carries on with what <see cref="Keep"/> had no time for.</summary>
+    /// <summary>Continues an eviction that <see cref="Keep"/> left unfinished.</summary>
     public void Continue(long nowMs)
     {
         if (_isContinuing)
@@ -74,7 +68,7 @@ internal sealed class MemoryLimit
         }
     }
 
-    /// <summary>The limit has been changed: evicts without waiting for a command, or takes note that there is nothing to evict any more.</summary>
+    /// <summary>Applies a new maxmemory: starts evicting without waiting for a command, or stops if memory now fits.</summary>
     public void LimitChanged()
     {
         if (Excess(0) <= 0)
@@ -94,14 +88,14 @@ internal sealed class MemoryLimit
         _exceededSince = _engine.Server.TimestampNanoseconds;
     }
 
-    /// <summary>Bytes above the limit. Large values that were removed and are being freed bit by bit are as good as gone.</summary>
+    /// <summary>Bytes above the limit. Large removed values that are still being freed do not count.</summary>
     private long Excess(long replyBytes)
     {
         long excess = _engine.Settings.MaxMemory == 0 ? 0 : CountedBytes + replyBytes - _engine.Settings.MaxMemory;
         return excess > 0 ? excess - _engine.Store.ReclaimBytes : excess;
     }
 
-    /// <summary>A replica leaves it to its master; what is being loaded is let in; a pause wants the data untouched.</summary>
+    /// <summary>No eviction on a replica that leaves it to its master, while loading, or during a pause.</summary>
     private bool MayEvict(long nowMs) =>
         _engine.Server.Loading is null
         && !(_engine.Replication.IsReplica && _engine.Settings.ReplicaIgnoreMaxMemory)
@@ -145,8 +139,8 @@ internal sealed class MemoryLimit
         return EvictionState.Continuing;
     }
 
-    /// <summary>Removes a key as DEL would, and has that propagated as a command of its own.</summary>
-    /// <returns>The bytes that the removal freed; what it made others remember (replicas, listeners) does not count against it.</returns>
+    /// <summary>Removes a key as DEL would, and propagates the removal as a separate command.</summary>
+    /// <returns>The bytes of data freed. Output buffered for replicas and subscribers is not subtracted.</returns>
     private long Evict(EvictionCandidate victim, long nowMs)
     {
         bool inBackground = _engine.Settings.LazyFreeLazyEviction;
@@ -169,7 +163,7 @@ internal sealed class MemoryLimit
         return freed;
     }
 
-    /// <summary>Redis's scale: up to 10 linear to half a millisecond, then each step 15 % more, and at 100 without end.</summary>
+    /// <summary>Redis's scale: linear up to half a millisecond at 10, then 15 % more per step, and unlimited at 100.</summary>
     private long TimeLimit()
     {
         int tenacity = _engine.Settings.MaxMemoryEvictionTenacity;
@@ -213,10 +207,10 @@ internal sealed class MemoryLimit
         /// <summary>The memory is below the limit, or this server does not evict now.</summary>
         Kept,
 
-        /// <summary>Above it, and more will be evicted between commands.</summary>
+        /// <summary>Memory is above the limit, and eviction continues between commands.</summary>
         Continuing,
 
-        /// <summary>Above it, and no key may go.</summary>
+        /// <summary>Memory is above the limit, and no key can be evicted.</summary>
         Exhausted,
     }
 }

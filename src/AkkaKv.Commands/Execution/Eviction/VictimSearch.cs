@@ -3,10 +3,7 @@ using AkkaKv.Keyspace;
 
 namespace AkkaKv.Commands.Execution.Eviction;
 
-/// <summary>
-/// Finds the key that the policy evicts next. LRU, LRM and LFU look at <c>maxmemory-samples</c> keys of every database and take the best that any sample so
-/// far has shown; the key that expires next is known exactly. Keys of slots that this shard does not own are never victims.
-/// </summary>
+/// <summary>Finds the next key to evict. LRU, LRM and LFU sample <c>maxmemory-samples</c> keys per database and take the best candidate seen so far; the TTL policy knows the next expiring key exactly. Keys of slots that this shard does not own are never evicted.</summary>
 internal sealed class VictimSearch(CommandEngine engine)
 {
     /// <summary>After this many keys of other shards in a row, a database counts as having no key to evict.</summary>
@@ -36,7 +33,7 @@ internal sealed class VictimSearch(CommandEngine engine)
         };
     }
 
-    /// <summary>The candidates of samples are copies of keys: what was removed or used since is passed over.</summary>
+    /// <summary>Candidates are copies of key names, so keys that were removed or used since sampling are skipped.</summary>
     private EvictionCandidate? FindBest(long nowMs)
     {
         while (Sample(nowMs))
