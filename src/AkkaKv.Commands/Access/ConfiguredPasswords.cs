@@ -98,7 +98,7 @@ public sealed class ConfiguredPasswords(CommandEngine engine)
         _label = null;
         if (differs && _logged.Add(subject))
         {
-            engine.Server.Log(NoticeLevel, $"The password of {subject} is not taken from another node, because this node's configuration has a different one than that node's");
+            engine.Server.Log(NoticeLevel, $"Ignoring the password for {subject} sent by another node, because the two nodes are configured with different passwords. Unless a password change is under way, configure the same one on both");
         }
 
         return differs || own == FileMark;

@@ -49,7 +49,7 @@ internal sealed class SlotImports(CommandEngine engine)
 
             if (former.Session is { } source && source != session)
             {
-                engine.Closing.Abort(source, "another connection brings slots");
+                engine.Closing.Abort(source, "a newer connection took over the slot import");
             }
 
             Discard(former);

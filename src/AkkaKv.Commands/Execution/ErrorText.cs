@@ -56,7 +56,7 @@ public static class ErrorText
     public static ReadOnlySpan<byte> MasterDown => "MASTERDOWN Link with MASTER is down and replica-serve-stale-data is set to 'no'."u8;
 
     /// <summary>An administrative command arrived in the replication stream.</summary>
-    public static ReadOnlySpan<byte> NotFromMaster => "ERR a master's stream cannot administer its replicas"u8;
+    public static ReadOnlySpan<byte> NotFromMaster => "ERR administrative commands are not allowed in the replication stream"u8;
 
     /// <summary>Writes are refused because saving the RDB file fails.</summary>
     public static ReadOnlySpan<byte> SavingFails =>

@@ -27,7 +27,7 @@ internal sealed class ShardSettings(CommandEngine engine)
 
     /// <summary>The error, naming this node, for a per-node parameter that is set through a router; null if it may be set.</summary>
     public static string? Refusal(ClientSession by, string parameter) => by.IsRouted && ConfigTable.Find(parameter)?.Is(SettingTraits.OfOneNode) == true
-        ? $"ERR '{parameter}' belongs to one node, and a router reaches whichever is the master (now {by.LocalAddress}); set it at the node itself"
+        ? $"ERR '{parameter}' is a per-node setting and cannot be set through a router; set it on the node itself (the current master is {by.LocalAddress})"
         : null;
 
     /// <summary>ACL DELUSER from another node may be the label of its next request; see <see cref="ConfiguredPasswords"/>.</summary>

@@ -244,7 +244,7 @@ internal sealed class WaitingSessions(CommandEngine engine)
 
             if (!session.IsRouted)
             {
-                engine.Closing.Close(session, "a command waited when the server became a replica");
+                engine.Closing.Close(session, "its command was blocked when the server became a replica");
                 continue;
             }
 

@@ -5,7 +5,7 @@ internal static class MigrationErrors
 {
     /// <summary>A key was changed during the transfer by a command that does not name its keys.</summary>
     public static ReadOnlySpan<byte> Changed =>
-        "ERR a key was changed by a script or a command on many keys while it migrated: the target has its old value, and it is still here"u8;
+        "ERR a key was changed during MIGRATE by a script or a keyspace-wide command: the target has the old value, and the key was kept here"u8;
 
     /// <summary>The server gives up its role of master.</summary>
     public static ReadOnlySpan<byte> FailsOver => "ERR a failover began while the keys migrated: the target has them, and they are still here"u8;

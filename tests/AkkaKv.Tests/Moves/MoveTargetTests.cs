@@ -17,7 +17,7 @@ public sealed class MoveTargetTests
     [InlineData("WRONGPASS invalid username-password pair or user is disabled.", true)]
     [InlineData("NOAUTH Authentication required.", true)]
     [InlineData("READONLY You can't write against a read only replica.", false)]
-    [InlineData("NOREPLICAS Fewer than a majority of the data nodes are there.", false)]
+    [InlineData("NOREPLICAS Fewer than a majority of the data nodes are connected.", false)]
     [InlineData("ERR The keys of these slots are not all here", false)]
     [InlineData("ERR Bad data format", true)]
     public void Only_errors_that_need_an_operator_end_a_move_at_once(string error, bool isLasting) => Assert.Equal(isLasting, TargetErrors.AdviceFor(error) is not null);
