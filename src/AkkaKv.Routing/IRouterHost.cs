@@ -2,11 +2,11 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Routing;
 
-/// <summary>The machine as a <see cref="RouterLoop"/> needs it. Nothing here may call back into the loop before it returns.</summary>
+/// <summary>The network and timers that a <see cref="RouterLoop"/> needs. No method may call back into the loop before it returns.</summary>
 public interface IRouterHost
 {
     /// <summary>Connects to a master. The endpoint gets <see cref="RouterEndpoint.OnConnected"/> or <see cref="RouterEndpoint.OnClosed"/>.</summary>
-    /// <param name="master">Where to.</param>
+    /// <param name="master">The master's address.</param>
     /// <param name="endpoint">Receives the connection's events.</param>
     /// <param name="beside">An open connection to the same master, given if the new one will carry the requests of many clients.</param>
     void Connect(MasterAddress master, RouterEndpoint endpoint, IRouterSocket? beside);
@@ -33,7 +33,7 @@ public interface IRouterSocket
     /// <summary>Takes all of <paramref name="bytes"/>. If some stay unsent, <see cref="RouterEndpoint.OnDrained"/> follows.</summary>
     void Send(OutputBuffer bytes);
 
-    /// <summary>Goes on receiving after <see cref="RouterEndpoint.WantsInput"/> was false, and offers the unconsumed input again.</summary>
+    /// <summary>Resumes receiving after <see cref="RouterEndpoint.WantsInput"/> was false, and offers the unconsumed input again.</summary>
     void ResumeInput();
 
     /// <summary>Sends these last bytes together with the end of the stream.</summary>
@@ -49,13 +49,13 @@ public abstract class RouterEndpoint
     /// <summary>Read after <see cref="OnInput"/>. If false, nothing is received until <see cref="IRouterSocket.ResumeInput"/>.</summary>
     public abstract bool WantsInput { get; }
 
-    /// <summary>The connection is there.</summary>
+    /// <summary>The connection is established.</summary>
     public abstract void OnConnected(IRouterSocket socket);
 
-    /// <summary>The input in [start, end). Returns the position up to which it is consumed; the rest must come again.</summary>
+    /// <summary>Handles the input in [start, end). Returns the position up to which it is consumed; the rest must be offered again.</summary>
     public abstract int OnInput(byte[] buffer, int start, int end);
 
-    /// <summary>The peer sends no more.</summary>
+    /// <summary>The peer has closed its sending side.</summary>
     public abstract void OnEndOfInput();
 
     /// <summary>Output that had to wait has been sent.</summary>

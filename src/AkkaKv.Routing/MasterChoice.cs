@@ -1,12 +1,9 @@
 namespace AkkaKv.Routing;
 
-/// <summary>
-/// Whom a router takes for the master, of what sentinels tell it, each about once a second. The newest configuration counts; but one that nobody has named for a while may have
-/// been forgotten by all who made it (sentinels that were set up anew begin at epoch 0), and then an older one is believed.
-/// </summary>
+/// <summary>Chooses a router's master from the sentinels' reports, which each sends about once a second. The newest configuration wins. If no sentinel has reported it for a while, an older one is accepted, because sentinels that lost their state restart at epoch 0.</summary>
 public sealed class MasterChoice
 {
-    /// <summary>How long a configuration counts that no sentinel names any more, in milliseconds.</summary>
+    /// <summary>How long a configuration stays valid after a sentinel last reported it, in milliseconds.</summary>
     public const long ForgottenAfterMs = 10_000;
 
     private long _namedAt;
@@ -15,7 +12,7 @@ public sealed class MasterChoice
     public MasterAddress? Current { get; private set; }
 
     /// <summary>A sentinel names a master. Returns whether that changes <see cref="Current"/>.</summary>
-    /// <param name="named">What it says.</param>
+    /// <param name="named">The reported master.</param>
     /// <param name="now">Monotonic milliseconds.</param>
     public bool Hear(MasterAddress named, long now)
     {

@@ -3,10 +3,10 @@ using AkkaKv.Routing.Masters;
 namespace AkkaKv.Routing;
 
 /// <summary>The masters with slots, as a router sees them.</summary>
-/// <param name="Unreached">How many it cannot connect to.</param>
-/// <param name="RefuseAll">All others refuse reads and writes.</param>
-/// <param name="TakeWrites">All say that they take writes.</param>
-/// <param name="IsPending">Newer answers are on their way.</param>
+/// <param name="Unreached">The number of masters that the router cannot connect to.</param>
+/// <param name="RefuseAll">All reachable masters refuse reads and writes.</param>
+/// <param name="TakeWrites">All masters report that they accept writes.</param>
+/// <param name="IsPending">Newer reports have been requested and not received yet.</param>
 public readonly record struct MasterSurvey(int Unreached, bool RefuseAll, bool TakeWrites, bool IsPending)
 {
     internal static MasterSurvey Of(List<RoutedShard> shards)

@@ -4,7 +4,7 @@ using AkkaKv.Routing.Forwarding;
 
 namespace AkkaKv.Routing;
 
-/// <summary>What all loops of one router share. Safe from any thread.</summary>
+/// <summary>The state that all loops of one router share. Thread-safe.</summary>
 /// <param name="limits">The router's limits.</param>
 /// <param name="secret">The cluster's secret; empty if the router has none.</param>
 public sealed class RouterCommon(RouterLimits limits, RotatingSecret secret)
@@ -12,7 +12,7 @@ public sealed class RouterCommon(RouterLimits limits, RotatingSecret secret)
     private long _heldBytes;
     private int _resubscribing;
 
-    /// <summary>See <see cref="StatusRequests"/>; null: they are forwarded like any other INFO.</summary>
+    /// <summary>The source for <see cref="StatusRequests"/>; null: they are forwarded like any other INFO.</summary>
     public IStatusSource? Status { get; init; }
 
     internal RouterLimits Limits => limits;
@@ -21,13 +21,13 @@ public sealed class RouterCommon(RouterLimits limits, RotatingSecret secret)
 
     internal RouterScripts Scripts { get; } = new();
 
-    /// <summary>The memory of clients that hold much; see <see cref="Clients.ClientLimits"/>.</summary>
+    /// <summary>The total memory of clients with large buffers; see <see cref="Clients.ClientLimits"/>.</summary>
     internal long HeldBytes => Volatile.Read(ref _heldBytes);
 
-    /// <summary>Whether subscriptions are on their way to a master.</summary>
+    /// <summary>Whether any client is still resubscribing at a master.</summary>
     internal bool IsResubscribing => Volatile.Read(ref _resubscribing) > 0;
 
-    /// <summary>Until when users may have rules about keys that the masters have not reported yet.</summary>
+    /// <summary>Until this time, users may have ACL key rules that the masters have not reported yet.</summary>
     internal long UsersChangeUntilMs { get; set; } = long.MinValue;
 
     internal void Hold(long bytes) => Interlocked.Add(ref _heldBytes, bytes);

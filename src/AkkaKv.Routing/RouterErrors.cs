@@ -2,9 +2,9 @@ using System.Text;
 
 namespace AkkaKv.Routing;
 
-/// <summary>An error that the router answers itself.</summary>
-/// <param name="kind">How it is counted.</param>
-/// <param name="text">Its code and words.</param>
+/// <summary>An error reply that the router generates itself.</summary>
+/// <param name="kind">The kind under which the statistics count it.</param>
+/// <param name="text">The error prefix and message.</param>
 internal sealed class RouterError(RouterErrorKind kind, string text)
 {
     public RouterErrorKind Kind => kind;
@@ -12,7 +12,7 @@ internal sealed class RouterError(RouterErrorKind kind, string text)
     public byte[] Reply { get; } = Encoding.UTF8.GetBytes($"-{text}\r\n");
 }
 
-/// <summary>The router's own errors, and what it reads from those of masters.</summary>
+/// <summary>The router's own errors, and the classification of errors from masters.</summary>
 internal static class RouterErrors
 {
     private static readonly byte[][] CodesOfNotExecuted =
@@ -23,7 +23,7 @@ internal static class RouterErrors
     public static RouterError UnknownOutcome { get; } =
         new(RouterErrorKind.UnknownOutcome, "UNKNOWNOUTCOME The connection to the master was lost before it answered; the command may or may not have been executed");
 
-    /// <summary>A new master would count its replicas at once for writes that it may never have had.</summary>
+    /// <summary>The error for WAIT after a change of master. The new master would report its replicas as caught up with writes that it may never have received.</summary>
     public static RouterError CannotVouch { get; } =
         new(RouterErrorKind.UnknownOutcome, "UNKNOWNOUTCOME The connection to the master has changed; its replicas may not have what was written before");
 
@@ -48,7 +48,7 @@ internal static class RouterErrors
 
     public static RouterError OneServerOnly { get; } = Refused("ERR This command is for one server; a router of several shards does not pass it on");
 
-    /// <summary>The master takes a replica's host from its connection, and sentinels would watch or promote what is not there.</summary>
+    /// <summary>A master takes a replica's host from its connection, so sentinels would watch or promote the router's address.</summary>
     public static RouterError Replica { get; } =
         Refused("ERR A replica cannot follow a router, because it would be known by the router's address; let it follow the master itself");
 
@@ -71,17 +71,17 @@ internal static class RouterErrors
         return false;
     }
 
-    /// <summary>Whether a master has refused a request that the router has no row for. From a script, the same words could follow a write.</summary>
+    /// <summary>Whether a master has refused a command that the router does not know. From a script, the same error could follow a write.</summary>
     public static bool SaysNotUnderstood(ReadOnlySpan<byte> error) =>
         error.StartsWith("-ERR unknown "u8) || error.StartsWith("-ERR wrong number of arguments "u8) || error.StartsWith("-ERR Can't execute '"u8);
 
-    /// <summary>Whether the error stands in place of any other reply. A master that loses its quorum or its disk replaces all replies that it holds.</summary>
+    /// <summary>Whether the error has replaced the real reply. A master that loses its quorum or its disk replaces all replies that it is holding back.</summary>
     public static bool HidesReply(ReadOnlySpan<byte> error) => error.StartsWith("-UNKNOWNOUTCOME "u8) || error.StartsWith("-MISCONF The command was executed"u8);
 
     /// <summary>Whether the slot is another shard's.</summary>
     public static bool IsRedirection(ReadOnlySpan<byte> error) => error.StartsWith("-MOVED "u8);
 
-    /// <summary>Whether a node has executed nothing because it is not the master, or not yet. Goes by the node's own words: a script that has done its work may return the same code.</summary>
+    /// <summary>Whether a node has executed nothing because it is not the master, or not yet. Matches the error text, because a script that has written may return the same prefix.</summary>
     public static bool IsFromNonMaster(ReadOnlySpan<byte> error) =>
         error.StartsWith("-READONLY You can't write "u8) || error.StartsWith("-READONLY This master "u8) || error.StartsWith("-READONLY Can not run script "u8)
         || error.StartsWith("-UNBLOCKED force unblock"u8) || (error.StartsWith("-EXECABORT "u8) && error.IndexOf("READONLY "u8) > 0)

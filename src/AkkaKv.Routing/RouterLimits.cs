@@ -1,6 +1,6 @@
 namespace AkkaKv.Routing;
 
-/// <summary>How long a router waits, and how much it keeps.</summary>
+/// <summary>A router's timeouts and memory limits.</summary>
 public sealed record RouterLimits
 {
     /// <summary>How long a request waits for a master before it gets an error.</summary>
@@ -15,9 +15,9 @@ public sealed record RouterLimits
     /// <summary>While the router holds more bytes for all clients together, it disconnects the largest.</summary>
     public long TotalBytesMax { get; init; } = 4L * 1024 * 1024 * 1024;
 
-    /// <summary>How long a replaced master may take to answer what it was sent.</summary>
+    /// <summary>How long a replaced master may take to answer the requests in flight.</summary>
     public long DrainTimeoutMs { get; init; } = 250;
 
-    /// <summary>The same for a master that has announced a handover, and how long requests wait for its successor.</summary>
+    /// <summary>The drain timeout for a master that has announced a handover, and how long requests wait for its successor.</summary>
     public long HandoverTimeoutMs { get; init; } = 1_500;
 }

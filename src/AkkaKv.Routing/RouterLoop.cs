@@ -6,10 +6,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Routing;
 
-/// <summary>
-/// The router's core: some clients, and connections of its own to all masters. A router has one loop for each thread that serves sockets. A loop is used by one thread at a time, and every use
-/// begins with <see cref="Begin"/>. Events only take note of things; <see cref="Flush"/> then forwards and answers, so one system call serves many clients.
-/// </summary>
+/// <summary>The router's core: a share of the clients, with its own connections to all masters. A router has one loop per socket thread. A loop is used by one thread at a time, and every use starts with <see cref="Begin"/>. Event handlers only record work; <see cref="Flush"/> then forwards and answers, so one system call serves many clients.</summary>
 public sealed class RouterLoop
 {
     /// <summary>The period of <see cref="Tick"/>.</summary>
@@ -25,8 +22,8 @@ public sealed class RouterLoop
     private readonly List<MasterConnection> _dueConnections = [];
 
     /// <summary>Creates a loop that knows no master yet.</summary>
-    /// <param name="host">Its machine.</param>
-    /// <param name="common">What it shares with the router's other loops.</param>
+    /// <param name="host">The loop's network and timers.</param>
+    /// <param name="common">The state shared with the router's other loops.</param>
     /// <param name="clock">The time.</param>
     /// <param name="hasShards">Whether keys belong to slots. If not, there is one master.</param>
     public RouterLoop(IRouterHost host, RouterCommon common, IClock clock, bool hasShards)
@@ -81,7 +78,7 @@ public sealed class RouterLoop
     {
         var client = new RoutedClient(this, Host.NextClientId(), address, localAddress);
 
-        // The masters' settings are not followed while there are no clients.
+        // The masters' settings are not polled while there are no clients.
         if (_clients.Count == 0)
             Shards.AskForSettings();
         _clients.Add(client);
@@ -89,21 +86,21 @@ public sealed class RouterLoop
         return client;
     }
 
-    /// <summary>The master of a cluster without shards.</summary>
+    /// <summary>Sets the master of a cluster without shards.</summary>
     public void SetMaster(MasterAddress master)
     {
         Shards.SetMaster(master);
         WakeAll();
     }
 
-    /// <summary>The slot map and the shards' masters.</summary>
+    /// <summary>Sets the slot map and the shards' masters.</summary>
     public void SetShards(ClusterView view)
     {
         Shards.SetView(view);
         WakeAll();
     }
 
-    /// <summary>A master is about to give its role away.</summary>
+    /// <summary>A master has announced a handover.</summary>
     public void MasterLeaves(string shardName)
     {
         Shards.Find(shardName)?.ExpectHandover();
@@ -126,7 +123,7 @@ public sealed class RouterLoop
         Shards.Close();
     }
 
-    /// <summary>Time passes for whatever waits. Returns whether more ticks are needed.</summary>
+    /// <summary>Rechecks the waiting clients and the shards' timers. Returns whether more ticks are needed.</summary>
     public bool Tick()
     {
         var isNeeded = Shards.Tick() || _waiting.Count > 0;
@@ -144,7 +141,7 @@ public sealed class RouterLoop
         return Shards.Cron(hasClients: _clients.Count > 0) || _clients.Count > 0;
     }
 
-    /// <summary>Forwards and answers whatever the events since the last call allow.</summary>
+    /// <summary>Forwards the requests and writes the replies that have become ready since the last call.</summary>
     public void Flush()
     {
         for (var i = 0; i < _dueClients.Count; i++)
@@ -164,7 +161,7 @@ public sealed class RouterLoop
             ClientLimits.CloseLargest(this);
     }
 
-    /// <summary>After an exception in <see cref="Flush"/>: closes the clients that it was working on, so that the others can go on.</summary>
+    /// <summary>After an exception in <see cref="Flush"/>: closes the clients that it was processing, so that the others can continue.</summary>
     public void AbortDueClients()
     {
         var due = _dueClients.ToArray();
@@ -172,7 +169,7 @@ public sealed class RouterLoop
         Array.ForEach(due, client => client.Abort());
     }
 
-    /// <summary>What the masters last said about themselves. Those that have not done so just now are asked.</summary>
+    /// <summary>Summarises the masters' last reports, and requests new ones where they are stale.</summary>
     public MasterSurvey SurveyMasters() => MasterSurvey.Of([.. Shards.All.Where(shard => shard.HasSlots)]);
 
     /// <summary>Adds this loop's figures to <paramref name="sum"/>.</summary>
@@ -191,7 +188,7 @@ public sealed class RouterLoop
 
     internal void Schedule(MasterConnection connection) => _dueConnections.Add(connection);
 
-    /// <summary>The client waits for something that time may bring.</summary>
+    /// <summary>Rechecks the client at the next tick.</summary>
     internal void ReviewAtTick(RoutedClient client)
     {
         if (_waiting.Add(client))
@@ -200,7 +197,7 @@ public sealed class RouterLoop
 
     internal void Remove(RoutedClient client) => _clients.Remove(client);
 
-    /// <summary>Something about the masters has changed.</summary>
+    /// <summary>Rechecks all clients after a change of the masters.</summary>
     internal void WakeAll()
     {
         foreach (var client in _clients)

@@ -68,7 +68,7 @@ public sealed class RouterStatistics
     /// <summary>The upper bound of a latency bucket: from 33 µs, doubling, to 8.6 s.</summary>
     public static long BoundNanoseconds(int bucket) => 1L << (FirstBoundShift + bucket);
 
-    /// <summary>How often that happened.</summary>
+    /// <summary>The number of errors of a kind.</summary>
     public long Errors(RouterErrorKind kind) => _errors[(int)kind];
 
     internal void Count(RouterErrorKind kind) => _errors[(int)kind]++;

@@ -1,9 +1,6 @@
 namespace AkkaKv.Sentinel;
 
-/// <summary>
-/// When something that repeats is due: at multiples of its period. So the PINGs, hellos and leases of all masters fall together, and a process is woken once for them, however many masters there are.
-/// At rest being woken costs more than what is done then.
-/// </summary>
+/// <summary>Aligns periodic work to multiples of its period. The PINGs, hellos and lease renewals of all masters then coincide, and wake a process only once. On an idle node the wake-up costs more than the work.</summary>
 public static class Beat
 {
     /// <summary>The next time after <paramref name="last"/>, at most one period later; milliseconds.</summary>

@@ -1,9 +1,6 @@
 namespace AkkaKv.Sentinel;
 
-/// <summary>
-/// The names that commands have at the watched instances where these renamed them (Redis's rename-command). Immutable, compared by content;
-/// its text does not show the names, which are often meant to be secret.
-/// </summary>
+/// <summary>The names of commands that the watched instances have renamed (Redis's rename-command). Immutable and compared by content. <see cref="ToString"/> hides the names, which are often secret.</summary>
 public sealed class CommandNames : IEquatable<CommandNames>
 {
     private readonly SortedDictionary<string, string> _names = new(StringComparer.OrdinalIgnoreCase);
@@ -18,10 +15,10 @@ public sealed class CommandNames : IEquatable<CommandNames>
     /// <summary>The renamed commands, by their usual names in order.</summary>
     public IEnumerable<KeyValuePair<string, string>> Renamed => _names;
 
-    /// <summary>The name of a command there.</summary>
+    /// <summary>The name of a command at the watched instances.</summary>
     public string Of(string command) => _names.Count == 0 ? command : _names.GetValueOrDefault(command, command);
 
-    /// <summary>The same with a command renamed; renamed to itself it has its usual name again.</summary>
+    /// <summary>A copy with one command renamed. Renaming a command to itself restores its usual name.</summary>
     public CommandNames With(string command, string name)
     {
         var changed = new CommandNames();

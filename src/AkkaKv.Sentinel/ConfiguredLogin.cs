@@ -3,14 +3,14 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Sentinel;
 
-/// <summary>What the configuration says now about the login at a master's nodes. A password from SENTINEL SET holds only until the configured one changes.</summary>
+/// <summary>The currently configured login for a master's nodes. A password from SENTINEL SET applies only until the configured one changes.</summary>
 /// <param name="User">Null for the default user.</param>
 /// <param name="Passwords">The configured passwords.</param>
 /// <param name="IsFromFile">Whether they come from a file.</param>
-/// <param name="IsOnlyDefault">The master was added by SENTINEL MONITOR, so a password that was set for it has nothing to do with the configuration.</param>
+/// <param name="IsOnlyDefault">The master was added by SENTINEL MONITOR, so a password that was set for it is independent of the configuration.</param>
 public sealed record ConfiguredLogin(string? User, SecretPair Passwords, bool IsFromFile, bool IsOnlyDefault) : SentinelInput
 {
-    /// <summary>A master's settings with the login that holds.</summary>
+    /// <summary>Returns a master's settings with the effective login.</summary>
     public MasterSettings ApplyTo(MasterSettings master)
     {
         var (mark, usedMark) = (PasswordMark.Of(Passwords.Current), PasswordMark.Of(master.AuthPassword));
@@ -18,7 +18,7 @@ public sealed record ConfiguredLogin(string? User, SecretPair Passwords, bool Is
         if (wasSetByCommand && (IsOnlyDefault || !Passwords.IsSet || mark == master.ConfiguredPasswordMark))
             return master;
 
-        // The state of an earlier release does not tell which of the two is newer.
+        // State written by an earlier release does not show which of the two passwords is newer.
         if (wasSetByCommand && master is { ConfiguredPasswordMark: null, AuthPassword: not null } && !IsFromFile)
             return master with { FallbackPassword = Passwords.Current };
         return master with

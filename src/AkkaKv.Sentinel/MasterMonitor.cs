@@ -7,17 +7,13 @@ namespace AkkaKv.Sentinel;
 /// Everything one sentinel does about one master, as a state machine without sockets, threads or clock. Feed it inputs with
 /// <see cref="Step"/>, perform the effects in order, and call again at <see cref="NextDeadline"/> at the latest.
 /// </summary>
-/// <remarks>
-/// A step is complete, unless it only notes a sign of life before the next deadline: links are maintained, down detection runs, then (unless in TILT) opinions are counted, the failover
-/// advances as far as it can, and wrong roles are corrected; last, peers are told if anything they should know changed. Epochs are kept
-/// per master, not per sentinel as in Redis: elections of different masters do not disturb each other.
-/// </remarks>
+/// <remarks>Each step does everything, unless it only records a sign of life before the next deadline: it maintains the links and runs down detection; unless in TILT, it counts the peers' down reports, advances the failover and corrects wrong roles; finally it sends any changes to the peers. Epochs are per master, not per sentinel as in Redis, so elections for different masters do not interfere.</remarks>
 public sealed class MasterMonitor
 {
     private const long IdleStepMs = 1_000;
     private const long BusyStepMs = 25;
 
-    /// <summary>So long after a master's death much may happen by time alone; later only what is heard of brings something new.</summary>
+    /// <summary>For this long after a master goes down the monitor steps frequently, because timers drive the failover. Later only new inputs change anything.</summary>
     private const long BusyAfterDeathMs = 10_000;
 
     private readonly SteadyClock _clock;
@@ -39,10 +35,10 @@ public sealed class MasterMonitor
 
     /// <summary>Begins to watch; the first <see cref="Step"/> opens the links.</summary>
     /// <param name="identity">This sentinel.</param>
-    /// <param name="settings">The declared settings; run-time settings in <paramref name="restored"/> take their place.</param>
+    /// <param name="settings">The configured settings; run-time settings in <paramref name="restored"/> override them.</param>
     /// <param name="timings">Periods and timeouts.</param>
-    /// <param name="voters">Who may vote; null: whoever watches the same master, as in Redis.</param>
-    /// <param name="restored">What was persisted before; null when nothing is remembered.</param>
+    /// <param name="voters">The configured voters; null: all sentinels that watch the same master, as in Redis.</param>
+    /// <param name="restored">The persisted state; null if there is none.</param>
     /// <param name="now">Monotonic milliseconds.</param>
     /// <param name="seed">Seed of the small jitters; the same seed and inputs give the same effects.</param>
     public MasterMonitor(
@@ -78,7 +74,7 @@ public sealed class MasterMonitor
     /// <summary>The master's name.</summary>
     public string Name => State.Settings.Name;
 
-    /// <summary>The beacons of the sentinel's machine; null: it witnesses no master's exit itself.</summary>
+    /// <summary>The beacons of the sentinel's machine; null: it cannot observe a master's exit itself.</summary>
     public IBeacons? Beacons
     {
         get => State.Beacons;
@@ -88,13 +84,13 @@ public sealed class MasterMonitor
     /// <summary>The settings in force.</summary>
     public MasterSettings Settings => State.Settings;
 
-    /// <summary>Where clients are sent.</summary>
+    /// <summary>The master address that clients are given.</summary>
     public HostPort CurrentAddress => State.CurrentAddress;
 
     /// <summary>The state of the failover that this sentinel runs.</summary>
     public FailoverState FailoverState => Failover.State;
 
-    /// <summary>Silence beyond this is down, in milliseconds: down-after-milliseconds, or more where answers are usually late.</summary>
+    /// <summary>The silence after which an instance is down, in milliseconds: down-after-milliseconds, or more if replies are usually late.</summary>
     public long SilenceMaxMs => State.Patience.LimitMs;
 
     /// <summary>The epoch of the configuration in force.</summary>
@@ -103,7 +99,7 @@ public sealed class MasterMonitor
     /// <summary>The newest epoch seen.</summary>
     public long CurrentEpoch => State.CurrentEpoch;
 
-    /// <summary>When <see cref="Step"/> must be called again at the latest; being much later than that is TILT.</summary>
+    /// <summary>When <see cref="Step"/> must be called again at the latest. A much later call triggers TILT.</summary>
     public long NextDeadline { get; private set; }
 
     internal MonitorState State { get; }
@@ -114,7 +110,7 @@ public sealed class MasterMonitor
 
     /// <summary>Takes in one input and advances everything to <paramref name="now"/>.</summary>
     /// <param name="now">Monotonic milliseconds; not smaller than before, or it is TILT.</param>
-    /// <param name="input">What happened; <see cref="TimePassed"/> for nothing.</param>
+    /// <param name="input">The input; <see cref="TimePassed"/> if there is none.</param>
     /// <param name="outbox">Effects are appended.</param>
     public void Step(long now, SentinelInput input, SentinelOutbox outbox)
     {
@@ -131,7 +127,7 @@ public sealed class MasterMonitor
         }
         _tilt.Observe(_clock);
         State.Patience.Pass();
-        // What holds this process up holds up others of the machine.
+        // A stall of this process suggests that other processes on the machine are delayed too.
         if (!State.InTilt)
             State.Patience.Note(_clock.StoodStillMs);
         var isRoutine = now < NextDeadline && IsSignOfLifeOnly(input);
@@ -147,18 +143,18 @@ public sealed class MasterMonitor
     /// The RESP form of a vote request: votes if it still can. The reply must not be sent before the effects appended here, a
     /// <see cref="Persist"/> among them, are performed.
     /// </summary>
-    /// <returns>The vote that stands: whom, and in which epoch.</returns>
+    /// <returns>The current vote: the candidate and the epoch.</returns>
     public (string Leader, long LeaderEpoch) Vote(long now, string candidate, long epoch, SentinelOutbox outbox)
     {
         Step(now, TimePassed.Instance, outbox);
-        // Who is not known here may know this sentinel.
+        // With discovered voters, a candidate that is unknown here may still count this sentinel as a voter.
         if (State.Voters.AreFound || State.Voters.Includes(candidate))
             _desk.Vote(candidate, epoch);
         Step(now, TimePassed.Instance, outbox);
         return (State.Leader, State.LeaderEpoch);
     }
 
-    /// <summary>Whether an input can only put deadlines off: a PONG or a repeated hello while all are up. Most inputs at rest are such.</summary>
+    /// <summary>Whether an input can only postpone deadlines: a PONG or a repeated hello while everything is up. Most inputs of an idle cluster are of this kind.</summary>
     private bool IsSignOfLifeOnly(SentinelInput input) => !Failover.IsRunning && State.IsAllUp && input switch
     {
         ReplyArrived { Tag: CommandTag.Ping, Text: "PONG" } => true,
@@ -239,7 +235,7 @@ public sealed class MasterMonitor
                 break;
             case FailoverRequested requested when !Failover.IsRunning && MayVote:
                 State.Outbox.Add(new WriteLog(EventLevel.Warning, $"Executing user requested FAILOVER of '{Name}'"));
-                // With a quorum a replica that lacks something could not lead: the master waits for it.
+                // With a quorum, a lagging replica could not lead, so use a coordinated handover in which the master waits for it.
                 Failover.Start(manual: true, requested.IsCoordinated || (QuorumChoice.IsNeeded(State) && !State.Master.IsDown));
                 break;
             case FailoverRequested:
@@ -253,7 +249,7 @@ public sealed class MasterMonitor
             case ReplicaDismissed dismissed:
                 Forget(dismissed.Address, dismissed.IsElsewhere);
 
-                // Where it belongs it tells the others itself.
+                // A replica that has moved to another shard tells the other sentinels itself.
                 if (!dismissed.IsElsewhere)
                     State.Outbox.Add(new TellPeers(new ReplicaForgotten(Name, State.Identity.Id, dismissed.Address)));
                 break;
@@ -313,7 +309,7 @@ public sealed class MasterMonitor
 
     private void Act()
     {
-        // Once a replica is promoted the peers watch that one and agree about the old master no longer.
+        // Once a replica is promoted, the peers watch it and stop reporting the old master down.
         if (State.NewMaster is null)
             _objective.Check();
         // At the end of a failover the new master is judged in the same step, hence the second round.
@@ -361,7 +357,7 @@ public sealed class MasterMonitor
         var isFailingOver = Failover.IsRunning || State.Master.IsObjectivelyDown;
         return instance switch
         {
-            // It reports each change by itself. Only the sentinel that chooses among the replicas needs an answer to a question of its own.
+            // The replica pushes each change itself. Only the sentinel that chooses among the replicas needs a fresh INFO.
             WatchedReplica { TellsItsState: true, CameBack: false } when !Failover.IsRunning => timings.InfoPeriodMs,
             WatchedReplica when isFailingOver => timings.UrgentInfoPeriodMs,
             WatchedReplica { CameBack: true } => timings.UrgentInfoPeriodMs,
@@ -386,7 +382,7 @@ public sealed class MasterMonitor
         next = Math.Min(next, _redisSentinels.NextDeadline);
         next = Math.Min(next, _tilt.NextDeadline);
         next = Math.Min(next, Failover.IsRunning ? Failover.NextDeadline() : _schedule.NextDeadline);
-        // Never in the past: a host that obeys must not be sent into a loop.
+        // Never return a past deadline, which would make the host spin.
         return Math.Max(next, State.Now + 1);
     }
 
@@ -407,7 +403,7 @@ public sealed class MasterMonitor
         State.Outbox.Add(new SummaryChanged(summary));
     }
 
-    /// <summary>The addresses of the instances beside the master that are as asked for: the set of the last time, if these are still the ones, because this is asked at every step.</summary>
+    /// <summary>The addresses of the non-master instances that match the predicate. Returns the previous set if it is unchanged, because this runs at every step.</summary>
     private AddressSet Same(AddressSet? last, Predicate<WatchedInstance> isOne)
     {
         last ??= AddressSet.Empty;
@@ -430,12 +426,12 @@ public sealed class MasterMonitor
     private WatchedInstance? FindInstance(int link) =>
         link == 0 ? null : State.Instances.FirstOrDefault(instance => instance.Link.Number == link);
 
-    /// <summary>SENTINEL RESET: forgets everybody but the master, and asks anew. Epochs and the vote stay.</summary>
+    /// <summary>SENTINEL RESET: forgets all replicas and sentinels, and rediscovers them. Epochs and the vote are kept.</summary>
     private void Reset()
     {
         var promoted = State.NewMaster?.Address;
         Failover.Abandon("reset");
-        // Its epoch is in force, here and at the others.
+        // The promoted replica's epoch is already in force, here and at the peers, so complete the switch.
         if (promoted is { } address)
             _configuration.SwitchTo(address);
         _schedule.Reset();
@@ -449,7 +445,7 @@ public sealed class MasterMonitor
         State.Persist();
     }
 
-    /// <summary>SENTINEL FORGET: a replica that is dead here too is remembered no longer; a live one would only be met again, unless it has gone over to another shard.</summary>
+    /// <summary>SENTINEL FORGET: removes a replica that this sentinel also sees down, or that has moved to another shard. Any other would only be rediscovered.</summary>
     private void Forget(HostPort address, bool isElsewhere)
     {
         if (State.FindReplica(address) is not { } replica || (!replica.IsDown && !isElsewhere) || replica == Failover.Promoted)
@@ -480,12 +476,12 @@ public sealed class MasterMonitor
         State.LeaderEpoch = restored.LeaderEpoch;
         State.MasterEpoch = restored.MasterEpoch;
         State.PromisedElsewhereSince = restored.HasPromisedElsewhere ? State.Now : null;
-        // Nothing was decided in config epoch 0: then the declaration, which may have been edited since, is what counts.
+        // No failover has happened in config epoch 0, so the configured address applies; it may have been edited since.
         if (restored.ConfigEpoch > 0 && restored.Address != State.Master.Address)
             State.Master = new WatchedMaster(State, restored.Address);
         State.Master.IsConfirmed = restored.IsConfirmed;
         HostPort[] known = [restored.Address, .. restored.Replicas];
-        // A declaration that names none of them is about another cluster now, whose master these must not be made to follow.
+        // If the configured master is none of the known nodes, it belongs to another cluster, and they must not be made to follow it.
         foreach (var address in known.Contains(State.Master.Address) ? known : [])
         {
             if (address != State.Master.Address && State.FindReplica(address) is null)

@@ -3,10 +3,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Sentinel;
 
-/// <summary>
-/// The blackboard that the parts of one <see cref="MasterMonitor"/> share: who is watched, what was decided, and the time and the
-/// outbox of the present step. It holds facts and the smallest helpers over them; rules are in the parts.
-/// </summary>
+/// <summary>The state that the parts of one <see cref="MasterMonitor"/> share: the watched instances, epochs and votes, and the time and outbox of the current step. It has only data and small helpers; the rules are in the parts.</summary>
 internal sealed class MonitorState
 {
     private const int TimelinesMax = 32;
@@ -51,15 +48,15 @@ internal sealed class MonitorState
 
     public SentinelOutbox Outbox { get; set; }
 
-    /// <summary>How long a silence is borne here.</summary>
+    /// <summary>The adaptive down timeout.</summary>
     public Patience Patience { get; }
 
     public WatchedMaster Master { get; set; }
 
-    /// <summary>In the order they were met.</summary>
+    /// <summary>The known replicas, in order of discovery.</summary>
     public List<WatchedReplica> Replicas { get; } = [];
 
-    /// <summary>In the order they were met.</summary>
+    /// <summary>The known sentinels, in order of discovery.</summary>
     public List<PeerSentinel> Peers { get; } = [];
 
     public long CurrentEpoch { get; set; }
@@ -70,16 +67,16 @@ internal sealed class MonitorState
 
     public long ConfigEpoch { get; set; }
 
-    /// <summary>It began without a memory, and may have voted in epochs that it does not know of.</summary>
+    /// <summary>This sentinel started without state, and may have voted in epochs that it does not remember.</summary>
     public bool MayHaveForgotten { get; set; }
 
-    /// <summary>The node that has this sentinel's lease, or can have it from before a restart, under the address at which it is watched.</summary>
+    /// <summary>The watched address of the node that holds this sentinel's lease grant, or may hold one from before a restart.</summary>
     public HostPort? LeaseHolder { get; set; }
 
-    /// <summary>Another node can have a lease from before a restart, and nobody knows which.</summary>
+    /// <summary>An unknown node may hold a lease grant from before a restart.</summary>
     public bool HasUnknownLeaseHolder { get; set; }
 
-    /// <summary>Since when the disk says that another node than the master has a lease; null when it does not.</summary>
+    /// <summary>Since when the persisted state says that a node other than the master has a lease; null if it does not.</summary>
     public long? PromisedElsewhereSince { get; set; }
 
     /// <summary>Which master had the last epoch of a quorum.</summary>
@@ -95,19 +92,19 @@ internal sealed class MonitorState
     /// <summary>The votes a leader needs: a majority of the voters, and at least the quorum.</summary>
     public int NeededVotes => Math.Max(Settings.Quorum, Voters.Majority);
 
-    /// <summary>Between two hellos when nothing changes: short enough that a silent peer is noticed within down-after.</summary>
+    /// <summary>The interval between hellos when nothing changes: short enough that a silent peer is noticed within down-after.</summary>
     public long HelloPeriodMs => Math.Clamp(Settings.DownAfterMs / 4, 20, Timings.PublishPeriodMs);
 
-    /// <summary>Between two PINGs to an instance.</summary>
+    /// <summary>The interval between PINGs to an instance.</summary>
     public long PingPeriodMs => Math.Clamp(Settings.DownAfterMs / 5, 10, Timings.PingPeriodMs);
 
-    /// <summary>See <see cref="Beat"/>. By the host's clock, which all monitors have in common.</summary>
+    /// <summary>The next <see cref="Beat"/>, aligned to the host's clock, which all monitors share.</summary>
     public long NextBeat(long last, long periodMs) => Beat.After(last - AheadOfHostMs, periodMs) + AheadOfHostMs;
 
-    /// <summary>The replica that an own failover has made the master already, before the configuration is switched.</summary>
+    /// <summary>The replica that this sentinel's failover has promoted, until the configuration is switched.</summary>
     public WatchedReplica? NewMaster { get; set; }
 
-    /// <summary>Where clients are sent.</summary>
+    /// <summary>The master address that clients are given.</summary>
     public HostPort CurrentAddress => NewMaster?.Address ?? Master.Address;
 
     /// <summary>The master and its replicas. The array is kept while they stay the same, because every step walks it several times.</summary>
@@ -128,7 +125,7 @@ internal sealed class MonitorState
     /// <summary>Host names, each with the address at which an instance was last reached by it.</summary>
     public Dictionary<string, string> ReachedHosts { get; } = new(StringComparer.OrdinalIgnoreCase);
 
-    /// <summary>What clients are told of an instance's address. Only they: among sentinels and nodes an instance keeps the name by which it is known.</summary>
+    /// <summary>An instance's address as reported to clients. Sentinels and nodes keep using the name by which they know the instance.</summary>
     public HostPort Shown(HostPort address) =>
         Identity.TellsAddresses && ReachedHosts.TryGetValue(address.Host, out var reached) ? address with { Host = reached } : address;
 
@@ -152,16 +149,16 @@ internal sealed class MonitorState
     /// <summary>The last failovers that this sentinel ran, oldest first, for SENTINEL TIMELINE.</summary>
     public List<FailoverTimeline> Timelines { get; } = [];
 
-    /// <summary>An event about this master; the notification-script hears of those that Redis counts as warnings.</summary>
+    /// <summary>Publishes an event about this master. As in Redis, warnings also run the notification-script.</summary>
     public void Event(EventLevel level, string channel, string message)
     {
         Outbox.Add(new PublishEvent(level, channel, message));
-        // TILT is about the sentinel and not about a master; Redis's scripts do not hear of it either.
+        // TILT concerns the sentinel and not a master; Redis runs no script for it either.
         if (level == EventLevel.Warning && Settings.NotificationScript is { } script && channel is not ("+tilt" or "-tilt"))
             Outbox.Add(new RunScript([script, channel, message]));
     }
 
-    /// <summary>Tells the client-reconfig-script that the master is elsewhere.</summary>
+    /// <summary>Runs the client-reconfig-script for a change of master.</summary>
     /// <param name="isLeader">Whether this sentinel leads the failover, or heard of it.</param>
     /// <param name="from">The old master.</param>
     /// <param name="to">The new one.</param>
@@ -175,7 +172,7 @@ internal sealed class MonitorState
             [script, Settings.Name, isLeader ? "leader" : "observer", "start", from.Host, Text(from.Port), to.Host, Text(to.Port)]));
     }
 
-    /// <summary>A failover ended: to the host, and into this monitor's own memory.</summary>
+    /// <summary>Records a finished failover, in this monitor's history and with the host.</summary>
     public void Record(FailoverTimeline timeline)
     {
         if (Timelines.Count == TimelinesMax)
@@ -184,7 +181,7 @@ internal sealed class MonitorState
         Outbox.Add(new RecordTimeline(timeline));
     }
 
-    /// <summary>Tells gateways and nodes where the master is, once per configuration.</summary>
+    /// <summary>Announces the master to routers and data nodes, once per configuration.</summary>
     public void Announce(HostPort address)
     {
         var announcement = new AnnounceMaster(Settings.Name, address, ConfigEpoch);
@@ -201,7 +198,7 @@ internal sealed class MonitorState
         Outbox.Add(new Persist(state));
     }
 
-    /// <summary>What is to be remembered. From the promotion on the promoted replica is the master, whatever happens to this process.</summary>
+    /// <summary>The state to persist. After a promotion it names the promoted replica as master, in case this process crashes.</summary>
     public MasterState Snapshot() => new(
         Settings.Name,
         CurrentAddress,

@@ -4,19 +4,19 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Sentinel;
 
-/// <summary>Who this sentinel is: its id (40 hexadecimal digits in production) and the address its RESP port is reached by.</summary>
+/// <summary>This sentinel's id (40 hexadecimal digits in production) and the address of its RESP port.</summary>
 public sealed record SentinelIdentity(string Id, HostPort Address)
 {
-    /// <summary>Whether it tells clients addresses where it knows instances by host names.</summary>
+    /// <summary>Whether clients are given IP addresses for instances that are known by host name.</summary>
     public bool TellsAddresses { get; init; }
 
-    /// <summary>How it logs in at Redis Sentinels that ask for it.</summary>
+    /// <summary>The login for Redis Sentinels that require one.</summary>
     public Credentials Credentials { get; init; } = new("", SecretPair.None);
 
-    /// <summary>The name under which a connection of its own shows in CLIENT LIST, as Redis's: the first eight digits of the id, then what it is for.</summary>
+    /// <summary>The CLIENT LIST name of one of this sentinel's connections, as in Redis: the first eight digits of the id, then the purpose.</summary>
     public string ConnectionName(string purpose) => $"sentinel-{Id[..Math.Min(8, Id.Length)]}-{purpose}";
 
-    /// <summary>What it says about its cluster; see <see cref="ClusterIds"/>.</summary>
+    /// <summary>The sentinel's cluster id; see <see cref="ClusterIds"/>.</summary>
     public string ClusterId { get; init; } = "";
 
     /// <summary>
@@ -24,7 +24,7 @@ public sealed record SentinelIdentity(string Id, HostPort Address)
     /// </summary>
     public string OrderConnectionName => ConnectionName(ClusterId.Length > 0 ? $"{ClusterId}-cmd" : "cmd");
 
-    /// <summary>What the sentinel behind a connection of this name says about its cluster; null: the connection is not a sentinel's.</summary>
+    /// <summary>The cluster id in a sentinel's connection name; null if the connection is not a sentinel's.</summary>
     public static string? ClusterIdOf(string connectionName) => connectionName.Split('-') switch
     {
         ["sentinel", _, "cmd"] => "",

@@ -1,18 +1,15 @@
 namespace AkkaKv.Sentinel;
 
-/// <summary>
-/// Every timeout and period of the sentinel in one place, in milliseconds. Where Redis Sentinel has the same period it has the same name
-/// in SENTINEL DEBUG; the defaults differ only where ours is driven by events and Redis's polls.
-/// </summary>
+/// <summary>All timeouts and periods of the sentinel, in milliseconds. Those that Redis Sentinel also has use its names in SENTINEL DEBUG; the defaults differ only where we use events and Redis polls.</summary>
 public sealed record SentinelTimings
 {
-    /// <summary>Between two INFO requests to an instance of which nothing special is known.</summary>
+    /// <summary>The normal interval between INFO requests to an instance.</summary>
     public long InfoPeriodMs { get; init; } = 10_000;
 
-    /// <summary>Between two messages by which a node of the cluster tells its state unasked; when something changes it does at once.</summary>
+    /// <summary>The interval at which a data node pushes its status. Changes are pushed at once.</summary>
     public long StatusPeriodMs { get; init; } = 1_000;
 
-    /// <summary>Between two INFO requests while a failover or a broken replication link makes the answer interesting.</summary>
+    /// <summary>The interval between INFO requests during a failover, or while a replica's state is in doubt.</summary>
     public long UrgentInfoPeriodMs { get; init; } = 100;
 
     /// <summary>Longest time between two PINGs; a short down-after-milliseconds shortens it to a fifth of that.</summary>
@@ -45,7 +42,7 @@ public sealed record SentinelTimings
     /// <summary>Longest pause between two connection attempts.</summary>
     public long ReconnectPauseMaxMs { get; init; } = 1_000;
 
-    /// <summary>Where answers are usually late, silence is borne for longer than down-after-milliseconds, up to this.</summary>
+    /// <summary>Upper limit of the adaptive down timeout, which exceeds down-after-milliseconds while replies are usually late.</summary>
     public long PatienceMaxMs { get; init; } = 10_000;
 
     /// <summary>How long after its own start a sentinel waits for the master's first answer, before it has it replaced.</summary>
@@ -63,10 +60,10 @@ public sealed record SentinelTimings
     /// <summary>Longest pause before a lost election is repeated.</summary>
     public long ElectionBackOffMaxMs { get; init; } = 500;
 
-    /// <summary>Between two requests for the same vote.</summary>
+    /// <summary>The interval at which a vote request is repeated.</summary>
     public long VoteRequestPeriodMs { get; init; } = 100;
 
-    /// <summary>Longest pause, in multiples of failover-timeout, between two failovers that come to nothing while nothing changes; Redis waits that long after the first one.</summary>
+    /// <summary>Longest pause between failed failovers while nothing changes, in multiples of failover-timeout. Redis waits that long after the first failure.</summary>
     public long FutilePauseFactor { get; init; } = 2;
 
     /// <summary>How long a master whose script was killed is given to answer, before it is replaced.</summary>
@@ -78,34 +75,34 @@ public sealed record SentinelTimings
     /// <summary>How long the chosen replica may take to become a master.</summary>
     public long PromotionTimeoutMs { get; init; } = 5_000;
 
-    /// <summary>Between telling the routers of a coordinated failover and beginning it: what they had sent is answered meanwhile.</summary>
+    /// <summary>The delay between announcing a handover to the routers and starting it, so that their requests in flight are answered.</summary>
     public long HandoverNoticeMs { get; init; } = 10;
 
-    /// <summary>How long a master holds back writes for the replica that is to take over, before it goes on itself.</summary>
+    /// <summary>How long a master pauses writes for its successor to catch up, before it cancels the handover.</summary>
     public long HandoverPauseMaxMs { get; init; } = 1_000;
 
-    /// <summary>Between two looks whether the replica has taken over, where it does not tell by itself.</summary>
+    /// <summary>The polling interval during a handover, for replicas that do not push their status.</summary>
     public long HandoverLookMs { get; init; } = 10;
 
-    /// <summary>How long a replica may still take over after the master that gives it its role has ended: the request may be on its way.</summary>
+    /// <summary>How long a replica may still take over after the old master has exited, because the takeover request may be in transit.</summary>
     public long HandoverGraceMs { get; init; } = 250;
 
     /// <summary>Pause after a failover that found no replica to promote, unless one appears earlier.</summary>
     public long NoReplicaPauseMs { get; init; } = 10_000;
 
-    /// <summary>Shortest lease of a master. In between it is four fifths of down-after-milliseconds, so that no failover waits for its end.</summary>
+    /// <summary>Shortest lease of a master. Within the limits, a lease is four fifths of down-after-milliseconds, so that no failover waits for it to expire.</summary>
     public long LeaseMinMs { get; init; } = 250;
 
     /// <summary>Longest lease of a master.</summary>
     public long LeaseMaxMs { get; init; } = 5_000;
 
-    /// <summary>After this time of listening every sentinel that watches the same master has greeted; a Redis Sentinel does every two seconds.</summary>
+    /// <summary>The time within which every sentinel that watches the same master has sent a hello. A Redis Sentinel sends one every two seconds.</summary>
     public long FirstGreetingsMs { get; init; } = 2_500;
 
-    /// <summary>How long a sentinel without its memory withholds votes unless it has heard from every voter before.</summary>
+    /// <summary>How long a sentinel that lost its state withholds votes, unless it hears from every voter sooner.</summary>
     public long LostMemoryGraceMs { get; init; } = 10_000;
 
-    /// <summary>How many epochs it skips when it votes without having heard from them all: it may have voted in some that only they know.</summary>
+    /// <summary>How many epochs a sentinel that lost its state skips if it has not heard from every voter. It may have voted in epochs that only they know.</summary>
     public long LostMemoryEpochs { get; init; } = 1_000;
 
     /// <summary>Longest run of a user's script.</summary>

@@ -8,16 +8,13 @@ using AkkaKv.Node.Cluster;
 
 namespace AkkaKv.Actors.Cluster;
 
-/// <summary>
-/// Says in the log why another node cannot be reached, once for each reason and not for each attempt: a node that is down is tried
-/// several times a second. That one of the two refuses the other is said again every minute, because it stays so until somebody mends it.
-/// </summary>
+/// <summary>Logs why another node cannot be reached, once per reason rather than per attempt: a node that is down is retried several times a second. A refused handshake is logged again every minute, because it persists until an operator fixes it.</summary>
 internal sealed class AssociationReports : HandlerActor
 {
     private readonly ILoggingAdapter _log = Context.GetActorLog();
     private readonly Dictionary<Address, (string Reason, long At)> _reported = [];
 
-    /// <summary>Creates it.</summary>
+    /// <summary>Creates the actor.</summary>
     public AssociationReports()
     {
         Receive<AssociationErrorEvent>(OnError);

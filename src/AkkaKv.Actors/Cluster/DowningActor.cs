@@ -8,10 +8,7 @@ using AkkaKv.Node.Cluster;
 namespace AkkaKv.Actors.Cluster;
 
 /// <summary><c>/user/downing</c>: shows the membership to the <see cref="DowningPolicy"/>. At Akka's leader, of which each side of a partition has one, it downs the members that the policy names.</summary>
-/// <remarks>
-/// The gossip that calls a member unreachable gets to that member only if it is alive and some link to it works. Akka does not always carry that fact to a leader that has no link to the member
-/// itself, so every node that knows it tells the leaders.
-/// </remarks>
+/// <remarks>Gossip that marks a member unreachable reaches that member only if it is alive and some link to it works. Akka does not always pass this proof of life to a leader without its own link to the member, so every node that has the proof reports it to the leaders.</remarks>
 internal sealed class DowningActor : HandlerActor
 {
     private const long LookIntervalMs = 500;
@@ -27,7 +24,7 @@ internal sealed class DowningActor : HandlerActor
     private volatile bool _sawUnreachable;
     private ICancelable? _looking;
 
-    /// <summary>Creates it.</summary>
+    /// <summary>Creates the actor.</summary>
     public DowningActor()
     {
         Receive<Look>(_ => OnLook());
@@ -39,7 +36,7 @@ internal sealed class DowningActor : HandlerActor
     {
         var (self, interval) = (Self, TimeSpan.FromMilliseconds(LookIntervalMs));
 
-        // On the scheduler's thread: while all are reachable the actor is not woken. One more look ends the policy's counts.
+        // Checked on the scheduler's thread, so the actor is not woken while all members are reachable. One extra check resets the policy's timers.
         _looking = Context.System.Scheduler.Advanced.ScheduleRepeatedlyCancelable(interval, interval, () =>
         {
             if (_sawUnreachable || _cluster.State.Unreachable.Count > 0)
@@ -52,7 +49,7 @@ internal sealed class DowningActor : HandlerActor
 
     private void OnLook()
     {
-        // While this process stood still it could hear nobody, so that time does not count.
+        // Time in which this process was paused does not count: it could not receive messages.
         var now = Environment.TickCount64;
         var elapsedMs = Math.Min(now - _lookedAt, 2 * LookIntervalMs);
         _lookedAt = now;
@@ -63,7 +60,7 @@ internal sealed class DowningActor : HandlerActor
         _sawUnreachable = state.Unreachable.Count > 0;
         ReportReached(state);
 
-        // Only leaders get the reports, so a new leader begins to count anew.
+        // Only leaders get the reports, so a new leader restarts the timers.
         var decides = state.Unreachable.Count > 0 && _cluster.SelfAddress.Equals(state.Leader);
         foreach (var address in _policy.Look(decides ? Describe(state) : [], elapsedMs))
         {
@@ -78,7 +75,7 @@ internal sealed class DowningActor : HandlerActor
             _reportedAt[uid] = Environment.TickCount64;
     }
 
-    /// <summary>The leader is the first reachable member, and every member is reachable in its own view: all before the leader take themselves for it, too.</summary>
+    /// <summary>The leader is the first reachable member, and every member is reachable in its own view. So all members before the leader also consider themselves the leader.</summary>
     private void ReportReached(ClusterEvent.CurrentClusterState state)
     {
         List<int> uids = [.. state.Unreachable.Where(member => HasSeenGossip(member, state)).Select(member => member.UniqueAddress.Uid)];

@@ -3,17 +3,14 @@ using Akka.Cluster;
 
 namespace AkkaKv.Actors.Cluster;
 
-/// <summary>
-/// Akka.Cluster gossips at one rate, which must be high for a node to join quickly. This skips most of those ticks while there is nothing to tell: every member is up, reachable, and
-/// has seen this node's state. A node with news is not in that state, so news spread as fast as ever. Used on the scheduler's thread.
-/// </summary>
+/// <summary>Skips most gossip ticks while the cluster is stable: every member is up, reachable, and has seen this node's state. Akka.Cluster gossips at a fixed rate, which must be high for nodes to join quickly. Changes still spread at the full rate. Used on the scheduler's thread.</summary>
 internal sealed class GossipPace(Akka.Cluster.Cluster cluster)
 {
     private ClusterEvent.CurrentClusterState? _judged;
     private bool _isSettled;
     private Address[] _addresses = [];
 
-    /// <summary>Whether a periodic timer has nothing to do now. The one that marks members unreachable has none while the failure detector misses nobody. Heartbeats always leave.</summary>
+    /// <summary>Whether a periodic timer has no work now. The timer that marks members unreachable is idle while the failure detector suspects no member. Heartbeats are never skipped.</summary>
     public bool IsIdle(ICanTell receiver, TimeSpan interval)
     {
         var settings = cluster.Settings;

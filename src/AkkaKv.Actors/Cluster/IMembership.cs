@@ -3,7 +3,7 @@ using AkkaKv.Node.Cluster;
 
 namespace AkkaKv.Actors.Cluster;
 
-/// <summary>Everything that a node's actors know of Akka.Cluster and Akka.Remote. Each actor system has one; the simulator replaces it.</summary>
+/// <summary>The interface of a node's actors to Akka.Cluster and Akka.Remote. Each actor system has one; the simulator replaces it.</summary>
 internal interface IMembership
 {
     /// <summary>This node's address, as the other nodes see it.</summary>
@@ -23,11 +23,11 @@ internal interface IMembership
     /// <param name="actorName">The actor's name.</param>
     ICanTell At(Address address, string actorName);
 
-    /// <summary>The sender of a message. Answers keep their order with the other messages to its node.</summary>
+    /// <summary>The reply target for a message's sender. Replies stay in order with other messages to its node.</summary>
     ICanTell At(IActorRef sender) => sender;
 }
 
-/// <summary>A member of the cluster. As a message it says that the member has this status now.</summary>
+/// <summary>A member of the cluster. As a message, it reports the member's current status.</summary>
 /// <param name="Address">Its address.</param>
 /// <param name="Uid">Distinguishes the actor systems that have had this address.</param>
 /// <param name="Roles">Its <see cref="RoleNames"/>, in ordinal order.</param>

@@ -5,7 +5,7 @@ namespace AkkaKv.Actors.Cluster;
 /// <summary>Finds the <see cref="IMembership"/> of an actor system.</summary>
 internal static class MembershipExtension
 {
-    /// <summary>The one given to <see cref="UseMembership"/>, or else that of Akka.Cluster.</summary>
+    /// <summary>The membership set by <see cref="UseMembership"/>, or else Akka.Cluster's.</summary>
     public static IMembership GetMembership(this IActorContext context) =>
         context.System.TryGetExtension<Holder>(out var holder) ? holder.Membership : new AkkaMembership((ExtendedActorSystem)context.System);
 

@@ -40,7 +40,7 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
     private const string MapRecalledManifest = "slot-map-recalled/1";
     private const string SettingsManifest = "settings-told/1";
 
-    /// <summary>The longest text of a view; that of a sentinel with a hundred masters is a twentieth of it.</summary>
+    /// <summary>Maximum length of a sentinel's view in bytes. A sentinel with a hundred masters needs a twentieth of it.</summary>
     private const int ViewLengthMax = 4 * 1024 * 1024;
 
     /// <summary>The most roles an announcement may carry.</summary>
@@ -283,7 +283,7 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
         };
     }
 
-    /// <summary>What was added to a layout stands at its end: nodes of earlier versions neither write nor read it.</summary>
+    /// <summary>New fields are appended to a layout, so nodes of earlier versions neither write nor read them.</summary>
     private static bool HasMore(BinaryReader reader) => reader.BaseStream.Position < reader.BaseStream.Length;
 
     private static void WriteMemory(BinaryWriter writer, NodeAnnouncement announcement)
@@ -317,7 +317,7 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
         }
     }
 
-    /// <summary>The lists grow with what is there: no memory for what is only announced.</summary>
+    /// <summary>The lists grow as items are read, so a false count allocates no memory.</summary>
     private static List<byte[][]> ReadRequests(BinaryReader reader)
     {
         var requests = new List<byte[][]>();
@@ -355,7 +355,7 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
         return new ShardsTold(map, shards) { IsWhole = isWhole, ClusterId = HasMore(reader) ? reader.ReadString() : "" };
     }
 
-    /// <summary>The list grows with what is read: no memory for what is only announced.</summary>
+    /// <summary>The list grows as items are read, so a false count allocates no memory.</summary>
     private static MembersReached ReadMembersReached(BinaryReader reader)
     {
         var uids = new List<int>();
@@ -376,7 +376,7 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
         return new ShareAsked(share with { Weights = HasMore(reader) ? new LoadWeights(reader.ReadDouble(), reader.ReadDouble(), reader.ReadDouble()) : null }, version);
     }
 
-    /// <summary>A view of many masters is longer than a frame of remoting may be, and says much the same of each.</summary>
+    /// <summary>A view of many masters exceeds the remoting frame size, and is repetitive enough to compress well.</summary>
     private static void WriteCompressed(BinaryWriter writer, byte[] bytes)
     {
         writer.Write(bytes.Length);
@@ -424,7 +424,7 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
         writer.Write(bytes);
     }
 
-    /// <summary>As many bytes as there are: no memory for what is only announced.</summary>
+    /// <summary>Checks the length against the remaining bytes, so a false length allocates no memory.</summary>
     private static byte[] ReadBytes(BinaryReader reader)
     {
         var length = reader.ReadInt32();

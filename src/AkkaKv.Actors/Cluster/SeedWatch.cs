@@ -10,20 +10,17 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Actors.Cluster;
 
-/// <summary>
-/// <c>/user/seeds</c>: notices that this node was removed from its cluster, or that there are two clusters. Akka's membership mends neither. So the node asks seed nodes and sentinels whether it is a
-/// member in their view; they answer only if it is not.
-/// </summary>
+/// <summary><c>/user/seeds</c>: detects that this node was removed from its cluster, or that the cluster has split in two. Akka repairs neither. The node asks seed nodes and sentinels whether it is a member in their view; they answer only if it is not.</summary>
 /// <remarks>Where the <see cref="RejoinPolicy"/> says so the node downs itself, and <see cref="LifeCycle.Rejoining"/> joins again.</remarks>
 internal sealed class SeedWatch : HandlerActor, IWithTimers
 {
-    /// <summary>Answers before an operator is told: the other node should have come over by then.</summary>
+    /// <summary>Answers from a second cluster before an error is logged. The other node should have joined this cluster by then.</summary>
     private const int AnswersToTell = 20;
 
     /// <summary>Rounds without an answer after which a node's earlier answers are forgotten.</summary>
     private const int SilentRoundsMax = 3;
 
-    /// <summary>Rounds for which a sentinel that is no member any more is still asked. It is asked for good if it is a seed node.</summary>
+    /// <summary>Rounds for which a sentinel that has left the membership is still queried. A seed node is always queried.</summary>
     private const int FormerSentinelRounds = 3_600;
 
     /// <summary>Rounds for which another node must keep refusing this one before it rejoins.</summary>
@@ -44,15 +41,15 @@ internal sealed class SeedWatch : HandlerActor, IWithTimers
     private bool _isNotingFailing;
     private long _round;
 
-    /// <summary>Creates it.</summary>
+    /// <summary>Creates the actor.</summary>
     /// <param name="settings">The node's settings.</param>
-    /// <param name="formerMembers">Where a seed node notes who else is there.</param>
+    /// <param name="formerMembers">The file in which a seed node records the other members.</param>
     /// <param name="memory">Gets the nodes through which to join again.</param>
     public SeedWatch(NodeSettings settings, FormerMembers? formerMembers, RejoinMemory memory)
     {
         (_formerMembers, _memory) = (formerMembers, memory);
 
-        // Behind them stand the members of former days.
+        // Akka's list has the configured seeds first, then former members.
         _seeds = [.. _cluster.Settings.SeedNodes.Take(settings.Cluster.Seeds.Count)];
         Receive<Ask>(_ => OnAsk());
         Receive<MembershipAsked>(OnMembershipAsked);
@@ -87,7 +84,7 @@ internal sealed class SeedWatch : HandlerActor, IWithTimers
         foreach (var (address, _) in _refusals.Where(refusal => _round - refusal.Value.Round > RefusedRoundsMin).ToList())
             _refusals.Remove(address);
 
-        // Members are asked in turn, which keeps a cluster at rest cheap.
+        // Members are queried round-robin, which keeps an idle cluster cheap.
         var known = _seeds.Union(_sentinelsSeenAt.Keys).Where(address => !address.Equals(_cluster.SelfAddress)).ToList();
         foreach (var address in known.Where((address, index) => index == _round % known.Count || !IsMember(address)).Union(_answers.Keys).Union(_refusals.Keys).Union(_strangers))
             _membership.At(address, Self.Path.Name).Tell(new MembershipAsked(_cluster.SelfUniqueAddress.Uid) { IsStranger = !IsMember(address) }, Self);
@@ -126,7 +123,7 @@ internal sealed class SeedWatch : HandlerActor, IWithTimers
         if (!IsJoined)
             return;
 
-        // This node may be the one that has to act, and may know no other node of that cluster.
+        // Query the sender back: this node may be the one that must rejoin, and may know no other node of that cluster.
         var isMember = IsMember(asker, asked.Uid);
         if (!isMember || asked.IsStranger)
             _strangers.Add(asker);
@@ -200,7 +197,7 @@ internal sealed class SeedWatch : HandlerActor, IWithTimers
 
     private bool IsMember(Address address, int uid) => _cluster.State.Members.Any(member => member.Address.Equals(address) && member.UniqueAddress.Uid == uid && !IsDown(member));
 
-    /// <summary>Akka removes a downed member only while it is unreachable, so one that went on elsewhere can stay in the list.</summary>
+    /// <summary>Akka removes a downed member only while it is unreachable, so a member that has joined another cluster can stay in the list.</summary>
     private static bool IsDown(Member member) => member.Status == MemberStatus.Down;
 
     private static bool IsStaying(Member member) => member.Status is MemberStatus.Joining or MemberStatus.WeaklyUp or MemberStatus.Up;

@@ -4,7 +4,7 @@ using AkkaKv.Node;
 
 namespace AkkaKv.Actors.Composition;
 
-/// <summary>Presents actors and their surroundings to the cores, which do not know Akka.</summary>
+/// <summary>Adapts Akka's actors, logs and actor systems to the interfaces that the cores use.</summary>
 internal static class ActorAdapters
 {
     /// <summary>The machine of an actor system: the one given to <see cref="RunOn"/>, or else the real one.</summary>
@@ -21,7 +21,7 @@ internal static class ActorAdapters
     /// <param name="sender">The sender of all messages; null: none.</param>
     public static IMailbox AsMailbox(this ICanTell actor, IActorRef? sender = null) => new ActorMailbox(actor, sender);
 
-    /// <summary>The same log, for a core.</summary>
+    /// <summary>Wraps an Akka log for use by a core.</summary>
     public static ILog AsLog(this ILoggingAdapter log) => new CoreLog(log);
 
     private sealed record MachineExtension(Machine Machine) : IExtension;

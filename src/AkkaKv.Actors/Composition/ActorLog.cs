@@ -3,7 +3,7 @@ using Akka.Event;
 
 namespace AkkaKv.Actors.Composition;
 
-/// <summary>What an actor writes to the log. Its level is that of the event stream at the moment, so that <c>CONFIG SET loglevel</c> counts at once; Akka's own adapters keep the one of their beginning.</summary>
+/// <summary>An actor's log. It reads the event stream's current level, so <c>CONFIG SET loglevel</c> applies at once; Akka's own adapters keep the level at which they were created.</summary>
 internal sealed class ActorLog(LoggingBus bus, string source, Type type) : LoggingAdapterBase(DefaultLogMessageFormatter.Instance)
 {
     /// <inheritdoc/>
@@ -31,6 +31,6 @@ internal sealed class ActorLog(LoggingBus bus, string source, Type type) : Loggi
 /// <summary>Makes an <see cref="ActorLog"/>.</summary>
 internal static class ActorLogExtensions
 {
-    /// <summary>The log of the actor that this is the context of.</summary>
+    /// <summary>The log of this context's actor.</summary>
     public static ILoggingAdapter GetActorLog(this IActorContext context) => new ActorLog(context.System.EventStream, context.Self.ToString()!, context.Props.Type);
 }

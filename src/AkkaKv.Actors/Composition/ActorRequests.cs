@@ -8,14 +8,14 @@ namespace AkkaKv.Actors.Composition;
 /// <summary>Sends the life cycle's requests to the actors of one actor system, and brings their answers back to its queue.</summary>
 internal sealed class ActorRequests(ActorSystem system, SerialQueue queue)
 {
-    /// <summary>Opening a port takes no time, but getting a processor for it may when many nodes start at once.</summary>
+    /// <summary>Opening a port is fast, but waiting for a processor can take long when many nodes start at once.</summary>
     private static readonly TimeSpan ListenTimeout = TimeSpan.FromMinutes(2);
 
     /// <summary>Sends a request. No answer comes if the actor is gone.</summary>
     public void Send<TAnswer>(IActorRef actor, object request, Action<TAnswer> answered) =>
         actor.Tell(request, new ReplyRef(system, answer => queue.Post(() => answered((TAnswer)answer))));
 
-    /// <summary>Has an actor open its port.</summary>
+    /// <summary>Asks an actor to open its port.</summary>
     /// <param name="actor">The actor.</param>
     /// <param name="section">The path of its settings, for the error message.</param>
     /// <param name="listening">Receives the address at which it listens.</param>

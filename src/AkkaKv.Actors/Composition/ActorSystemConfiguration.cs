@@ -7,7 +7,7 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Actors.Composition;
 
-/// <summary>From a node's settings to the configuration of its actor systems.</summary>
+/// <summary>Builds the configuration of a node's actor systems from its settings.</summary>
 internal static class ActorSystemConfiguration
 {
     /// <summary>The dispatcher of the keyspace actor.</summary>
@@ -19,18 +19,18 @@ internal static class ActorSystemConfiguration
     /// <summary>The dispatcher of a sentinel's actor.</summary>
     public const string SentinelDispatcher = "akkakv.sentinel-dispatcher";
 
-    /// <summary>What every node's actor system is told.</summary>
+    /// <summary>The default configuration of every actor system.</summary>
     internal static Config Defaults => ConfigurationFactory.FromResource("AkkaKv.Actors.Composition.actor-system.conf", typeof(ActorSystemConfiguration).Assembly);
 
-    /// <summary>For the actor system that has no remoting.</summary>
+    /// <summary>The configuration of the local actor system, which has no remoting.</summary>
     /// <param name="settings">The settings.</param>
     /// <param name="akka">The user's own settings of Akka.</param>
     public static Config Local(NodeSettings settings, Config akka) => ConfigurationFactory.ParseString("akka.actor.provider = local").WithFallback(akka).WithFallback(DefaultsOf(settings));
 
-    /// <summary>For the actor system that is a member of the cluster.</summary>
+    /// <summary>The configuration of the actor system that joins the cluster.</summary>
     /// <param name="settings">The settings.</param>
     /// <param name="akka">The user's own settings of Akka.</param>
-    /// <param name="contacts">Nodes that are asked beside the seed nodes.</param>
+    /// <param name="contacts">Nodes to contact in addition to the seed nodes.</param>
     public static Config Clustered(NodeSettings settings, Config akka, IEnumerable<HostPort> contacts)
     {
         var cluster = settings.Cluster;
@@ -44,16 +44,16 @@ internal static class ActorSystemConfiguration
             .AppendLine(CultureInfo.InvariantCulture, $"akka.remote.secure-cookie = {Quote(cluster.Secret.Current)}")
             .AppendLine(CultureInfo.InvariantCulture, $"akka.cluster.roles = [{string.Join(", ", Roles(settings).Select(Quote))}]")
             .AppendLine(CultureInfo.InvariantCulture, $"akka.cluster.seed-nodes = [{string.Join(", ", cluster.Seeds.Concat(contacts.Where(contact => contact != cluster.Reachable)).Distinct().Select(seed => Quote($"{(cluster.Tls ? "akka.ssl.tcp" : "akka.tcp")}://{cluster.Name}@{seed}")))}]");
-        // The first seed node founds a cluster if nobody answers so soon; the others only ask again.
+        // The first seed node starts its own cluster if no seed answers within this timeout. The others only retry, so theirs can be short.
         if (cluster.Seeds is [var first, ..] && first != cluster.Reachable)
             text.AppendLine("akka.cluster.seed-node-timeout = 500ms");
-        // Of these there may be hundreds. While news spread Akka.Cluster gossips faster by itself, and the sentinels always do.
+        // There may be hundreds of such nodes. Akka.Cluster gossips faster by itself while a change spreads, and sentinels always use the fast rate.
         if (settings.HasShards && !settings.Has(RoleSet.Sentinel))
             text.AppendLine("akka.cluster.gossip-interval = 1s");
         return akka.WithFallback(ConfigurationFactory.ParseString(text.ToString()).WithFallback(DefaultsOf(settings)));
     }
 
-    /// <summary>The words for the node's roles.</summary>
+    /// <summary>The names of the node's roles.</summary>
     public static IEnumerable<string> Roles(NodeSettings settings)
     {
         if (settings.Has(RoleSet.Data))

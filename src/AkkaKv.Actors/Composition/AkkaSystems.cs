@@ -60,7 +60,7 @@ public sealed class AkkaSystems(Config akka, ILoggerFactory loggers) : IActorSys
     /// <inheritdoc/>
     public void Terminate(ActorSystem system, Action terminated) => _ = system.Terminate().ContinueWith(_ => terminated(), TaskScheduler.Default);
 
-    /// <summary>Only a seed node could found a second cluster.</summary>
+    /// <summary>Only a seed node could start a second cluster, so only seed nodes record former members.</summary>
     private static FormerMembers? FormerMembersOf(NodeSettings settings) =>
         settings.Cluster.Seeds.Contains(settings.Cluster.Reachable) ? new FormerMembers(SystemDisk.Instance, settings.StateDirectory) : null;
 

@@ -59,9 +59,9 @@ internal sealed class ClusterActors : IClusterParts
     private ActorRequests Requests => new(_system, _context.Queue);
 
     /// <summary>Starts the actors and keeps them running until <see cref="Stop"/>.</summary>
-    /// <param name="localActors">The actors that they work for.</param>
+    /// <param name="localActors">The local actors that the cluster actors serve.</param>
     /// <param name="started">Receives the sentinel's address, if there is one.</param>
-    /// <param name="failed">The sentinel cannot run as configured.</param>
+    /// <param name="failed">Called if the sentinel cannot run as configured.</param>
     public void Start(LocalActors localActors, Action<IPEndPoint?> started, Action<Exception> failed)
     {
         _localActors = localActors;

@@ -6,7 +6,7 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Actors.Composition;
 
-/// <summary>Creates and ends a node's actor systems. It holds all that the simulator does differently with Akka. Callbacks may come on any thread.</summary>
+/// <summary>Creates and terminates a node's actor systems. Everything that the simulator does differently with Akka is behind this interface. Callbacks may come on any thread.</summary>
 public interface IActorSystems
 {
     /// <summary>Creates the actor system that lives as long as the node, and connects it to the log.</summary>
@@ -19,7 +19,7 @@ public interface IActorSystems
     /// <summary>Starts the actors that only serve Akka.Cluster.</summary>
     void StartMembershipActors(ActorSystem cluster, NodeSettings settings, RejoinMemory memory);
 
-    /// <summary>Has code compiled that the node will need in a hurry. Called once its data are loaded.</summary>
+    /// <summary>Precompiles latency-critical code. Called once the node's data is loaded.</summary>
     void WarmUp(ActorSystem local, NodeSettings settings);
 
     /// <summary>Calls back when the actor system has ended for any reason, also if it has ended already.</summary>

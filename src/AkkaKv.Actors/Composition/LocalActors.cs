@@ -3,7 +3,7 @@ using AkkaKv.Node.Durability;
 
 namespace AkkaKv.Actors.Composition;
 
-/// <summary>The parts of a node that outlive its memberships. A role that the node does not have is <see cref="ActorRefs.Nobody"/>.</summary>
+/// <summary>The parts of a node that survive a rejoin. The actor of a role that the node does not have is <see cref="ActorRefs.Nobody"/>.</summary>
 /// <param name="Keyspace">Owns the data.</param>
 /// <param name="Fence">The master's lease; null: the node needs none.</param>
 /// <param name="Router">Forwards clients.</param>

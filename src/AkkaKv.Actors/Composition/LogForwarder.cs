@@ -10,7 +10,7 @@ namespace AkkaKv.Actors.Composition;
 /// <summary>Carries the actor system's log events to the process's log.</summary>
 internal sealed class LogForwarder : HandlerActor
 {
-    /// <summary>Creates it; it must then be subscribed to the log events.</summary>
+    /// <summary>Creates the actor. The caller must subscribe it to the log events.</summary>
     public LogForwarder(ILoggerFactory loggers) => Receive<LogEvent>(e => Forward(loggers, e));
 
     private static void Forward(ILoggerFactory loggers, LogEvent e)
@@ -29,14 +29,11 @@ internal sealed class LogForwarder : HandlerActor
             logger.Log(level, e.Cause, "{Message}", e.Message);
     }
 
-    /// <summary>How membership gets to its decisions, and the steps of a shutdown, are for who looks for something. What comes of them our own actors say.</summary>
+    /// <summary>Akka's own lines about membership decisions and shutdown steps are only for debugging. Our actors log the outcomes.</summary>
     private static bool IsOfAkkaItself(LogEvent e) =>
         e is not Error && e.LogClass.Assembly != typeof(LogForwarder).Assembly && e.LogClass.Namespace?.StartsWith("Akka.", StringComparison.Ordinal) == true;
 
-    /// <summary>
-    /// Akka.Remote has several lines, most with a stack trace, for each attempt to reach a node that is down, and there are several a second. <see cref="AssociationReports"/>
-    /// says once what they say. What is wrong with a message is nobody else's to tell.
-    /// </summary>
+    /// <summary>Akka.Remote logs several lines, most with a stack trace, for each attempt to reach a node that is down, several times a second. <see cref="AssociationReports"/> logs the reason once instead. Errors about a message are kept, because nothing else reports them.</summary>
     private static bool IsAboutConnections(LogEvent e) =>
         (e.LogSource.StartsWith("remoting", StringComparison.Ordinal) || e.LogSource.Contains("/system/endpointManager", StringComparison.Ordinal))
         && (e is not Error || e.Cause?.GetType().Name.StartsWith("Endpoint", StringComparison.Ordinal) == true);

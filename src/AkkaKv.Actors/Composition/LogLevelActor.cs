@@ -4,10 +4,10 @@ using Akka.Event;
 namespace AkkaKv.Actors.Composition;
 
 /// <summary><c>/user/log-level</c>: passes the level of <c>CONFIG SET loglevel</c> on to the node's other actor system.</summary>
-/// <param name="changed">Sets it there.</param>
+/// <param name="changed">Sets the level in the other actor system.</param>
 internal sealed class LogLevelActor(Action<LogLevel> changed) : UntypedActor
 {
-    /// <summary>How to make one.</summary>
+    /// <summary>The actor's props.</summary>
     public static Props Props(Action<LogLevel> changed) => Akka.Actor.Props.Create(() => new LogLevelActor(changed));
 
     /// <inheritdoc/>

@@ -28,7 +28,7 @@ internal sealed class NodeActors(NodeContext context) : INodeParts
     private IActorRef _sentinel = ActorRefs.Nobody;
     private Fence? _fence;
 
-    /// <summary>Where clients of the node's first role connect to; null before it listens.</summary>
+    /// <summary>The client address of the node's first role; null until it listens.</summary>
     public IPEndPoint? EndPoint { get; private set; }
 
     /// <summary>Whether all actors have been started. From then on any thread may read the references to them.</summary>

@@ -17,7 +17,7 @@ public sealed class NodeHost : INodeListener
     private readonly RunningNode _node;
 
     /// <summary>Creates a node that has not started yet.</summary>
-    /// <param name="settings">What the node is.</param>
+    /// <param name="settings">The node's settings.</param>
     /// <param name="loggers">Where the node's log goes.</param>
     /// <param name="akka">The user's own settings of Akka, which override ours.</param>
     public NodeHost(NodeSettings settings, ILoggerFactory loggers, Config? akka = null)
@@ -32,7 +32,7 @@ public sealed class NodeHost : INodeListener
     /// <inheritdoc cref="RunningNode.EndPoint"/>
     public IPEndPoint? EndPoint => _node.EndPoint;
 
-    /// <summary>Reports what the node is doing.</summary>
+    /// <summary>Status queries about the node.</summary>
     public NodeQueries Queries { get; }
 
     /// <summary>Starts the node. Completes when its ports are open and its data are loaded, or when it has been stopped before that.</summary>

@@ -7,7 +7,7 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Actors.Composition;
 
-/// <summary>Names the setting of a port that cannot be opened.</summary>
+/// <summary>Turns a failure to open a port into an error that names the port's setting.</summary>
 internal static class PortOpening
 {
     /// <summary>Turns an actor's failure to listen into a <see cref="NodeStartException"/>. A defect is returned as it is.</summary>

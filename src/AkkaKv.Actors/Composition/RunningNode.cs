@@ -6,7 +6,7 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Actors.Composition;
 
-/// <summary>One life of a node: its actors, driven by a <see cref="NodeLifeCycle"/>. The methods return at once and are safe from any thread; the listener hears the results.</summary>
+/// <summary>One run of a node from start to stop: its actors, driven by a <see cref="NodeLifeCycle"/>. The methods return at once and are thread-safe; results go to the listener.</summary>
 public sealed class RunningNode : INodeControl
 {
     private readonly SerialQueue _queue;
@@ -22,19 +22,19 @@ public sealed class RunningNode : INodeControl
         _life = new NodeLifeCycle(Actors, _queue, listener);
     }
 
-    /// <summary>What the node is.</summary>
+    /// <summary>The node's settings.</summary>
     public NodeSettings Settings { get; }
 
-    /// <summary>How far it is in its life.</summary>
+    /// <summary>The node's life-cycle state.</summary>
     public NodeState State => _life.State;
 
-    /// <summary>Where clients of its first role connect to, with the real port where the system has chosen it; null before it listens.</summary>
+    /// <summary>The client address of the node's first role, with the actual port if the system chose it; null until it listens.</summary>
     public IPEndPoint? EndPoint => Actors.EndPoint;
 
-    /// <summary>Its actors.</summary>
+    /// <summary>The node's actors.</summary>
     internal NodeActors Actors { get; }
 
-    /// <summary>The status of its cluster.</summary>
+    /// <summary>Collects the status of the node's cluster.</summary>
     internal StatusCollector Status { get; }
 
     /// <inheritdoc cref="NodeLifeCycle.Start"/>

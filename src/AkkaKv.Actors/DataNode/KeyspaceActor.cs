@@ -16,7 +16,7 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Actors.DataNode;
 
-/// <summary><c>/user/keyspace</c>: runs a <see cref="DataNodeCore"/>. Its dispatcher is inline, so a batch of requests is executed on the thread that brings it.</summary>
+/// <summary><c>/user/keyspace</c>: runs a <see cref="DataNodeCore"/>. Its dispatcher is inline, so a batch of requests is executed on the thread that delivers it.</summary>
 internal sealed class KeyspaceActor : UntypedActor, IWithTimers, IDataNodeShell
 {
     private readonly Action _shutdown;
@@ -26,7 +26,7 @@ internal sealed class KeyspaceActor : UntypedActor, IWithTimers, IDataNodeShell
     /// <summary>Creates the owner of an empty keyspace.</summary>
     /// <param name="settings">The node's settings.</param>
     /// <param name="traffic">Counts the bytes on the node's sockets.</param>
-    /// <param name="setup">What it shares with the node's other actors.</param>
+    /// <param name="setup">The objects shared with the node's other actors.</param>
     /// <param name="shutdown">Ends the node: SHUTDOWN.</param>
     /// <param name="joined">Restarts the node as a member of a cluster that was put together by hand.</param>
     public KeyspaceActor(NodeSettings settings, TrafficCounters traffic, DataNodeSetup setup, Action shutdown, Action<ClusterMembership> joined)
@@ -52,7 +52,7 @@ internal sealed class KeyspaceActor : UntypedActor, IWithTimers, IDataNodeShell
 
     IMailbox IDataNodeShell.Sender => Sender.AsMailbox(Self);
 
-    /// <summary>How to make one; see the constructor and <see cref="DataNodeSetup"/>. It belongs on the inline dispatcher.</summary>
+    /// <summary>The actor's props; see the constructor and <see cref="DataNodeSetup"/>. Use them with the inline dispatcher.</summary>
     public static Props Props(
         NodeSettings settings, ServerSettings inForce, TlsContext tls, TrafficCounters traffic, BusyDesk desk, Fence? fence, Action shutdown, Action<ClusterMembership> joined)
     {

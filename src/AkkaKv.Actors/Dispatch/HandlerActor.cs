@@ -3,22 +3,19 @@ using AkkaKv.Actors.Composition;
 
 namespace AkkaKv.Actors.Dispatch;
 
-/// <summary>
-/// An actor that names a handler for each type of message, as Akka's <see cref="ReceiveActor"/> does. That one compiles its handlers into code at run time, which took a
-/// twelfth of the time in which a node starts; here they are called as they are.
-/// </summary>
+/// <summary>An actor with a handler for each message type, like Akka's <see cref="ReceiveActor"/>. That class compiles its handlers at run time, which costs a twelfth of a node's start time; this one calls them directly.</summary>
 public abstract class HandlerActor : UntypedActor
 {
     private readonly List<(Type Type, Action<object> Handle)> _handlers = [];
     private readonly Dictionary<Type, Action<object>> _handlerByType = [];
 
-    /// <summary>From now on messages of a type are handled so, unless a handler that was named before takes them.</summary>
+    /// <summary>Registers the handler for a message type. If several handlers match, the first one registered wins.</summary>
     protected void Receive<T>(Action<T> handler) => _handlers.Add((typeof(T), message => handler((T)message)));
 
-    /// <summary>Whether the actor goes on with its state after a handler has thrown. Otherwise Akka restarts it, which closes its ports and connections.</summary>
+    /// <summary>Whether the actor keeps running with its state after a handler has thrown. Otherwise Akka restarts it, which closes its ports and connections.</summary>
     private protected virtual bool OutlivesDefects => false;
 
-    /// <summary>Called after a defect that the actor has outlived.</summary>
+    /// <summary>Called after a handler has thrown and the actor keeps running.</summary>
     private protected virtual void Recover()
     {
     }

@@ -5,39 +5,27 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Actors.Dispatch;
 
-/// <summary>
-/// Runs an actor's mailbox on the thread that told it a message, when the mailbox was idle; otherwise the message is left to
-/// the thread that is already running it. So a batch that arrives on a socket thread is executed there, without a thread hop,
-/// and never do two threads run the same actor.
-/// </summary>
-/// <remarks>
-/// A mailbox that is scheduled while this thread is already running one (an actor that tells another inline actor, or a mailbox
-/// that used up its throughput and registers itself again) is not run nested: it waits in a queue of the thread, so the stack
-/// stays flat. After <see cref="BorrowedMax"/> what is left goes to the thread pool, because the borrowed thread has sockets of
-/// its own to serve: a connection that always brings the next batch before the last one is done would keep it from them for good.
-/// </remarks>
+/// <summary>Runs an idle mailbox on the thread that sends it a message; a busy mailbox is left to the thread that is already running it. So a batch that arrives on a socket thread is executed there, without a thread hop, and two threads never run the same actor at once.</summary>
+/// <remarks>A mailbox that is scheduled while this thread is already running one (an actor sends to another inline actor, or a mailbox has used up its throughput) waits in a per-thread queue, so the stack stays flat. After <see cref="BorrowedMax"/> the remaining mailboxes go to the thread pool, because the borrowed thread has its own sockets to serve: a connection that always delivers the next batch before the last is done would starve them.</remarks>
 public sealed class InlineDispatcher : MessageDispatcher
 {
-    /// <summary>So long a borrowed thread goes on with what was not its own message before it passes the rest on.</summary>
+    /// <summary>How long a borrowed thread processes further messages before it hands the rest to the thread pool.</summary>
     private static readonly TimeSpan BorrowedMax = TimeSpan.FromMilliseconds(1);
 
-    /// <summary>Each dispatcher has its own: a mailbox of remoting must not wait in a thread's queue until the keyspace has ended a long command.</summary>
+    /// <summary>One per dispatcher: a remoting mailbox must not wait in a thread's queue behind a long keyspace command.</summary>
     private readonly ThreadLocal<Trampoline> _trampoline = new(() => new Trampoline());
 
-    /// <summary>Its actors are always done in a moment, so they may run on threads that are spared otherwise.</summary>
+    /// <summary>This dispatcher's actors always finish quickly, so they may run on threads that are otherwise never borrowed.</summary>
     private readonly bool _neverWaits;
 
     public InlineDispatcher(MessageDispatcherConfigurator configurator) : base(configurator)
     {
-        // After each message it is looked whether the thread may go on.
+        // Check after each message whether the thread may continue.
         Throughput = 1;
         _neverWaits = configurator.Config.GetBoolean("never-waits");
     }
 
-    /// <summary>
-    /// The calling thread is never borrowed from now on; what it tells runs on the thread pool. For threads that everybody waits for, such as that of the
-    /// scheduler: a batch that another thread brings meanwhile may take its time.
-    /// </summary>
+    /// <summary>Excludes the calling thread from borrowing: the messages it sends are handled on the thread pool. For threads that must stay responsive, such as the scheduler's, because a borrowed thread may also have to run a slow batch from another thread.</summary>
     public static void SpareThisThread() => ThreadBorrowing.Forbid();
 
     /// <inheritdoc/>

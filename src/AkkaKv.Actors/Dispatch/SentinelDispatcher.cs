@@ -7,17 +7,14 @@ using AkkaKv.Sentinel;
 
 namespace AkkaKv.Actors.Dispatch;
 
-/// <summary>
-/// Runs a sentinel's actor, or the node's actor beside it. It only passes heartbeats on, so they are handled on the thread that brings them. Any other message may wait for a disk, a name server or a new process:
-/// while one may be in the mailbox, the actor runs on the thread pool.
-/// </summary>
+/// <summary>Runs a sentinel's actor, or the node actor of a sentinel. Heartbeats are only forwarded, so they are handled on the sender's thread. Any other message may wait for a disk, DNS or a new process, so while one may be in the mailbox the actor runs on the thread pool.</summary>
 internal sealed class SentinelDispatcher : MessageDispatcher
 {
     private readonly ThreadLocal<InlineDispatcher.Trampoline> _trampoline = new(() => new InlineDispatcher.Trampoline());
     private readonly Lock _gate = new();
     private volatile bool _mayWait = true;
 
-    /// <summary>The thread is chosen anew for each message. Without the deadline, a mailbox runs one message more than the throughput.</summary>
+    /// <summary>The thread is chosen again for each message. Without the deadline, a mailbox runs one message more than the throughput.</summary>
     public SentinelDispatcher(MessageDispatcherConfigurator configurator) : base(configurator) => (Throughput, ThroughputDeadlineTime) = (1, 1);
 
     /// <inheritdoc/>

@@ -7,22 +7,18 @@ using AkkaKv.Actors.Remoting;
 
 namespace AkkaKv.Actors.Dispatch;
 
-/// <summary>
-/// The actor system's scheduler: one thread that sleeps until the next entry is due. Akka's own wakes at every tick, which was most of what a node did at rest. The
-/// entries stand in a heap, so there is no tick. What repeats at a multiple of the beat falls due on it, together: each connection of remoting has timers of its own, and a
-/// machine at rest pays for every time that it is woken, hardly for what is done then.
-/// </summary>
+/// <summary>The actor system's scheduler: one thread that sleeps until the next entry of a heap is due. Akka's own scheduler wakes at every tick, which dominates the CPU use of an idle node. Timers whose interval is a multiple of the 50 ms beat are aligned to fire together: each remoting connection has its own timers, and a wake-up costs far more than the work done in it.</summary>
 public sealed class SleepingScheduler : SchedulerBase, IDisposable
 {
     private static readonly long Beat = TimeSpan.FromMilliseconds(50).Ticks;
 
-    /// <summary>The cores count whole milliseconds, so their timers for a beat fall due up to this much after it. The beat here is late by as much, and takes them along.</summary>
+    /// <summary>The cores count whole milliseconds, so their timers fall due up to this long after a beat. The scheduler delays its beat by the same time, so that all fire in one wake-up.</summary>
     private static readonly long Lag = TimeSpan.FromMilliseconds(1.25).Ticks;
 
-    /// <summary>A timer that <see cref="IsIdle"/> still fires once in this time.</summary>
+    /// <summary>A timer for which <see cref="IsIdle"/> is true still fires once per this interval.</summary>
     private static readonly long IdleInterval = TimeSpan.FromSeconds(4).Ticks;
 
-    /// <summary>After so many entries the heartbeats leave, although more entries are due.</summary>
+    /// <summary>Batched heartbeats are flushed after this many entries, even if more are due.</summary>
     private const int BatchLengthMax = 128;
 
     private readonly PriorityQueue<Entry, long> _entries = new();
@@ -45,13 +41,13 @@ public sealed class SleepingScheduler : SchedulerBase, IDisposable
     /// <inheritdoc/>
     public override TimeSpan HighResMonotonicClock => Monotonic();
 
-    /// <summary>Tells by its receiver and interval whether a periodic message can be left out now.</summary>
+    /// <summary>Decides from its receiver and interval whether a periodic message can be skipped now.</summary>
     internal Func<ICanTell, TimeSpan, bool>? IsIdle { get; set; }
 
     /// <inheritdoc/>
     protected override DateTimeOffset TimeNow => DateTimeOffset.Now;
 
-    /// <summary>Stops the thread; what is not due yet never happens.</summary>
+    /// <summary>Stops the thread and discards the pending entries.</summary>
     public void Dispose()
     {
         lock (_lock)
@@ -107,20 +103,17 @@ public sealed class SleepingScheduler : SchedulerBase, IDisposable
         }
     }
 
-    /// <summary>The processes of one machine share its clock, and so the beat: a node's timers fire when the sentinels' PINGs wake it anyway.</summary>
+    /// <summary>The processes of one machine share its clock and therefore the beat: a node's timers fire when the sentinels' PINGs wake it anyway.</summary>
     private static long OnBeat(long dueTicks, long beat) => (((dueTicks - Lag + beat - 1) / beat) * beat) + Lag;
 
-    /// <summary>
-    /// Counts from when it was due, so that the rate does not drift. What repeats once or several times a second gets into step with all else that does, by one interval that is up to
-    /// half longer or shorter.
-    /// </summary>
+    /// <summary>Counts from the previous due time, so the rate does not drift. A timer that fires once or several times a second is aligned with the others like it, by making one interval up to 50 % longer or shorter.</summary>
     private static long NextDue(long dueTicks, long interval) => interval > 0 && interval % Beat == 0 && TimeSpan.TicksPerSecond % interval == 0
         ? OnBeat(Math.Max(dueTicks + (interval / 2), Monotonic().Ticks), interval)
         : Math.Max(dueTicks + interval, Monotonic().Ticks);
 
     private void Enqueue(Entry entry, long dueTicks)
     {
-        // Entries that were called off stay in the heap until they are due; when they may be the majority, they are thrown out.
+        // Cancelled entries stay in the heap until they are due. Purge them when they may be the majority.
         if (_entries.Count >= 2 * _entriesAfterPurge)
         {
             var kept = _entries.UnorderedItems.Where(item => !item.Element.IsCanceled).ToList();
@@ -134,7 +127,7 @@ public sealed class SleepingScheduler : SchedulerBase, IDisposable
 
     private void Run()
     {
-        // Everybody waits for this thread: only actors that never wait are executed on it.
+        // All timers depend on this thread, so only actors that never block run on it.
         InlineDispatcher.SpareThisThread();
         while (TakeDue(waits: true) is { } first)
         {

@@ -8,7 +8,7 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Actors.Fencing;
 
-/// <summary>Runs the code of a failover on objects of its own, so that it is loaded and compiled before clients wait for it.</summary>
+/// <summary>Runs the failover code on dummy objects, so that it is loaded and compiled before a real failover.</summary>
 internal static class FailoverWarmUp
 {
     private const string Name = "rehearsal";
@@ -29,7 +29,7 @@ internal static class FailoverWarmUp
         }
     }
 
-    /// <summary>The first error of a socket compiles and fills the runtime's tables of error codes, of which each of two assemblies has a copy.</summary>
+    /// <summary>The first socket error compiles and fills the runtime's error code tables, in each of two assemblies.</summary>
     [SuppressMessage("ApiDesign", "RS0030", Justification = "The socket is never connected, and a simulation has no warm-up.")]
     private static void FailOnSocket()
     {
@@ -40,7 +40,7 @@ internal static class FailoverWarmUp
         }
         catch (SocketException)
         {
-            // It was never connected.
+            // Expected: the socket was never connected.
         }
     }
 
@@ -56,7 +56,7 @@ internal static class FailoverWarmUp
             leadership.Marked(mark, mark.Encode().Length);
         leadership.Count(long.MaxValue);
 
-        // What counting the confirmations of several members and admitting a router need from .NET.
+        // Warm up the .NET code used to count the members' confirmations and to admit a router.
         new long[] { 2, 1, 0 }.AsSpan().Sort();
         _ = RouterProof.Of(Name, Name);
     }

@@ -44,7 +44,7 @@ internal sealed class LeaseActor : HandlerActor, IWithTimers
     /// <inheritdoc/>
     public ITimerScheduler Timers { get; set; } = null!;
 
-    /// <summary>How to make one.</summary>
+    /// <summary>The actor's props.</summary>
     public static Props Props(NodeSettings settings, Fence fence) => Akka.Actor.Props.Create(() => new LeaseActor(settings, fence)).WithDispatcher(ActorSystemConfiguration.MonitorDispatcher);
 
     /// <inheritdoc/>

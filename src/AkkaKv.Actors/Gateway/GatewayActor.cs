@@ -9,21 +9,18 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Actors.Gateway;
 
-/// <summary>
-/// <c>/user/gateway</c>: the data node's RESP port and Unix socket. It accepts and counts the connections and ends them with itself; what they
-/// send goes to the keyspace actor directly, from the socket's thread.
-/// </summary>
+/// <summary><c>/user/gateway</c>: the data node's RESP port and Unix socket. It accepts and counts connections, and closes them when it stops. Requests go from the socket's thread directly to the keyspace actor.</summary>
 public sealed class GatewayActor : HandlerActor
 {
     private readonly ClientPorts _ports;
 
-    /// <summary>Creates a gateway that opens its ports when it is told to <see cref="Listen"/>.</summary>
+    /// <summary>Creates a gateway that opens its ports when it receives <see cref="Listen"/>.</summary>
     /// <param name="settings">Where it listens.</param>
-    /// <param name="inForce">Whom it serves, and how many; CONFIG SET changes it on the keyspace's turn, and it is read here.</param>
+    /// <param name="inForce">The live settings that say which clients are accepted, and how many. CONFIG SET changes them on the keyspace's turn.</param>
     /// <param name="tls">The certificates of its ports.</param>
     /// <param name="keyspace">Takes the requests.</param>
-    /// <param name="traffic">Counts what passes the sockets.</param>
-    /// <param name="desk">Serves clients while a script runs for long.</param>
+    /// <param name="traffic">Counts the bytes on the sockets.</param>
+    /// <param name="desk">Answers clients while a long script runs.</param>
     public GatewayActor(GatewaySettings settings, ServerSettings inForce, TlsContext tls, IActorRef keyspace, TrafficCounters traffic, BusyDesk desk)
     {
         var machine = Context.GetMachine();
@@ -39,7 +36,7 @@ public sealed class GatewayActor : HandlerActor
     /// <inheritdoc/>
     private protected override bool OutlivesDefects => true;
 
-    /// <summary>How to make one; see the constructor.</summary>
+    /// <summary>The actor's props; see the constructor.</summary>
     public static Props Props(GatewaySettings settings, ServerSettings inForce, TlsContext tls, IActorRef keyspace, TrafficCounters traffic, BusyDesk desk) =>
         Akka.Actor.Props.Create(() => new GatewayActor(settings, inForce, tls, keyspace, traffic, desk));
 

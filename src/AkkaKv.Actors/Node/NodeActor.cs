@@ -15,7 +15,7 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Actors.Node;
 
-/// <summary><c>/user/node</c>: routes messages between the actors of this node's roles and the other nodes. What a local actor sends goes out; what comes from outside goes no further than this node.</summary>
+/// <summary><c>/user/node</c>: routes messages between this node's actors and the other nodes. Messages from local actors are sent out; messages from other nodes are delivered locally and never forwarded.</summary>
 /// <remarks>No failover waits for this actor: membership finds the peers, and sentinels then talk to each other and to the data nodes directly.</remarks>
 public sealed class NodeActor : HandlerActor, IWithTimers
 {
@@ -39,12 +39,12 @@ public sealed class NodeActor : HandlerActor, IWithTimers
     private IDisposable? _subscription;
 
     /// <summary>A role that the node does not have is <see cref="ActorRefs.Nobody"/>.</summary>
-    /// <param name="self">What this node is.</param>
-    /// <param name="keyspace">Learns which node is the master.</param>
-    /// <param name="sentinel">Learns of nodes and their states.</param>
-    /// <param name="router">Learns where to forward.</param>
-    /// <param name="settings">The node's settings, which say where it remembers its cluster; null: it remembers nothing.</param>
-    /// <param name="rejoin">What the node knew before it rejoined.</param>
+    /// <param name="self">This node's announcement.</param>
+    /// <param name="keyspace">Is notified of the current master.</param>
+    /// <param name="sentinel">Is notified of nodes and their states.</param>
+    /// <param name="router">Is notified of the masters to forward to.</param>
+    /// <param name="settings">The node's settings, which locate its cluster record; null: no record is kept.</param>
+    /// <param name="rejoin">The state kept from before the node rejoined.</param>
     public NodeActor(NodeAnnouncement self, IActorRef keyspace, IActorRef sentinel, IActorRef router, NodeSettings? settings, RejoinMemory rejoin)
     {
         var machine = Context.GetMachine();
@@ -91,16 +91,16 @@ public sealed class NodeActor : HandlerActor, IWithTimers
 
     private bool IsFromThisNode => Sender.Path.Address.HasLocalScope;
 
-    /// <summary>How to make one; see the constructor.</summary>
-    /// <exception cref="NodeStartException">What the node remembers of its cluster cannot be read.</exception>
+    /// <summary>The actor's props; see the constructor.</summary>
+    /// <exception cref="NodeStartException">The node's cluster record cannot be read.</exception>
     public static Props Props(Machine machine, NodeAnnouncement self, IActorRef keyspace, IActorRef sentinel, IActorRef router, NodeSettings? settings = null, RejoinMemory? rejoin = null)
     {
-        // Here a damaged file fails the node's start, and not only the actor.
+        // Read here so that a damaged file fails the node's start, and not only the actor.
         if (ClusterMemory.IsKeptBy(settings))
             _ = new ClusterRecordFile(machine.Disk, settings.StateDirectory).Read(settings.Membership);
         var props = Akka.Actor.Props.Create(() => new NodeActor(self, keyspace, sentinel, router, settings, rejoin ?? new RejoinMemory()));
 
-        // A sentinel hears every node every second, and passes that on without a thread hop. A keyspace would keep the socket's thread for its clients.
+        // A sentinel gets a message from every node every second, and forwards it without a thread hop. Not with a keyspace, which would occupy the socket's thread with client requests.
         return keyspace.IsNobody() && !sentinel.IsNobody() ? props.WithDispatcher(ActorSystemConfiguration.SentinelDispatcher) : props;
     }
 
@@ -121,7 +121,7 @@ public sealed class NodeActor : HandlerActor, IWithTimers
         _memory?.Close();
     }
 
-    /// <summary>Drops all messages of another cluster's nodes but their announcements.</summary>
+    /// <summary>Drops all messages from nodes of another cluster, except their announcements.</summary>
     protected override bool AroundReceive(Receive receive, object message) =>
         (message is NodeMessage other and not NodeAnnouncement && _messenger.IsForeign(other, Sender.GetNode())) || base.AroundReceive(receive, message);
 
@@ -148,7 +148,7 @@ public sealed class NodeActor : HandlerActor, IWithTimers
             _published.Forget(node);
             _memory?.Forget(node);
 
-            // A node that leaves sees all others go.
+            // A leaving node gets a removal event for every peer; do not log those.
             if (_members.Remove(node, member.Uid) && !_announcer.IsLeaving)
                 _log.Info("Node {0} has left the cluster", member.Address);
         }
@@ -212,7 +212,7 @@ public sealed class NodeActor : HandlerActor, IWithTimers
             _messenger.TellRole(RoleNames.Sentinel, load);
     }
 
-    /// <summary>Each of the shard's nodes knows whether it is the master.</summary>
+    /// <summary>Sent to all nodes of the shard; each knows whether it is the master.</summary>
     private void OnShareAsked(ShareAsked asked)
     {
         _keyspace.Tell(asked, Sender);
@@ -220,7 +220,7 @@ public sealed class NodeActor : HandlerActor, IWithTimers
             _messenger.TellShard(asked.Share.From, asked);
     }
 
-    /// <summary>What is published at this node's own master arrives by replication. The announcement tells that master not to send it here again.</summary>
+    /// <summary>Messages published at this node's own master arrive by replication. The announcement tells that master to stop sending them here as well.</summary>
     private void OnPublished(MessagePublished message)
     {
         if (IsFromThisNode)

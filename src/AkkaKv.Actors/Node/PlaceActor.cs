@@ -39,9 +39,9 @@ internal sealed class PlaceActor : HandlerActor, IWithTimers
     /// <inheritdoc/>
     public ITimerScheduler Timers { get; set; } = null!;
 
-    /// <summary>How to make one.</summary>
+    /// <summary>The actor's props.</summary>
     /// <param name="settings">The node's settings.</param>
-    /// <param name="shards">How the shards are found.</param>
+    /// <param name="shards">The settings for automatically assigned shards.</param>
     /// <param name="keyspace">The node's keyspace.</param>
     /// <param name="changed">Restarts the node with its new assignment.</param>
     public static Props Props(NodeSettings settings, FoundShards shards, IActorRef keyspace, Action<PlaceChange> changed) =>

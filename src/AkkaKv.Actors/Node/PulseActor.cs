@@ -11,13 +11,10 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Actors.Node;
 
-/// <summary>
-/// <c>/user/pulse</c>: answers for a data node's life while its keyspace, or the thread that serves its sockets, is too busy to answer PING. It tells the sentinels directly, and says nothing
-/// while all is well.
-/// </summary>
+/// <summary><c>/user/pulse</c>: tells the sentinels that a data node is alive while its keyspace or socket thread is too busy to answer PING. It sends nothing otherwise.</summary>
 internal sealed class PulseActor : HandlerActor
 {
-    /// <summary>What takes less is over before a sentinel misses anything.</summary>
+    /// <summary>Shorter stalls are not reported: they end before a sentinel notices them.</summary>
     private const long WorthSayingMs = 100;
 
     private readonly Machine _machine = Context.GetMachine();
@@ -38,7 +35,7 @@ internal sealed class PulseActor : HandlerActor
         Receive<KeyspaceAtWork>(_sentinels.TellAll);
     }
 
-    /// <summary>How to make one.</summary>
+    /// <summary>The actor's props.</summary>
     public static Props Props(NodeSettings settings, IActorRef keyspace) => Akka.Actor.Props.Create(() => new PulseActor(settings, keyspace));
 
     /// <inheritdoc/>
@@ -55,14 +52,14 @@ internal sealed class PulseActor : HandlerActor
         _subscription?.Dispose();
     }
 
-    /// <summary>On the scheduler's thread: while all is well nobody is woken to see that.</summary>
+    /// <summary>Runs on the scheduler's thread, so no other thread is woken while the node is responsive.</summary>
     private void Look(long lateMs)
     {
         if (_isStopped)
             return;
         var forMs = Math.Max(_probe.Look(_machine.Clock.MonotonicMs, lateMs), _machine.Network.LongestStallMs);
 
-        // What begins after this look is not worth saying any earlier.
+        // A stall that starts after this check cannot reach the reporting threshold any sooner.
         LookAfter(forMs == 0 && _probe.IsIdle ? Math.Max(_intervalMs, WorthSayingMs) : _intervalMs);
         if (forMs >= WorthSayingMs)
             _self.Tell(new KeyspaceAtWork(_gateway.ReachableHost, _gateway.ReachablePort, _probe.RunId, forMs), ActorRefs.NoSender);

@@ -21,9 +21,9 @@ internal sealed class DescribeMaster
 {
     public static readonly DescribeMaster Instance = new();
 
-    /// <summary>Also has the data nodes asked for INFO, which a later report shows.</summary>
+    /// <summary>Also sends INFO to the data nodes; a later report includes their replies.</summary>
     public static readonly DescribeMaster Refreshed = new();
 }
 
-/// <summary>What a sentinel can say by itself; of its masters their monitors know more.</summary>
+/// <summary>A sentinel's own state. Details about each master come from its monitor.</summary>
 internal sealed record SentinelOverview(string Info, IReadOnlyList<IActorRef> Monitors, IReadOnlyList<SentinelEvent> Events, SlotMap? Slots, SentinelOutlook Process);

@@ -5,16 +5,13 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Actors.Operations;
 
-/// <summary>
-/// Hyperion builds its code when the first message passes, which takes hundreds of milliseconds. Remoting would hold up votes and leases for that long, so an example passes first, in the background.
-/// A node whose page nobody opens never pays for it.
-/// </summary>
+/// <summary>Serialises a sample message in the background before Hyperion is used. Hyperion generates code for its first message, which would hold up votes and leases in remoting for hundreds of milliseconds. The warm-up runs only if the status page is used.</summary>
 internal sealed class HyperionWarmUp(ActorSystem system, IWorkers workers, ILog log)
 {
     private bool _hasBegun;
     private volatile bool _isDone;
 
-    /// <summary>Whether messages may go by Hyperion now. The first call begins the warm-up. For one actor only.</summary>
+    /// <summary>Whether messages may be sent with Hyperion now. The first call starts the warm-up. Only one actor may call this.</summary>
     public bool TryUse()
     {
         if (!_hasBegun)

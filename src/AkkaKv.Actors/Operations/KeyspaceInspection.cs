@@ -3,7 +3,7 @@ using AkkaKv.Node.Operations;
 
 namespace AkkaKv.Actors.Operations;
 
-/// <summary>Has the keyspace describe itself, on its turn, which takes as long as INFO takes a client.</summary>
+/// <summary>Collects a report on the keyspace's turn. It costs as much as a client's INFO.</summary>
 internal sealed class KeyspaceInspection : IKeyspaceWork
 {
     private readonly TaskCompletionSource<DataNodeReport> _report = new(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -6,18 +6,18 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Actors.Operations;
 
-/// <summary>Asks the actors of a node's roles what they are doing, all at the same time. A role that the node does not have is <see cref="ActorRefs.Nobody"/>.</summary>
+/// <summary>Requests reports from the actors of a node's roles, in parallel. The actor of a role that the node does not have is <see cref="ActorRefs.Nobody"/>.</summary>
 internal sealed class NodeInspector(IActorRef keyspace, IActorRef sentinel, IActorRef router)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
 
-    /// <summary>How long a report waits for fresh answers of other processes; less for those that are down, and where a probe waits.</summary>
+    /// <summary>How long a report waits for fresh replies from other processes. The short wait is for processes that are down, and for health probes.</summary>
     private static readonly TimeSpan LongWait = TimeSpan.FromSeconds(1);
 
     private static readonly TimeSpan ShortWait = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>The node's report. Who does not answer in time is left out.</summary>
+    /// <summary>The node's report. Roles that do not answer in time are left out.</summary>
     public async Task<NodeReport> InspectAsync()
     {
         var data = Answer(keyspace, InspectKeyspace);
@@ -37,18 +37,18 @@ internal sealed class NodeInspector(IActorRef keyspace, IActorRef sentinel, IAct
         };
     }
 
-    /// <summary>Tells somebody what a sentinel sees, if it answers.</summary>
+    /// <summary>Sends a sentinel's view to the requester, if the sentinel answers.</summary>
     /// <param name="sentinel">The sentinel.</param>
-    /// <param name="asker">Who wants to know.</param>
+    /// <param name="asker">The requester.</param>
     /// <param name="byHyperion">Whether it gets the records themselves, and not their JSON.</param>
-    /// <param name="credentials">Those of its process.</param>
+    /// <param name="credentials">The state of the certificates and secrets of the sentinel's process.</param>
     public static async Task TellViewAsync(IActorRef sentinel, IActorRef asker, bool byHyperion, CredentialOutlook credentials)
     {
         if (await ViewAsync(sentinel, credentials).ConfigureAwait(false) is { } outlook)
             asker.Tell(byHyperion ? outlook : OutlookJson.Write(outlook), ActorRefs.NoSender);
     }
 
-    /// <summary>What a sentinel sees after it has asked its data nodes anew; null if it does not answer.</summary>
+    /// <summary>A sentinel's view after it has refreshed INFO from its data nodes; null if it does not answer.</summary>
     public static async Task<SentinelOutlook?> ViewAsync(IActorRef sentinel, CredentialOutlook credentials) =>
         await Answer(sentinel, () => InspectSentinel(sentinel, DescribeMaster.Refreshed)).ConfigureAwait(ConfigureAwaitOptions.ForceYielding) is { } seen
             ? SentinelOutlook.Of(seen, DateTimeOffset.UtcNow) with { Credentials = credentials }

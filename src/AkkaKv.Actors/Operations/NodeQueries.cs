@@ -11,7 +11,7 @@ public sealed class NodeQueries(RunningNode node)
 {
     private static readonly TimeSpan ViewTimeout = TimeSpan.FromSeconds(5);
 
-    /// <summary>What the node is doing now.</summary>
+    /// <summary>A report of the node's current state.</summary>
     public async Task<NodeReport> InspectAsync()
     {
         if (node.Actors is not { AreStarted: true } actors)
@@ -20,10 +20,10 @@ public sealed class NodeQueries(RunningNode node)
         return report with { IsStopping = node.State > NodeState.Serving, HasSecretReloadFailed = actors.Secrets is { HasFailed: true }, Tls = actors.Certificates?.Describe() };
     }
 
-    /// <summary>What the sentinels of its cluster see: a JSON object from each one that answers in time.</summary>
+    /// <summary>The views of the cluster's sentinels: a JSON object from each one that answers in time.</summary>
     public async Task<IReadOnlyList<string>> AskSentinelsAsync() => [.. (await GatherViewsAsync().ConfigureAwait(false)).Select(view => SentinelViewWriter.Write(view).Json)];
 
-    /// <summary>The status of its cluster.</summary>
+    /// <summary>The status of the node's cluster.</summary>
     public Task<ClusterStatus> DiagnoseAsync() => node.Status.GetAsync();
 
     internal async Task<IReadOnlyList<SentinelOutlook>> GatherViewsAsync()

@@ -5,7 +5,7 @@ using AkkaKv.Node.Operations;
 
 namespace AkkaKv.Actors.Operations;
 
-/// <summary>Asks the local node's voice for what all sentinels of the cluster see; answered with <see cref="SentinelViews"/>.</summary>
+/// <summary>Asks the local node actor for the views of all sentinels; answered with <see cref="SentinelViews"/>.</summary>
 internal sealed class AskSentinels
 {
     public static readonly AskSentinels Instance = new();
@@ -14,13 +14,13 @@ internal sealed class AskSentinels
 /// <summary>The views of the sentinels that answered in time.</summary>
 internal sealed record SentinelViews(IReadOnlyList<SentinelOutlook> Views);
 
-/// <summary>Asks several sentinels at once, answers one who wants to know when all have replied or time is over, and ends.</summary>
+/// <summary>Queries several sentinels in parallel, answers the requester when all have replied or the timeout expires, and stops.</summary>
 internal sealed class SentinelViewsActor : HandlerActor, IWithTimers
 {
     /// <summary>Without any answer the cluster counts as down, so slow sentinels get time.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
 
-    /// <summary>The page shows what there is; a dead sentinel must not make it wait.</summary>
+    /// <summary>Once one sentinel has answered, a dead one must not delay the status page for long.</summary>
     private static readonly TimeSpan PatienceWithOthers = TimeSpan.FromMilliseconds(500);
 
     private readonly List<SentinelOutlook> _views = [];
@@ -41,10 +41,10 @@ internal sealed class SentinelViewsActor : HandlerActor, IWithTimers
     /// <inheritdoc/>
     public ITimerScheduler Timers { get; set; } = null!;
 
-    /// <summary>How to make one.</summary>
-    /// <param name="sentinels">The voices of the sentinels' nodes.</param>
-    /// <param name="question">What they are asked.</param>
-    /// <param name="asker">Who wants to know.</param>
+    /// <summary>The actor's props.</summary>
+    /// <param name="sentinels">The node actors of the sentinels.</param>
+    /// <param name="question">The request to send them.</param>
+    /// <param name="asker">The requester.</param>
     public static Props Props(IReadOnlyList<ICanTell> sentinels, SentinelViewAsked question, IActorRef asker) =>
         Akka.Actor.Props.Create(() => new SentinelViewsActor(sentinels, question, asker));
 
@@ -61,7 +61,7 @@ internal sealed class SentinelViewsActor : HandlerActor, IWithTimers
         if (view is null)
             return;
 
-        // Earlier releases answer at once, and say too little.
+        // Earlier releases answer at once but with an incomplete view, so their answer does not shorten the wait.
         if (view.Self.Id.Length > 0)
             Timers.StartSingleTimer(nameof(PatienceWithOthers), TimeIsOver.Instance, PatienceWithOthers);
         _views.Add(view);

@@ -9,10 +9,10 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Actors.Operations;
 
-/// <summary>Gathers the facts for a <see cref="Diagnosis"/> when somebody asks. Those who ask at about the same time share one round.</summary>
+/// <summary>Collects the facts for a <see cref="Diagnosis"/> on request. Requests at about the same time share one collection round.</summary>
 internal sealed class StatusCollector(RunningNode node, IClock clock) : IStatusSource, IExtension
 {
-    /// <summary>Longer than a distant client needs to ask again, and shorter than the page's period.</summary>
+    /// <summary>How long a result is reused: long enough for a distant client to poll again, and shorter than the status page's refresh interval.</summary>
     private const long ReuseMs = 750;
 
     private readonly Lock _gate = new();
@@ -31,10 +31,10 @@ internal sealed class StatusCollector(RunningNode node, IClock clock) : IStatusS
         }
     }
 
-    /// <summary>That of the node to which an actor belongs; null in a system without a node.</summary>
+    /// <summary>The collector of an actor's node; null in an actor system without a node.</summary>
     public static StatusCollector? Of(IActorContext context) => context.System.TryGetExtension<StatusCollector>(out var collector) ? collector : null;
 
-    /// <summary>Lets the actors of one of the node's systems find it.</summary>
+    /// <summary>Registers the collector with one of the node's actor systems, so that its actors can find it.</summary>
     public void Register(ActorSystem system) => system.RegisterExtension(new Id(this));
 
     /// <summary>A recent status.</summary>
@@ -69,7 +69,7 @@ internal sealed class StatusCollector(RunningNode node, IClock clock) : IStatusS
             Address = new HostPort(settings.Gateway.ReachableHost, settings.Gateway.ReachablePort is > 0 and var port ? port : node.EndPoint?.Port ?? 0),
         });
 
-        // The texts are made here, so that no thread that serves clients does it.
+        // Serialise here, so that no thread that serves clients has to.
         return new Round(status, Section(StatusJson.Write(status)), Section(StatusJson.Write(status.Redact())), clock.MonotonicMs);
     }
 

@@ -2,10 +2,10 @@ using System.Buffers.Binary;
 
 namespace AkkaKv.Actors.Remoting;
 
-/// <summary>What nodes say to each other comes in frames: four bytes of length, little-endian, then so many bytes.</summary>
+/// <summary>The framing of messages between nodes: a four-byte little-endian length, then the payload.</summary>
 internal static class Frames
 {
-    /// <summary>Bytes of the length.</summary>
+    /// <summary>Size of the length prefix in bytes.</summary>
     public const int HeaderLength = 4;
 
     /// <summary>Sends one frame.</summary>
@@ -17,7 +17,7 @@ internal static class Frames
         return stream.WriteAsync(bytes, cancellation);
     }
 
-    /// <summary>Reads exactly one frame. Its length is checked before there is memory for it.</summary>
+    /// <summary>Reads exactly one frame. Its length is checked before memory is allocated.</summary>
     /// <exception cref="EndOfStreamException">The other side has closed the connection.</exception>
     /// <exception cref="InvalidDataException">The frame is longer than <paramref name="lengthMax"/>, or empty.</exception>
     public static async Task<byte[]> ReadAsync(Stream stream, int lengthMax, CancellationToken cancellation)
@@ -29,7 +29,7 @@ internal static class Frames
         return frame;
     }
 
-    /// <summary>The length that a header tells.</summary>
+    /// <summary>The payload length in a frame header.</summary>
     /// <exception cref="InvalidDataException">It is 0 or more than <paramref name="lengthMax"/>.</exception>
     public static int LengthOf(ReadOnlySpan<byte> header, int lengthMax)
     {

@@ -1,9 +1,6 @@
 namespace AkkaKv.Actors.Remoting;
 
-/// <summary>
-/// While one is open, the heartbeat frames that this thread writes are held, and then leave in one packet for each node: the hellos about a hundred shards wake a peer once.
-/// Nothing that waits may run meanwhile.
-/// </summary>
+/// <summary>While a batch is open, the heartbeat frames that this thread writes are buffered, and then sent in one packet per node: the hellos for a hundred shards wake a peer only once. Nothing may block while it is open.</summary>
 internal readonly ref struct HeartbeatBatch
 {
     [ThreadStatic]
@@ -16,7 +13,7 @@ internal readonly ref struct HeartbeatBatch
 
     private HeartbeatBatch(bool isOutermost) => _isOutermost = isOutermost;
 
-    /// <summary>Opens one on the calling thread.</summary>
+    /// <summary>Opens a batch on the calling thread.</summary>
     public static HeartbeatBatch Open()
     {
         var batch = new HeartbeatBatch(isOutermost: !_isOpen);
@@ -33,7 +30,7 @@ internal readonly ref struct HeartbeatBatch
             connection.Flush();
     }
 
-    /// <summary>Sends what was held.</summary>
+    /// <summary>Sends the buffered frames.</summary>
     public void Dispose()
     {
         if (!_isOutermost)

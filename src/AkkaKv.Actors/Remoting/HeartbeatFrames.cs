@@ -19,10 +19,10 @@ internal sealed class HeartbeatFrames(ExtendedActorSystem system, Address node)
     private volatile Outbound[] _outbound = [];
     private Inbound[] _inbound = [];
 
-    /// <summary>Says that a node takes these frames. Earlier versions read it as Akka.Remote's heartbeat; see <see cref="LinkLiveness.Receipt"/>.</summary>
+    /// <summary>Announces that a node accepts heartbeat frames. Earlier versions read it as Akka.Remote's heartbeat; see <see cref="LinkLiveness.Receipt"/>.</summary>
     public static ReadOnlySpan<byte> Offer => [0x12, 0x02, 0x08, 0x03, 0x78, 0x02];
 
-    /// <summary>Whether a frame is one of these.</summary>
+    /// <summary>Whether a frame is a heartbeat frame.</summary>
     public static bool IsOne(ReadOnlySpan<byte> frame) => frame[0] == 0;
 
     /// <summary>Whether a frame can name this actor.</summary>
@@ -45,7 +45,7 @@ internal sealed class HeartbeatFrames(ExtendedActorSystem system, Address node)
         return [.. header, .. serializer.ToBinary(message)];
     }
 
-    /// <summary>Tells a frame's message to its receiver. As in Akka.Remote, a message that cannot be read costs only itself: it may be of a later version.</summary>
+    /// <summary>Delivers a frame's message to its receiver. As in Akka.Remote, an unreadable message is dropped and the connection stays open: it may come from a later version.</summary>
     public void Deliver(ReadOnlySpan<byte> frame)
     {
         try

@@ -2,16 +2,11 @@ using Akka.Actor;
 
 namespace AkkaKv.Actors.Remoting;
 
-/// <summary>
-/// Sends messages to one other node. Those of a heartbeat are written straight to the connection that Akka.Remote uses, because its five actors and three envelopes cost several
-/// times as much as the rest of their way. All others go through Akka.Remote, which also makes the connections. Thread-safe.
-/// </summary>
-/// <remarks>
-/// Messages keep their order. After one has gone through Akka.Remote, all do, until the other node has answered a question that was sent behind the last of them.
-/// </remarks>
+/// <summary>Sends messages to one other node. Heartbeat messages are written straight to Akka.Remote's connection, because its five actors and three envelopes cost several times as much as the rest of the delivery. All others go through Akka.Remote, which also opens the connections. Thread-safe.</summary>
+/// <remarks>Messages keep their order. After one has gone through Akka.Remote, all do, until the other node has answered a probe that was sent after the last of them.</remarks>
 internal sealed class HeartbeatLink(ExtendedActorSystem system, Address node)
 {
-    /// <summary>No multiple of a beat, so that the question falls between two of them.</summary>
+    /// <summary>Not a multiple of the scheduler's beat, so that the probe is sent between two heartbeats.</summary>
     private static readonly TimeSpan QuestionDelay = TimeSpan.FromMilliseconds(230);
 
     private NodeAssociation? _connection;
@@ -30,14 +25,14 @@ internal sealed class HeartbeatLink(ExtendedActorSystem system, Address node)
     /// <summary>One actor directly below the node's <c>/user</c>.</summary>
     public ICanTell At(IActorRef actor) => new Target(this, actor.Path.Name, actor);
 
-    /// <summary>A new connection has opened. Akka.Remote may prefer it, so the next message finds that out. Returns the codec for its frames.</summary>
+    /// <summary>Called when a new connection has opened. Akka.Remote may switch to it, so the next message goes through Akka.Remote to find out. Returns the codec for the connection's frames.</summary>
     public HeartbeatFrames OnOpened()
     {
         Volatile.Write(ref _connection, null);
         return new HeartbeatFrames(system, node);
     }
 
-    /// <summary>Akka.Remote has written a message to this connection. Two nodes that called each other at once have two.</summary>
+    /// <summary>Akka.Remote has written a message to this connection. Two nodes that connected to each other simultaneously have two connections.</summary>
     public void OnUsed(NodeAssociation connection) => Volatile.Write(ref _connection, connection);
 
     /// <summary>A connection has ended.</summary>
@@ -50,7 +45,7 @@ internal sealed class HeartbeatLink(ExtendedActorSystem system, Address node)
             return;
         target.ByRemoting.Tell(message, sender);
 
-        // Counted afterwards, so that a question that covers the message is behind it.
+        // Counted after sending, so that a probe that includes this message in its count is sent after it.
         Interlocked.Increment(ref _sentByRemoting);
         if (connection is not null && !Interlocked.Exchange(ref _isAsking, true))
             _ = SettleAsync(connection);
@@ -69,7 +64,7 @@ internal sealed class HeartbeatLink(ExtendedActorSystem system, Address node)
         }
         catch (AskTimeoutException)
         {
-            // When two nodes call each other at once and one call times out, Akka.Remote may drop all that comes by the other connection for as long as that stays open.
+            // When two nodes connect to each other simultaneously and one attempt times out, Akka.Remote may drop everything from the other connection until that is closed.
             connection.Abort();
         }
         finally

@@ -10,10 +10,10 @@ internal sealed class HeartbeatLinks(ExtendedActorSystem system) : IExtension
 {
     private readonly ConcurrentDictionary<Address, HeartbeatLink> _links = new();
 
-    /// <summary>Those of an actor system.</summary>
+    /// <summary>The links of an actor system.</summary>
     public static HeartbeatLinks Of(ActorSystem system) => system.WithExtension<HeartbeatLinks, Provider>();
 
-    /// <summary>Whether heartbeats carry a message: the small ones that are repeated at rest, and those that a failover mixes with them.</summary>
+    /// <summary>Whether a message is sent in heartbeat frames: the small periodic messages, and the failover messages that are interleaved with them.</summary>
     public static bool Carries(object message) =>
         message is PeerMessage or LeaseMessage or DataNodeStatus or NodeAnnouncement or MasterChanged or MasterLeaves or KeyspaceAtWork or ShardLoadTold or MembershipAsked;
 

@@ -16,10 +16,10 @@ namespace AkkaKv.Actors.Remoting;
 /// </remarks>
 internal sealed class HyperionGuard : ITypeFilter
 {
-    /// <summary>Before a type's first value in a message: a length and the type's name follow.</summary>
+    /// <summary>Tag before the first value of a type in a message. A length and the type's name follow.</summary>
     private const byte NamedType = 255;
 
-    /// <summary>Before its later values: the type's number follows, in the order of first appearance.</summary>
+    /// <summary>Tag before later values of a type. The type's number follows, in order of first appearance.</summary>
     private const byte NumberedType = 254;
 
     /// <summary>A string begins with 0 for null, with its length plus one, or with this and four bytes of length.</summary>
@@ -29,25 +29,22 @@ internal sealed class HyperionGuard : ITypeFilter
 
     private readonly Dictionary<Type, Shape> _shapes;
 
-    /// <summary>Takes the closed list.</summary>
+    /// <summary>Creates a guard that allows only the listed types.</summary>
     public HyperionGuard(IEnumerable<Type> listed) => _shapes = listed.Distinct().ToDictionary(type => type, type => new Shape(
         type,
         Encoding.UTF8.GetBytes(NameOf(type)),
 
-        // Hyperion's order.
+        // Hyperion writes fields in order of their names.
         [.. type.GetFields(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic).OrderBy(field => field.Name).Select(field => field.FieldType)]));
 
     /// <summary>Whether a type is on the list.</summary>
     public bool Lists(Type type) => _shapes.ContainsKey(type);
 
-    /// <summary>
-    /// Takes the place of the filter that Akka builds from the same list. That one knows only the short names of the wire. When Hyperion 0.12.2 writes, it asks with
-    /// the assembly's version in the name, so every listed type would be refused.
-    /// </summary>
+    /// <summary>Replaces the filter that Akka builds from the same list, which knows only the short names used on the wire. When writing, Hyperion 0.12.2 passes names with the assembly version, so that filter would refuse every listed type.</summary>
     bool ITypeFilter.IsAllowed(string typeName) => _shapes.Keys.Any(type => typeName == type.AssemblyQualifiedName || typeName == NameOf(type));
 
-    /// <summary>Returns if Hyperion may read these bytes.</summary>
-    /// <exception cref="SerializationException">It may not.</exception>
+    /// <summary>Checks that Hyperion can safely read these bytes.</summary>
+    /// <exception cref="SerializationException">The message is refused.</exception>
     public void Check(ReadOnlySpan<byte> message)
     {
         SkipObject(ref message, declared: null, seen: [], depth: 0);

@@ -5,14 +5,11 @@ using Akka.Serialization;
 
 namespace AkkaKv.Actors.Remoting;
 
-/// <summary>
-/// Hyperion for the administrative messages on the list <c>allowed-types</c>; any other message without a serializer of its own is refused. It stands in the place of Akka's serializer for JSON,
-/// too, which would read type names from the wire. It is made when the first message comes, because that takes a third of the time in which an actor system starts.
-/// </summary>
+/// <summary>Hyperion for the administrative messages listed in <c>allowed-types</c>; any other message without its own serializer is refused. It also replaces Akka's JSON serializer, which would read type names from the wire. Hyperion is created at the first message, because that costs a third of an actor system's start time.</summary>
 /// <remarks>It has a string manifest, which it ignores: Akka would look up the manifest of any other serializer as the name of a type.</remarks>
 public sealed class HyperionOnDemand : SerializerWithStringManifest
 {
-    /// <summary>Hyperion's own number.</summary>
+    /// <summary>Hyperion's serializer id.</summary>
     private const int HyperionId = -5;
 
     private const string SettingsPath = "akka.actor.serialization-settings.hyperion";
@@ -25,7 +22,7 @@ public sealed class HyperionOnDemand : SerializerWithStringManifest
     {
     }
 
-    /// <summary>Called by the actor system with the settings of the serializer's name. Those of <c>json</c> list no types, so Hyperion's own stand over them.</summary>
+    /// <summary>Called by the actor system with the settings for the serializer's name. The <c>json</c> settings list no types, so Hyperion's own take precedence.</summary>
     public HyperionOnDemand(ExtendedActorSystem system, Config settings)
         : base(system) => _settings = () => system.Settings.Config.GetConfig(SettingsPath)?.WithFallback(settings) ?? settings;
 

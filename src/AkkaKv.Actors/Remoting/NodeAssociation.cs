@@ -5,21 +5,18 @@ using Google.Protobuf;
 
 namespace AkkaKv.Actors.Remoting;
 
-/// <summary>
-/// A connection between two nodes that have proved themselves. What is written while nothing is on its way leaves at once, on the writer's thread; what is written
-/// meanwhile leaves together afterwards.
-/// </summary>
+/// <summary>An authenticated connection between two nodes. A write is sent at once on the writer's thread if no send is in progress; otherwise it is batched into the next send.</summary>
 internal sealed class NodeAssociation : AssociationHandle
 {
-    /// <summary>Unsent bytes up to which more is taken; Akka keeps the rest and tries again.</summary>
+    /// <summary>Writes are refused above this many unsent bytes; Akka keeps them and retries.</summary>
     private const int UnsentMax = 32 * 1024 * 1024;
 
-    /// <summary>How much later Akka.Remote is told that the other node has ended the connection.</summary>
+    /// <summary>Delay before Akka.Remote is notified that the other node has closed the connection.</summary>
     private const int LossNoticeDelayMs = 60;
 
     private const int BufferLengthMin = 4 * 1024;
 
-    /// <summary>Buffers that have grown beyond it are not kept.</summary>
+    /// <summary>Buffers that have grown beyond this size are not reused.</summary>
     private const int BufferLengthKept = 64 * 1024;
 
     /// <summary>The first byte of Akka.Remote's frames that have a message, an acknowledgement, or both.</summary>
@@ -47,10 +44,10 @@ internal sealed class NodeAssociation : AssociationHandle
     private volatile bool _isUnread;
 
     /// <param name="local">This node's address.</param>
-    /// <param name="remote">The other node's.</param>
-    /// <param name="stream">The connection; it is this object's from now on.</param>
-    /// <param name="frameLengthMax">The longest frame that is taken.</param>
-    /// <param name="patience">So long the other node may take to show that it has got something.</param>
+    /// <param name="remote">The other node's address.</param>
+    /// <param name="stream">The connection; this object takes ownership.</param>
+    /// <param name="frameLengthMax">The maximum frame length.</param>
+    /// <param name="patience">How long the other node may take to acknowledge data.</param>
     /// <param name="dropped">Called with the length of a frame that is too long to be sent.</param>
     /// <param name="link">Sends heartbeats to the other node; null: this connection carries none.</param>
     public NodeAssociation(Address local, Address remote, Stream stream, int frameLengthMax, TimeSpan patience, Action<int> dropped, HeartbeatLink? link = null)
@@ -68,10 +65,10 @@ internal sealed class NodeAssociation : AssociationHandle
     /// <summary>Completes when the connection is closed.</summary>
     public Task Ended => _ended.Task;
 
-    /// <summary>How long the other node may take to show that it has got something.</summary>
+    /// <summary>How long the other node may take to acknowledge data.</summary>
     public TimeSpan Patience { get; }
 
-    /// <summary>Whether this node has called the other.</summary>
+    /// <summary>Whether this node opened the connection.</summary>
     public bool IsOutbound { get; init; }
 
     /// <summary>Whether the other node has offered to take <see cref="HeartbeatFrames"/>.</summary>
@@ -83,7 +80,7 @@ internal sealed class NodeAssociation : AssociationHandle
         if (payload.Length <= _frameLengthMax)
             return WriteForRemoting(payload.Span);
 
-        // Akka checks the size before it adds its last envelope. False would mean "try again", and block the link for good.
+        // Akka checks the size before it adds its last envelope. False would mean "try again", and block the link permanently.
         _dropped(payload.Length);
         return true;
     }
@@ -97,18 +94,15 @@ internal sealed class NodeAssociation : AssociationHandle
         return true;
     }
 
-    /// <summary>Akka.Remote has accepted a connection from the same node, and not used it yet. From now on it drops what arrives by the one on which it writes.</summary>
-    /// <remarks>
-    /// It expects the other node to write on the new connection. But that node may have abandoned its call, after a timeout or on learning that this node has restarted, and write on
-    /// this one for as long as it is open. So a message that still arrives here closes it, and both nodes call again.
-    /// </remarks>
+    /// <summary>Called when Akka.Remote has accepted another connection from the same node, and not used it yet. From then on it drops everything that arrives on the connection on which it writes.</summary>
+    /// <remarks>Akka.Remote expects the other node to write on the new connection. But that node may have abandoned it, after a timeout or on learning that this node has restarted, and keep writing on this one. So a message that still arrives here closes this connection, and both nodes reconnect.</remarks>
     public void OnInboundAccepted()
     {
         if (IsOutbound || _hasSentMessage)
             _isUnread = true;
     }
 
-    /// <summary>Begins to send what was written.</summary>
+    /// <summary>Starts sending the buffered frames.</summary>
     public void Flush()
     {
         lock (_gate)
@@ -120,7 +114,7 @@ internal sealed class NodeAssociation : AssociationHandle
         _ = SendAsync();
     }
 
-    /// <summary>Closes the connection when what was written has left.</summary>
+    /// <summary>Closes the connection once the buffered frames are sent.</summary>
     [Obsolete("As in the base class: callers give a reason.")]
     public override void Disassociate() => Close();
 
@@ -138,7 +132,7 @@ internal sealed class NodeAssociation : AssociationHandle
         _stream.Dispose();
     }
 
-    /// <summary>Closes it at once.</summary>
+    /// <summary>Closes the connection at once.</summary>
     public void Abort()
     {
         lock (_gate)
@@ -146,7 +140,7 @@ internal sealed class NodeAssociation : AssociationHandle
         _stream.Dispose();
     }
 
-    /// <summary>When two nodes have called each other at once, each writes one bare acknowledgement on the connection that it otherwise only reads.</summary>
+    /// <summary>When two nodes have connected to each other simultaneously, each writes one bare acknowledgement on the connection that it otherwise only reads.</summary>
     private static bool HasMessage(ReadOnlySpan<byte> frame) => frame is [PayloadTag, ..] && !(frame is [_, _, AcknowledgementTag, var length, .. var rest] && rest.Length == length);
 
     private bool WriteForRemoting(ReadOnlySpan<byte> payload)
@@ -155,7 +149,7 @@ internal sealed class NodeAssociation : AssociationHandle
         if (!Append(payload))
             return Volatile.Read(ref _isClosing);
 
-        // Behind Akka.Remote's greeting, before which nothing else may come.
+        // The offer follows Akka.Remote's greeting, which must be the first frame.
         if (_link is not null && !Interlocked.Exchange(ref _hasOffered, true))
             Append(HeartbeatFrames.Offer);
         if (HasMessage(payload))
@@ -188,7 +182,7 @@ internal sealed class NodeAssociation : AssociationHandle
         }
     }
 
-    /// <summary>Sends a receipt if one is due, for a part of a frame too: a long one may take its time.</summary>
+    /// <summary>Sends a receipt if one is due, also for a partial frame, because a long frame may take long to arrive.</summary>
     private void Acknowledge(ReadOnlySpan<byte> unread)
     {
         var isReceipt = unread.Length == Frames.HeaderLength + LinkLiveness.Receipt.Length && unread.EndsWith(LinkLiveness.Receipt);
@@ -208,12 +202,12 @@ internal sealed class NodeAssociation : AssociationHandle
         }
         catch (Exception e) when (e is IOException or ObjectDisposedException)
         {
-            // Whoever receives is told of the end.
+            // The receive loop reports the closed connection.
             await _stream.DisposeAsync().ConfigureAwait(false);
         }
     }
 
-    /// <summary>What waits to be sent; nothing: then this sender ends.</summary>
+    /// <summary>Takes the unsent bytes. An empty result ends the send loop.</summary>
     private ReadOnlyMemory<byte> TakeUnsent()
     {
         lock (_gate)
@@ -234,7 +228,7 @@ internal sealed class NodeAssociation : AssociationHandle
 
     private async Task ReceiveAsync()
     {
-        // Akka.Remote says who is to hear of it.
+        // Wait until Akka.Remote has registered its listener.
         var listener = await ReadHandlerSource.Task.ConfigureAwait(false);
         var buffer = new byte[BufferLengthMin];
         var end = 0;
@@ -256,7 +250,7 @@ internal sealed class NodeAssociation : AssociationHandle
         }
         catch (Exception e) when (e is IOException or ObjectDisposedException or InvalidDataException)
         {
-            // Told below.
+            // The disconnect is reported below.
         }
         var isLost = !Volatile.Read(ref _isClosing);
         Abort();
@@ -268,10 +262,10 @@ internal sealed class NodeAssociation : AssociationHandle
         listener.Notify(new Disassociated(DisassociateInfo.Unknown));
     }
 
-    /// <summary>Hands whole frames on; returns where the first one begins that is not whole.</summary>
-    /// <param name="listener">Gets them.</param>
-    /// <param name="bytes">What has arrived.</param>
-    /// <param name="frameLength">How much room that frame needs, with its header; 0 while that is not known.</param>
+    /// <summary>Delivers the complete frames, and returns the position of the first incomplete one.</summary>
+    /// <param name="listener">Receives the frames.</param>
+    /// <param name="bytes">The received bytes.</param>
+    /// <param name="frameLength">The length of the incomplete frame with its header; 0 if not known yet.</param>
     private int Deliver(IHandleEventListener listener, ReadOnlySpan<byte> bytes, out int frameLength)
     {
         using var batch = HeartbeatBatch.Open();

@@ -4,18 +4,14 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Actors.Remoting;
 
-/// <summary>
-/// How two nodes come to trust each other: Hello → Challenge → Proof → Welcome, or a Refusal at any point. Each proves that it knows the cluster's secret by an
-/// HMAC-SHA256 over both addresses and both sides' fresh random numbers. So the secret never travels, nothing can be replayed or handed on to a third node, and
-/// the caller proves first: who just calls learns nothing that it could try secrets on.
-/// </summary>
-/// <remarks>Without TLS the connection is not protected after that: who can change packets on the network can change messages.</remarks>
-/// <param name="secret">The secret that this node calls with.</param>
-/// <param name="self">This node's address, as the others call it.</param>
-/// <param name="previousSecret">Another one that it accepts from callers, and then answers with; empty: none.</param>
+/// <summary>Mutual authentication of two nodes: Hello → Challenge → Proof → Welcome, or a Refusal at any point. Each proves that it knows the cluster's secret by an HMAC-SHA256 over both addresses and both sides' nonces. So the secret is never sent, and a proof cannot be replayed or relayed to a third node. The caller proves first, so an unauthenticated caller gets nothing to test guessed secrets against.</summary>
+/// <remarks>Without TLS the connection is unprotected after the handshake: an attacker who can modify packets can modify messages.</remarks>
+/// <param name="secret">The secret that this node uses for outgoing connections.</param>
+/// <param name="self">This node's address, as other nodes know it.</param>
+/// <param name="previousSecret">A second secret that is accepted from callers, and then used in the answer; empty: none.</param>
 internal sealed class NodeHandshake(string secret, string self, string previousSecret = "")
 {
-    /// <summary>No frame of a handshake is longer; nobody gets more memory before it has proved itself.</summary>
+    /// <summary>Maximum length of a handshake frame. It bounds the memory that an unauthenticated peer can use.</summary>
     public const int FrameLengthMax = 2048;
 
     private const byte Version = 2;
@@ -36,12 +32,12 @@ internal sealed class NodeHandshake(string secret, string self, string previousS
 
     private static ReadOnlySpan<byte> Magic => "AKKA"u8;
 
-    /// <summary>The caller's part.</summary>
+    /// <summary>Runs the caller's side of the handshake.</summary>
     /// <param name="stream">The connection.</param>
-    /// <param name="called">The address of the node that is meant.</param>
+    /// <param name="called">The address of the node to connect to.</param>
     /// <param name="cancellation">Ends the waiting.</param>
-    /// <exception cref="NodeRefusedException">One of the two does not want to.</exception>
-    /// <exception cref="InvalidDataException">The other side speaks something else.</exception>
+    /// <exception cref="NodeRefusedException">One side refused the handshake.</exception>
+    /// <exception cref="InvalidDataException">The other side speaks another protocol.</exception>
     /// <exception cref="IOException">The connection broke, or was closed.</exception>
     public async Task CallAsync(Stream stream, string called, CancellationToken cancellation)
     {
@@ -54,9 +50,9 @@ internal sealed class NodeHandshake(string secret, string self, string previousS
             throw new NodeRefusedException(RefusalReason.OtherSecret, byThisSide: true);
     }
 
-    /// <summary>The called node's part; returns the caller's address.</summary>
+    /// <summary>Runs the accepting side of the handshake, and returns the caller's address.</summary>
     /// <param name="stream">The connection.</param>
-    /// <param name="objection">What is known against the caller already; it is told so. Null: nothing.</param>
+    /// <param name="objection">An already known reason to refuse the caller, which is sent to it; null: none.</param>
     /// <param name="cancellation">Ends the waiting.</param>
     /// <inheritdoc cref="CallAsync"/>
     public async Task<string> AnswerAsync(Stream stream, NodeRefusedException? objection, CancellationToken cancellation)
@@ -86,8 +82,8 @@ internal sealed class NodeHandshake(string secret, string self, string previousS
         throw objection;
     }
 
-    /// <summary>Reads a Hello; returns its version. Of another version only that is known.</summary>
-    /// <exception cref="InvalidDataException">It is none.</exception>
+    /// <summary>Parses a Hello and returns its version. The addresses are empty if the version is not ours.</summary>
+    /// <exception cref="InvalidDataException">The frame is not a valid Hello.</exception>
     internal static byte Decode(ReadOnlySpan<byte> hello, out string caller, out string called)
     {
         caller = called = "";

@@ -15,10 +15,7 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Actors.Remoting;
 
-/// <summary>
-/// Carries Akka.Remote between the processes of a cluster, over TCP, with TLS around it where the cluster has it. Only who knows the cluster's secret is let in
-/// (<see cref="NodeHandshake"/>), which Akka.NET's own transport cannot ask for.
-/// </summary>
+/// <summary>Akka.Remote's transport between the processes of a cluster: TCP, with TLS if configured. It admits only peers that know the cluster's secret (<see cref="NodeHandshake"/>), which Akka.NET's own transport cannot check.</summary>
 /// <remarks>
 /// Akka makes it from the section <c>akka.remote.dot-netty.tcp</c>, whose names it keeps: hostname, port, public-hostname, public-port, enable-ssl,
 /// maximum-frame-size, connection-timeout.
@@ -93,7 +90,7 @@ public sealed class NodeTransport : Transport
         }
         catch (Exception e) when (IsExpected(e))
         {
-            // Of this exception alone Akka knows that it is no defect.
+            // Akka treats only this exception type as an expected connection failure.
             throw new InvalidAssociationException(Explain(e), e is AuthenticationException ? new NodeRefusedException(RefusalReason.OtherAuthority, byThisSide: true, Explain(e)) : e);
         }
     }
@@ -114,7 +111,7 @@ public sealed class NodeTransport : Transport
         return ended.IsCompleted;
     }
 
-    /// <summary>What strangers, networks and other versions can bring about.</summary>
+    /// <summary>Failures that unknown peers, the network or other versions can cause.</summary>
     private static bool IsExpected(Exception e) => e is NodeRefusedException or InvalidDataException or ObjectDisposedException || Connector.IsFailure(e);
 
     private string Explain(Exception e) => e switch
@@ -173,10 +170,7 @@ public sealed class NodeTransport : Transport
         return association;
     }
 
-    /// <summary>
-    /// Akka.Remote uses one call to a node at a time. If it abandons one that is under way, as when the node's former process is removed from the membership, it neither reads
-    /// nor closes that connection, while the other node writes all its messages there.
-    /// </summary>
+    /// <summary>Akka.Remote uses one outbound connection per node at a time. If it abandons an attempt, as when the node's former process is removed from the membership, it neither reads nor closes that connection, while the other node writes all its messages there.</summary>
     private void CloseOtherCalls(NodeAssociation call)
     {
         foreach (var other in ConnectionsTo(call.RemoteAddress).Where(other => other.IsOutbound && other != call))

@@ -4,7 +4,7 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Actors.Remoting;
 
-/// <summary>What <see cref="NodeTransport"/> needs that no configuration can hold.</summary>
+/// <summary>The objects that <see cref="NodeTransport"/> needs and that HOCON cannot express.</summary>
 internal sealed class NodeTransportSetup(TlsContext tls, RotatingSecret? secret) : Setup
 {
     /// <summary>The certificates of the process.</summary>

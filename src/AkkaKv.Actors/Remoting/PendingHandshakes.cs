@@ -1,16 +1,13 @@
 namespace AkkaKv.Actors.Remoting;
 
-/// <summary>
-/// Connections that have not proved themselves yet. There is a limit to them, and one more costs the oldest its place: so strangers who say nothing keep no node out,
-/// which needs some milliseconds.
-/// </summary>
-/// <param name="countMax">How many there may be.</param>
+/// <summary>Connections that have not authenticated yet. At the limit, a new one evicts the oldest, so silent connections cannot lock out a real node, whose handshake takes milliseconds.</summary>
+/// <param name="countMax">The maximum number of pending handshakes.</param>
 internal sealed class PendingHandshakes(int countMax)
 {
     private readonly Lock _gate = new();
     private readonly LinkedList<Stream> _streams = [];
 
-    /// <summary>How many there are.</summary>
+    /// <summary>The number of pending handshakes.</summary>
     public int Count
     {
         get
@@ -20,7 +17,7 @@ internal sealed class PendingHandshakes(int countMax)
         }
     }
 
-    /// <summary>A handshake begins; the result is for <see cref="Remove"/>.</summary>
+    /// <summary>Registers a new handshake. Pass the result to <see cref="Remove"/>.</summary>
     public LinkedListNode<Stream> Add(Stream stream)
     {
         Stream? oldest = null;
@@ -38,7 +35,7 @@ internal sealed class PendingHandshakes(int countMax)
         return place;
     }
 
-    /// <summary>It has ended, one way or the other.</summary>
+    /// <summary>Removes a handshake that has succeeded or failed.</summary>
     public void Remove(LinkedListNode<Stream> place)
     {
         lock (_gate)

@@ -2,10 +2,7 @@ using AkkaKv.Sentinel;
 
 namespace AkkaKv.Actors.Remoting;
 
-/// <summary>
-/// The last messages of one type from one sender, by their bytes. Messages are immutable and most repeat the one before, so they need not be read again. A sentinel repeats one
-/// hello for each master. Not thread-safe.
-/// </summary>
+/// <summary>A cache of deserialised messages of one type from one sender, keyed by their bytes. Messages are immutable and most repeat the previous one; a sentinel repeats one hello for each master. Not thread-safe.</summary>
 internal sealed class RecentMessages
 {
     private const int HellosMax = 1_024;

@@ -1,29 +1,29 @@
 namespace AkkaKv.Actors.Remoting;
 
-/// <summary>Why a node refuses a connection. The numbers travel; they are never given to another meaning.</summary>
+/// <summary>Why a node refuses a connection. The numbers are sent between nodes and must never be reused.</summary>
 internal enum RefusalReason : byte
 {
     /// <summary>The other side does not know the cluster's secret.</summary>
     OtherSecret = 1,
 
-    /// <summary>The node that was called is not the one that was meant.</summary>
+    /// <summary>The node that answered is not the one that the caller addressed.</summary>
     OtherAddress = 3,
 
-    /// <summary>It speaks another version of the handshake.</summary>
+    /// <summary>The other side uses another version of the handshake.</summary>
     OtherVersion = 6,
 
-    /// <summary>Its certificate is missing or not trusted.</summary>
+    /// <summary>The other side's certificate is missing or not trusted.</summary>
     OtherAuthority = 7,
 }
 
-/// <summary>One of two nodes does not want to talk to the other. Only an operator can mend that.</summary>
-/// <param name="reason">Why.</param>
+/// <summary>One of two nodes refused the handshake. Only an operator can fix that.</summary>
+/// <param name="reason">The reason for the refusal.</param>
 /// <param name="byThisSide">Whether it was this node that refused.</param>
-/// <param name="detail">More about it, for this side's log; null: nothing.</param>
+/// <param name="detail">Details for this side's log; null: none.</param>
 internal sealed class NodeRefusedException(RefusalReason reason, bool byThisSide, string? detail = null)
     : Exception($"association refused by {(byThisSide ? "this" : "the other")} side: {detail ?? Explain(reason)}")
 {
-    /// <summary>Why.</summary>
+    /// <summary>The reason for the refusal.</summary>
     public RefusalReason Reason => reason;
 
     private static string Explain(RefusalReason reason) => reason switch

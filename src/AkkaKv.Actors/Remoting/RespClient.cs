@@ -24,7 +24,7 @@ public sealed class RespClient : IDisposable
     }
 
     /// <summary>Connects, with TLS unless <paramref name="tls"/> is null.</summary>
-    /// <exception cref="SocketException">Nobody answers there.</exception>
+    /// <exception cref="SocketException">The connection cannot be established.</exception>
     /// <exception cref="IOException">There is no TLS, or one side does not trust the other.</exception>
     public static async Task<RespClient> ConnectAsync(HostPort address, TlsContext? tls, CancellationToken cancel)
     {

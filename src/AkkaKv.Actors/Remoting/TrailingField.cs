@@ -10,7 +10,7 @@ internal static class TrailingField
             writer.Write(value);
     }
 
-    /// <summary>Writes two of them. The first can be left out only if the second is.</summary>
+    /// <summary>Writes two optional strings. The first is omitted only if both are empty.</summary>
     public static void Write(BinaryWriter writer, string first, string second)
     {
         if (first.Length > 0 || second.Length > 0)

@@ -15,13 +15,10 @@ using AkkaKv.Replication;
 
 namespace AkkaKv.Actors.ReplicaLinks;
 
-/// <summary>
-/// <c>/user/rehearsal</c>: attaches a replica that does not exist to a keyspace of a few keys, beside the real one, and ends. Code is compiled when it first runs, and all that a full
-/// resynchronisation needs took 40 ms of the keyspace's time when the first replica came; so it is compiled before, on a thread that nobody waits for.
-/// </summary>
+/// <summary><c>/user/rehearsal</c>: warms up the code of a full resynchronisation by attaching a dummy replica to a small scratch keyspace on a background thread, then stops. Otherwise compiling that code would block the keyspace for 40 ms when the first replica attaches.</summary>
 internal sealed class AttachRehearsal : HandlerActor, IWithTimers
 {
-    /// <summary>After the start, when a node has more urgent things to do. A replica that comes earlier finds the code as it is.</summary>
+    /// <summary>The warm-up waits until the node's more urgent start-up work is done. A replica that attaches earlier runs the code cold.</summary>
     private static readonly TimeSpan Delay = TimeSpan.FromSeconds(1);
 
     private readonly Machine _machine = Context.GetMachine();
@@ -29,7 +26,7 @@ internal sealed class AttachRehearsal : HandlerActor, IWithTimers
     private readonly string _directory;
     private CommandEngine? _engine;
 
-    /// <param name="directory">Where temporary files may be.</param>
+    /// <param name="directory">The directory for temporary files.</param>
     public AttachRehearsal(string directory)
     {
         _directory = directory;
@@ -43,7 +40,7 @@ internal sealed class AttachRehearsal : HandlerActor, IWithTimers
     private static ReadOnlySpan<byte> Data =>
         "SET s v\r\nSET e v PX 100000000\r\nRPUSH l a b\r\nSADD i 1 2\r\nSADD m a b\r\nHSET h f v\r\nZADD z 1 a\r\nXADD x 1-1 f v\r\n"u8;
 
-    /// <summary>How to make one; see the constructor.</summary>
+    /// <summary>The actor's props; see the constructor.</summary>
     public static Props Props(string directory) => Akka.Actor.Props.Create(() => new AttachRehearsal(directory));
 
     /// <inheritdoc/>
@@ -78,7 +75,7 @@ internal sealed class AttachRehearsal : HandlerActor, IWithTimers
         replicas.Begin(replica, ReplicationId.None, offset: -1, isOldForm: false);
     }
 
-    /// <summary>What the actor of the replica wants done on the keyspace's turn.</summary>
+    /// <summary>Runs the work that the replica's actor has posted for the keyspace's turn.</summary>
     private void OnWork(IKeyspaceWork work, KeyspaceTurn turn, AttachedReplicas replicas)
     {
         turn.Begin();

@@ -23,10 +23,10 @@ public sealed class RouterActor : HandlerActor, IWithTimers
     private readonly RouterCore _router;
     private readonly string _masterName;
 
-    /// <summary>Creates a router that opens its port when it is told to <see cref="Listen"/>.</summary>
+    /// <summary>Creates a router that opens its port when it receives <see cref="Listen"/>.</summary>
     /// <param name="settings">Its settings.</param>
     /// <param name="tls">The certificates of its port and its links.</param>
-    /// <param name="hasShards">Whether several masters share the keys; the cluster tells the node which.</param>
+    /// <param name="hasShards">Whether the keys are sharded over several masters, which the node learns from the cluster.</param>
     /// <param name="secret">The cluster's secret; empty if it has none.</param>
     public RouterActor(RouterSettings settings, TlsContext tls, bool hasShards, RotatingSecret secret)
     {
@@ -49,7 +49,7 @@ public sealed class RouterActor : HandlerActor, IWithTimers
     /// <inheritdoc/>
     private protected override bool OutlivesDefects => true;
 
-    /// <summary>How to make one; see the constructor.</summary>
+    /// <summary>The actor's props; see the constructor.</summary>
     public static Props Props(RouterSettings settings, TlsContext tls, bool hasShards, RotatingSecret secret) => Akka.Actor.Props.Create(() => new RouterActor(settings, tls, hasShards, secret));
 
     /// <inheritdoc/>
@@ -83,7 +83,7 @@ public sealed class RouterActor : HandlerActor, IWithTimers
     }
 }
 
-/// <summary>Has a router finish with its clients. The answer is <see cref="Done"/>.</summary>
+/// <summary>Tells a router to drain its clients. The answer is <see cref="Done"/>.</summary>
 internal sealed class DrainRouter
 {
     public static readonly DrainRouter Instance = new();

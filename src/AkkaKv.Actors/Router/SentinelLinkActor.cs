@@ -9,7 +9,7 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Actors.Router;
 
-/// <summary>Keeps a router connected to one sentinel, and tells the router what that says as <see cref="MasterChanged"/>.</summary>
+/// <summary>Keeps a router connected to one sentinel, and forwards the master that the sentinel names as <see cref="MasterChanged"/>.</summary>
 public sealed class SentinelLinkActor : HandlerActor, IWithTimers
 {
     private readonly SentinelLink _link;
@@ -17,7 +17,7 @@ public sealed class SentinelLinkActor : HandlerActor, IWithTimers
     /// <summary>Creates the link.</summary>
     /// <param name="sentinel">The sentinel's RESP port.</param>
     /// <param name="masterName">The master to ask for.</param>
-    /// <param name="tls">With TLS, by these certificates; null: without.</param>
+    /// <param name="tls">The certificates for TLS; null: no TLS.</param>
     public SentinelLinkActor(HostPort sentinel, string masterName, TlsContext? tls)
     {
         _link = new SentinelLink(sentinel, masterName, tls, Context.GetMachine().Network, Self.AsMailbox(), Context.GetActorLog().AsLog());
@@ -31,7 +31,7 @@ public sealed class SentinelLinkActor : HandlerActor, IWithTimers
     /// <inheritdoc/>
     public ITimerScheduler Timers { get; set; } = null!;
 
-    /// <summary>How to make one; see the constructor.</summary>
+    /// <summary>The actor's props; see the constructor.</summary>
     public static Props Props(HostPort sentinel, string masterName, TlsContext? tls) =>
         Akka.Actor.Props.Create(() => new SentinelLinkActor(sentinel, masterName, tls));
 

@@ -43,7 +43,7 @@ internal sealed class MonitorActor : HandlerActor, IWithTimers
     /// <inheritdoc/>
     public ITimerScheduler Timers { get; set; } = null!;
 
-    /// <summary>How to make one; the monitor is created in the actor, and never leaves it.</summary>
+    /// <summary>The actor's props. The monitor is created in the actor, and never leaves it.</summary>
     /// <param name="create">Creates the monitor.</param>
     /// <param name="tls">The certificates for connections to instances; null: without TLS.</param>
     /// <param name="traffic">Counts the bytes of the links.</param>

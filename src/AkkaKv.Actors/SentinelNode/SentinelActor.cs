@@ -40,7 +40,7 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
     private readonly SentinelPasswordFiles _passwordFiles;
     private ForeignNodes _foreign = ForeignNodes.None;
 
-    /// <summary>Creates a sentinel that opens its port and begins to watch when it is told to <see cref="Listen"/>.</summary>
+    /// <summary>Creates a sentinel that opens its port and starts monitoring when it receives <see cref="Listen"/>.</summary>
     /// <exception cref="FormatException">Its state file is damaged.</exception>
     public SentinelActor(NodeSettings settings, TlsContext tls, TrafficCounters traffic, Action shutdown)
     {
@@ -82,13 +82,13 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
 
     private IMailbox ReplyTo => _membership.At(Sender).AsMailbox(Self);
 
-    /// <summary>How to make one.</summary>
+    /// <summary>The actor's props.</summary>
     /// <param name="machine">The machine of the actor system.</param>
     /// <param name="settings">The node's settings.</param>
     /// <param name="tls">The certificates of its port and its links.</param>
     /// <param name="traffic">Counts the bytes of its sockets.</param>
-    /// <param name="shutdown">Ends the process in order: what a client's SHUTDOWN does.</param>
-    /// <exception cref="NodeStartException">The sentinel's state cannot be read or written; better no sentinel than one that votes twice.</exception>
+    /// <param name="shutdown">Shuts the process down cleanly, for a client's SHUTDOWN.</param>
+    /// <exception cref="NodeStartException">The sentinel's state cannot be read or written. It must not start, because it could vote twice.</exception>
     public static Props Props(Machine machine, NodeSettings settings, TlsContext tls, TrafficCounters traffic, Action shutdown)
     {
         var file = new SentinelStateFile(machine.Disk, settings.StateDirectory);
@@ -110,7 +110,7 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
         return Directive.Stop;
     });
 
-    /// <summary>A sentinel that has failed reads its file again and goes on.</summary>
+    /// <summary>After a failure, the sentinel reloads its state file and reopens its port.</summary>
     protected override void PostRestart(Exception reason)
     {
         base.PostRestart(reason);

@@ -14,7 +14,7 @@ public sealed class SentinelMessageSerializer(ExtendedActorSystem system) : Seri
 {
     private const string HelloManifest = "sentinel-hello/3";
 
-    /// <summary>With the epochs of a quorum. Where there is none, sentinels of earlier versions understand what is told.</summary>
+    /// <summary>A hello with the master epoch of a quorum. Used only for shards with a quorum, so that sentinels of earlier versions can still read other hellos.</summary>
     private const string QuorumHelloManifest = "sentinel-hello/4";
     private const string CandidacyManifest = "candidacy-notice/1";
     private const string ForgottenManifest = "replica-forgotten/1";
@@ -127,7 +127,7 @@ public sealed class SentinelMessageSerializer(ExtendedActorSystem system) : Seri
     private static AddressSet ReadAddresses(BinaryReader reader)
     {
         var count = reader.ReadInt32();
-        // No memory for what is only announced: each one is read before the next.
+        // The list grows as addresses are read, so a false count allocates no memory.
         var addresses = new List<HostPort>();
         for (var index = 0; index < count; index++)
             addresses.Add(ReadAddress(reader));

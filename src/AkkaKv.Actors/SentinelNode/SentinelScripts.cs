@@ -8,8 +8,8 @@ using AkkaKv.Sentinel;
 
 namespace AkkaKv.Actors.SentinelNode;
 
-/// <summary>The processes of users' scripts: does what the <see cref="ScriptQueue"/> decides, and tells it what became of them.</summary>
-/// <param name="self">The sentinel; told of <see cref="ScriptEnded"/>.</param>
+/// <summary>Runs the processes of user scripts as the <see cref="ScriptQueue"/> decides, and reports their outcomes to it.</summary>
+/// <param name="self">The sentinel's actor; receives <see cref="ScriptEnded"/>.</param>
 /// <param name="turns">The sentinel's timers.</param>
 /// <param name="publish">Logs and publishes an event.</param>
 /// <param name="clock">The time.</param>
@@ -28,7 +28,7 @@ internal sealed class SentinelScripts(IActorRef self, ITurnScheduler turns, Acti
     /// <inheritdoc/>
     public void Change(SentinelTimings timings) => _queue.Timings = timings;
 
-    /// <summary>A script is to be run.</summary>
+    /// <summary>Queues a script.</summary>
     public void Run(RunScript script)
     {
         _queue.Schedule(clock.SentinelMs(), script.Arguments, _outbox);
@@ -54,7 +54,7 @@ internal sealed class SentinelScripts(IActorRef self, ITurnScheduler turns, Acti
 
     private void Perform()
     {
-        // Starting one may fail, which is an input that has effects itself.
+        // A failed start appends further effects to the list during this loop.
         for (var index = 0; index < _outbox.Count; index++)
         {
             switch (_outbox[index])
@@ -101,7 +101,7 @@ internal sealed class SentinelScripts(IActorRef self, ITurnScheduler turns, Acti
         }
         catch (Exception problem) when (problem is Win32Exception or InvalidOperationException or AggregateException)
         {
-            // It has ended meanwhile; its end is reported.
+            // The process has already exited; its exit is reported as usual.
         }
     }
 }

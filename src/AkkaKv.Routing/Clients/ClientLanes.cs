@@ -3,10 +3,7 @@ using AkkaKv.Routing.Masters;
 
 namespace AkkaKv.Routing.Clients;
 
-/// <summary>
-/// A client's lanes. One is its home: it always has a connection of its own, at which the client logs in, CLIENT LIST finds it, and commands without keys run. Any shard can be the home, and
-/// it changes unnoticed when that shard is down or has no slots.
-/// </summary>
+/// <summary>A client's lanes, one per shard that it uses. The home lane always has a dedicated connection, on which the client logs in, appears in CLIENT LIST, and runs commands without keys. Any shard can be the home; it changes transparently when that shard is down or has no slots.</summary>
 internal sealed class ClientLanes(RoutedClient client)
 {
     private readonly List<Lane> _lanes = [];
@@ -15,7 +12,7 @@ internal sealed class ClientLanes(RoutedClient client)
     /// <summary>Null until a shard is known.</summary>
     public Lane? Home { get; private set; }
 
-    /// <summary>Whether a master has accepted the client since its home's connection was last lost. CLIENT KILL and ACL DELUSER show as such a loss, so nothing is sent meanwhile.</summary>
+    /// <summary>Whether a master has accepted the client since its home connection was last lost. CLIENT KILL and ACL DELUSER look like such a loss, so nothing is sent until then.</summary>
     public bool IsAdmitted { get; private set; }
 
     public bool WasAdmitted { get; private set; }
@@ -55,14 +52,14 @@ internal sealed class ClientLanes(RoutedClient client)
         }
     }
 
-    /// <summary>One of the client's own connections has ended without the client's asking.</summary>
+    /// <summary>One of the client's own connections has closed unexpectedly.</summary>
     public void OnEnded(OwnConnection connection)
     {
         var state = client.State;
         client.Review();
         if (connection.Refusal is { } refusal && (!WasAdmitted || state.Listens))
         {
-            // A single server would have said this to the client itself.
+            // Pass the refusal on, as a single server would have sent it to the client.
             client.Replies.OnPush(connection, Encoding.UTF8.GetBytes($"-{refusal}\r\n"));
             client.Dismiss(RouterErrorKind.NoMaster);
         }
@@ -75,7 +72,7 @@ internal sealed class ClientLanes(RoutedClient client)
             return;
         client.Notices.BeginFailover(connection.Shard);
 
-        // Libraries set all this up again when their connection ends. A master that announces its handover has told its successor the scripts.
+        // Client libraries restore all this state when they reconnect. A master that announces its handover has sent the scripts to its successor.
         var losesScripts = state.UsesScripts && !connection.IsTrusted && !(connection.HasItsId && connection.RetiredUntilMs is not null);
         if (connection.IsTunnel || state.IsMonitor || state.RedirectsTracking || (state.IsTracking && !state.IsResp3) || losesScripts)
             client.Dismiss(RouterErrorKind.StateLost);

@@ -3,21 +3,21 @@ using AkkaKv.Routing.Requests;
 
 namespace AkkaKv.Routing.Clients;
 
-/// <summary>Bounds what the router holds for a client: first by reading less, and past the hard limits by closing the connection.</summary>
+/// <summary>Bounds the memory that the router holds for a client: first by backpressure, and past the hard limits by closing the connection.</summary>
 /// <remarks>
 /// A shared connection cannot be paused for one client. So a client may have only a window of requests on shared connections, and after a large reply it uses its own for a while.
 /// </remarks>
 internal sealed class ClientLimits(RoutedClient client)
 {
-    /// <summary>A larger request or reply would keep the others on a shared connection waiting.</summary>
+    /// <summary>A larger request or reply would delay the other clients on a shared connection.</summary>
     public const int SharedBytesMax = 32 * 1024;
 
-    /// <summary>The requests that any client may have on shared connections.</summary>
+    /// <summary>The number of requests that every client may have in flight on shared connections.</summary>
     public const int WindowMin = 16;
 
     private const int WindowMax = 256;
 
-    /// <summary>How many small replies in a row it takes to share again.</summary>
+    /// <summary>Consecutive small replies needed before a client returns to shared connections.</summary>
     private const int SmallRepliesToShare = 100;
 
     /// <summary>With this many bytes of replies waiting, the client's own connections are paused.</summary>
@@ -33,7 +33,7 @@ internal sealed class ClientLimits(RoutedClient client)
 
     public bool MayShare => _smallRepliesDue == 0;
 
-    /// <summary>A client that does not read its replies is read on, as by Redis: many libraries send a whole pipeline first. So is one that is blocked, which may have gone.</summary>
+    /// <summary>As in Redis, the router keeps reading from a client that does not read its replies: many libraries send a whole pipeline first. It also keeps reading from a blocked client, to detect a disconnect.</summary>
     public bool WantsRequests => client.Queue.RequestBytes < Loop.Limits.ParkBytesMax || client.UnsentBytes > 0 || client.Queue.Head is { Blocks: true };
 
     private RouterLoop Loop => client.Loop;
@@ -47,7 +47,7 @@ internal sealed class ClientLimits(RoutedClient client)
 
     public bool HasRoomOnShared(Request request) => client.Lanes.InFlight + request.Count <= _window;
 
-    /// <summary>A request was answered, or a group whose longest reply has this length.</summary>
+    /// <summary>Records the reply to a request, or the longest reply of a group.</summary>
     public void OnReply(int length, int count)
     {
         if (length > SharedBytesMax)
@@ -58,7 +58,7 @@ internal sealed class ClientLimits(RoutedClient client)
             _window = Math.Min(WindowMax, _window + count);
     }
 
-    /// <summary>Whether a connection's replies are better left at its master. Replies that are smaller than their requests are always read, since that frees memory.</summary>
+    /// <summary>Whether to stop reading replies from a connection. Replies that are smaller than their requests are always read, since that frees memory.</summary>
     public bool MustPause(OwnConnection connection)
     {
         var allowed = PauseBytes + client.Queue.RequestBytes;
@@ -96,7 +96,7 @@ internal sealed class ClientLimits(RoutedClient client)
         CheckOutput();
     }
 
-    /// <summary>The client is gone.</summary>
+    /// <summary>Releases the memory counted for a disconnected client.</summary>
     public void Release() => Count(0);
 
     private void Count(long bytes)

@@ -6,12 +6,12 @@ namespace AkkaKv.Routing.Clients;
 /// <summary>The messages that the router itself sends a client when a master changes.</summary>
 internal sealed class ClientNotices(RoutedClient client)
 {
-    /// <summary>Libraries take two notices of one number for the same.</summary>
+    /// <summary>Client libraries treat two notices with the same number as duplicates.</summary>
     private long _lastNumber;
 
     private RoutedShard? _failingOver;
 
-    /// <summary>Tells a client that caches to drop everything, because the next master does not know what it has read.</summary>
+    /// <summary>Tells a client with client-side caching to flush its cache, because the next master does not know which keys it has read.</summary>
     public void FlushCache()
     {
         var state = client.State;
@@ -21,7 +21,7 @@ internal sealed class ClientNotices(RoutedClient client)
             client.Replies.PushLast("*3\r\n$7\r\nmessage\r\n$20\r\n__redis__:invalidate\r\n$-1\r\n"u8);
     }
 
-    /// <summary>After CLIENT MAINT_NOTIFICATIONS ON, libraries give their requests more time from this notice to the next.</summary>
+    /// <summary>After CLIENT MAINT_NOTIFICATIONS ON, client libraries extend their timeouts from FAILING_OVER until FAILED_OVER.</summary>
     public void BeginFailover(RoutedShard shard)
     {
         if (_failingOver is not null || client.State is not { WantsNotices: true, IsResp3: true })

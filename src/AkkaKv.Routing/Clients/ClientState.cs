@@ -4,7 +4,7 @@ using AkkaKv.Routing.Requests;
 
 namespace AkkaKv.Routing.Clients;
 
-/// <summary>What a client has set on its connection. A master has accepted all of it, and the router repeats it on every other connection that it opens for the client.</summary>
+/// <summary>A client's connection state. A master has accepted all of it, and the router replays it on every other connection that it opens for the client.</summary>
 internal sealed class ClientState
 {
     private const string InvalidationChannel = "__redis__:invalidate";
@@ -23,13 +23,13 @@ internal sealed class ClientState
     private SharedIdentity? _identity;
     private bool _isBroadcast;
 
-    /// <summary>Whether a trusting master has said who the client is.</summary>
+    /// <summary>Whether a master that trusts the router has reported the client's user.</summary>
     public bool IsUserKnown { get; private set; }
 
     /// <summary>The user's name; null if it is not known or the client has not logged in.</summary>
     public string? User { get; private set; }
 
-    /// <summary>Whether the master that let the client in asks for that user's password.</summary>
+    /// <summary>Whether the master that authenticated the client requires a password for that user.</summary>
     public bool HasPassword { get; private set; }
 
     public long LoggedInAtMs { get; private set; }
@@ -65,10 +65,10 @@ internal sealed class ClientState
     /// <summary>The memory of the subscriptions and prefixes; an estimate.</summary>
     public long Bytes { get; private set; }
 
-    /// <summary>Whether it gets messages from every shard.</summary>
+    /// <summary>Whether the client receives push messages from every shard.</summary>
     public bool Listens => IsSubscribed || _isBroadcast || IsMonitor;
 
-    /// <summary>Whether it needs a connection to every shard. Another client may redirect its invalidations to one that knows its id.</summary>
+    /// <summary>Whether the client needs a connection to every shard. That includes a client that knows its id, because others may redirect invalidations to it.</summary>
     public bool NeedsAllShards => Listens || KnowsId;
 
     public bool HearsRedirectedInvalidations => _subscriptions[0].Contains(InvalidationChannel);
@@ -77,22 +77,22 @@ internal sealed class ClientState
     public SharedIdentity? Identity => _identity ??= User is null || Listens || IsTracking || _settings.ContainsKey("client|import-source") ? null
         : new SharedIdentity(User, HasPassword, IsResp3, _settings.GetValueOrDefault("select")?.View.Text(1) ?? "0", _settings.GetValueOrDefault("client|no-touch")?.View.Is(2, "ON"u8) == true);
 
-    /// <summary>The requests that repeat the state, but for the login and the subscriptions.</summary>
+    /// <summary>The requests that replay the state, except the login and the subscriptions.</summary>
     public IEnumerable<OwnedArguments> Settings => _settings.Values.Concat(_tracking);
 
-    /// <summary>The requests that repeat the subscriptions.</summary>
+    /// <summary>The requests that replay the subscriptions.</summary>
     public IEnumerable<OwnedArguments> Subscriptions =>
         _subscriptions.Zip(SubscribeCommands).Where(kind => kind.First.Count > 0).Select(kind => Words.Of([kind.Second, .. kind.First]));
 
     public void SetUser(string? user, bool hasPassword, long nowMs) => (IsUserKnown, User, HasPassword, LoggedInAtMs, _identity) = (true, user, hasPassword, nowMs, null);
 
-    /// <summary>The client's master does not say who the client is.</summary>
+    /// <summary>Marks the user as unknown, because the client's master does not report it.</summary>
     public void ForgetUser() => (IsUserKnown, User, _identity) = (false, null, null);
 
     /// <summary>How many confirmations answer a request that begins or ends subscriptions.</summary>
     public int CountConfirmations(RoutedCommand command, in Arguments request) => Math.Max(1, request.Count > 1 ? request.Count - 1 : SetOf(command).Count);
 
-    /// <summary>Takes note of an accepted request. Returns the requests that tell another connection the same, but for the login.</summary>
+    /// <summary>Records an accepted request. Returns the requests that replay it on another connection, except for a login.</summary>
     public List<OwnedArguments> Apply(RoutedCommand command, in Arguments request)
     {
         _identity = null;
@@ -140,7 +140,7 @@ internal sealed class ClientState
         _ => 2,
     }];
 
-    /// <summary>Each part is kept by itself: a later AUTH or SETNAME replaces HELLO's, and a HELLO without them takes nothing back.</summary>
+    /// <summary>HELLO's options are stored separately: a later AUTH or SETNAME replaces them, and a later HELLO without them keeps them.</summary>
     private List<OwnedArguments> ApplyHello(in Arguments hello)
     {
         if (hello.Count == 1)

@@ -3,10 +3,10 @@ using AkkaKv.Routing.Requests;
 
 namespace AkkaKv.Routing.Clients;
 
-/// <summary>One client's way to one shard. Its requests there are on one connection at a time, which keeps their order.</summary>
+/// <summary>One client's route to one shard. Its requests to that shard are on one connection at a time, which keeps their order.</summary>
 internal sealed class Lane(RoutedClient client, RoutedShard shard)
 {
-    /// <summary>How long a master's refusal of a connection answers the client's requests.</summary>
+    /// <summary>After a master has refused a connection, the client's requests get that error for this long.</summary>
     private const long RefusalMs = 100;
 
     private SharedConnection? _shared;
@@ -17,10 +17,10 @@ internal sealed class Lane(RoutedClient client, RoutedShard shard)
     private bool _isResubscribing;
     private bool _isAtReplica;
 
-    /// <summary>The master process with which the last ready connection was lost; empty if it gave no run id.</summary>
+    /// <summary>The run id of the master to which the last ready connection was lost; empty if it gave none.</summary>
     private string? _lostRunId;
 
-    /// <summary>The connection of the client's last write here.</summary>
+    /// <summary>The connection of the client's last write to this shard.</summary>
     private MasterConnection? _writtenOn;
     private bool _hasWritesElsewhere;
 
@@ -37,7 +37,7 @@ internal sealed class Lane(RoutedClient client, RoutedShard shard)
 
     public int InFlight { get; private set; }
 
-    /// <summary>Since when a request waits for a connection.</summary>
+    /// <summary>When a request started waiting for a connection.</summary>
     public long? WaitingSinceMs { get; set; }
 
     /// <summary>Whether the last attempt to connect to this master failed.</summary>
@@ -45,15 +45,15 @@ internal sealed class Lane(RoutedClient client, RoutedShard shard)
 
     public bool HasWrites => _writtenOn is not null;
 
-    /// <summary>Why the master has just turned the client's connection away.</summary>
+    /// <summary>The error with which the master has just refused the client's connection.</summary>
     public string? Refusal => IsPausing ? _refusal : null;
 
     private RouterLoop Loop => shard.Loop;
 
-    /// <summary>The pause after a failed attempt to connect does not hold for the next master.</summary>
+    /// <summary>The back-off after a failed connection attempt does not apply to a new master.</summary>
     private bool IsPausing => Loop.NowMs < _reconnectAtMs && shard.Master == _failedMaster;
 
-    /// <summary>Whether requests in flight, the client's or those that repeat its state, keep the next one from being sent. Their replies end that.</summary>
+    /// <summary>Whether the next request must wait for the replies to requests in flight, either the client's or those that replay its state.</summary>
     public bool MustDrain(Request request, bool mayShare) => Own is { IsChanging: true } || (InFlight > 0 && Current switch
     {
         { IsUsable: false } => true,
@@ -115,7 +115,7 @@ internal sealed class Lane(RoutedClient client, RoutedShard shard)
         client.Lanes.InFlight -= request.Count;
     }
 
-    /// <summary>A master has executed a write, for which WAIT may ask.</summary>
+    /// <summary>Records that a master has executed a write, which a later WAIT must cover.</summary>
     public void OnWritten(MasterConnection connection)
     {
         if (connection == _writtenOn)
@@ -124,7 +124,7 @@ internal sealed class Lane(RoutedClient client, RoutedShard shard)
         _writtenOn = connection;
     }
 
-    /// <summary>Whether the master behind a connection has all the client's writes here. It is false once after a change.</summary>
+    /// <summary>Whether the connection's master has executed all the client's writes to this shard. Returns false once after a change of master.</summary>
     public bool TryVouch(MasterConnection connection)
     {
         var vouches = !_hasWritesElsewhere && (_writtenOn is null || IsSameMaster(_writtenOn, connection));
@@ -137,7 +137,7 @@ internal sealed class Lane(RoutedClient client, RoutedShard shard)
     {
         _isAtReplica = isReplica;
 
-        // The same master went on without the client, which has missed messages and must find out. One that is a replica now has closed the connection for its handover.
+        // If the master is still the same, the client has missed messages and must be disconnected to notice. A node that is now a replica closed the connection for its handover.
         if (wasDismissed)
             client.Dismiss(null);
         else if (connection.RunId == _lostRunId && !isReplica && client.State.Listens)
@@ -146,7 +146,7 @@ internal sealed class Lane(RoutedClient client, RoutedShard shard)
 
     public void OnReady(OwnConnection connection)
     {
-        // Requests have not waited for this subscriber, which may have missed their messages.
+        // Requests were not held for this subscriber, so it may have missed published messages.
         if (_lostRunId is not null && client.State.IsSubscribed && connection.IsTrusted && !shard.AwaitsSubscribers && !_isAtReplica)
             client.Dismiss(RouterErrorKind.StateLost);
         SetResubscribing(false);

@@ -7,7 +7,7 @@ using AkkaKv.Routing.Requests;
 
 namespace AkkaKv.Routing.Clients;
 
-/// <summary>One client's own connection to a master. It has the client's state, carries what cannot be shared, and receives the client's messages.</summary>
+/// <summary>One client's dedicated connection to a master. It has the client's state, carries the requests that cannot use a shared connection, and receives the client's push messages.</summary>
 internal sealed class OwnConnection(Lane lane, MasterAddress address) : MasterConnection(lane.Shard, address)
 {
     private const int LoadedScriptsMax = 1_000;
@@ -25,7 +25,7 @@ internal sealed class OwnConnection(Lane lane, MasterAddress address) : MasterCo
     /// <summary>Whether the master applies CLIENT CACHING to the next command.</summary>
     public bool HasCaching { get; set; }
 
-    /// <summary>After PSYNC, what comes is a file and a stream, and is passed on as it is.</summary>
+    /// <summary>After PSYNC the master sends a snapshot and a replication stream, which are passed through unparsed.</summary>
     public bool IsTunnel { get; set; }
 
     /// <summary>The last request that was answered here, while its reply has not left the router.</summary>
@@ -37,7 +37,7 @@ internal sealed class OwnConnection(Lane lane, MasterAddress address) : MasterCo
 
     public bool IsPaused { get; private set; }
 
-    /// <summary>Whether the master has yet to accept a change of the state, or to answer a <see cref="Probe"/>. A request behind it would run even if it is refused.</summary>
+    /// <summary>Whether the master has yet to accept a state change or to answer a <see cref="Probe"/>. Later requests must wait, because they would run even if the change is refused.</summary>
     public bool IsChanging => _requiredCount > 0 && IsUsable;
 
     public override bool WantsInput => !IsPaused;
@@ -48,7 +48,7 @@ internal sealed class OwnConnection(Lane lane, MasterAddress address) : MasterCo
 
     private RoutedClient Client => lane.Client;
 
-    /// <summary>Whether the state has been sent, so that changes of it must follow.</summary>
+    /// <summary>Whether the client's state has been sent, so that later changes must be sent too.</summary>
     public bool IsIntroduced => State is ConnectionState.Introducing or ConnectionState.Ready;
 
     public override int OnInput(byte[] buffer, int start, int end)
@@ -79,13 +79,13 @@ internal sealed class OwnConnection(Lane lane, MasterAddress address) : MasterCo
         Ask(Words.Routed("HOME", isHome ? "YES" : "NO").View);
     }
 
-    /// <summary>Asks who the client is now.</summary>
+    /// <summary>Asks the master for the client's current user.</summary>
     public void AskForUser(Action then)
     {
         var logins = Client.State.LoginCount;
         Require(Words.Routed("WHOAMI"), frames: 1, reply =>
         {
-            // A slow master may name the user of before a login that another has accepted since.
+            // Ignore a slow master's answer if another master has accepted a newer login meanwhile.
             if (logins == Client.State.LoginCount)
                 Client.State.SetUser(reply.IsNull ? null : Encoding.Latin1.GetString(reply[0].Bytes), !reply.IsNull && reply[1].Integer != 0, Loop.NowMs);
             then();
@@ -109,7 +109,7 @@ internal sealed class OwnConnection(Lane lane, MasterAddress address) : MasterCo
             Require(auth);
     }
 
-    /// <summary>Sends a request about the connection. A trusting master does not ask for the user's rights, except for messages, which the user may have lost the right to.</summary>
+    /// <summary>Replays a request that sets connection state. A master that trusts the router skips the ACL check, except for subscriptions and MONITOR, for which the user may have lost permission.</summary>
     public void Repeat(OwnedArguments request, int frames = 1)
     {
         var command = RoutedCommand.Of(request.View);
@@ -154,7 +154,7 @@ internal sealed class OwnConnection(Lane lane, MasterAddress address) : MasterCo
 
     protected override void OnEnded() => lane.OnEnded(this);
 
-    /// <summary>In RESP2 only the connection's state tells a message from a reply.</summary>
+    /// <summary>In RESP2, only the connection's state distinguishes a push message from a reply.</summary>
     protected override bool MayBePush(byte type) => type switch
     {
         (byte)'>' => true,
@@ -189,7 +189,7 @@ internal sealed class OwnConnection(Lane lane, MasterAddress address) : MasterCo
         return rest[..rest.IndexOf((byte)'\r')];
     }
 
-    /// <summary>Without this part of its state the client's requests would run with other rights, or in another database.</summary>
+    /// <summary>Sends a request that must succeed, or else closes the connection: the client's requests would run with other rights, or in another database.</summary>
     private void Require(OwnedArguments request, int frames = 1, Action<RespValue>? then = null)
     {
         _requiredCount++;

@@ -3,7 +3,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Routing.Clients;
 
-/// <summary>CLIENT REPLY, as the router obeys it: the master goes on answering, because that is how the router knows what was executed.</summary>
+/// <summary>Implements CLIENT REPLY in the router. The master keeps answering, because the replies tell the router which requests were executed.</summary>
 internal sealed class ReplyFilter
 {
     private bool _isOff;
@@ -12,7 +12,7 @@ internal sealed class ReplyFilter
     /// <summary>Whether the client is to see all replies from now on.</summary>
     public bool PassesAll => !_isOff && !_skipsNext;
 
-    /// <summary>Takes the command itself. Returns its reply; empty for none.</summary>
+    /// <summary>Applies a CLIENT REPLY command. Returns its reply; empty for none.</summary>
     public ReadOnlySpan<byte> Obey(in Arguments request)
     {
         if (Ascii.EqualsIgnoreCase(request[2], "ON"u8))
@@ -29,7 +29,7 @@ internal sealed class ReplyFilter
         return default;
     }
 
-    /// <summary>Whether the client is not to see the reply of the request that is sent now.</summary>
+    /// <summary>Whether to suppress the reply to the request that is sent now.</summary>
     public bool TakeNext()
     {
         var skips = _isOff || _skipsNext;
@@ -37,6 +37,6 @@ internal sealed class ReplyFilter
         return skips;
     }
 
-    /// <summary>RESET.</summary>
+    /// <summary>Turns replies back on, for RESET.</summary>
     public void Reset() => _isOff = _skipsNext = false;
 }

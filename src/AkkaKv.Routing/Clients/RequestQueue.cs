@@ -15,7 +15,7 @@ internal sealed class RequestQueue(RequestPool pool)
 
     public long RequestBytes { get; private set; }
 
-    /// <summary>Replies and messages that wait for their turn.</summary>
+    /// <summary>Bytes of replies and push messages that wait behind earlier requests.</summary>
     public long ReplyBytes { get; private set; }
 
     public void Add(Request request)
@@ -60,7 +60,7 @@ internal sealed class RequestQueue(RequestPool pool)
         Release(head);
     }
 
-    /// <summary>Drops a request and all behind it. None of them may be in flight.</summary>
+    /// <summary>Drops a request and all later ones. None of them may be in flight.</summary>
     public void RemoveFrom(Request? first)
     {
         if (first is null)
@@ -101,7 +101,7 @@ internal sealed class RequestQueue(RequestPool pool)
         ReplyBytes += bytes.Length;
     }
 
-    /// <summary>Counts a part that may be much larger than the client's request.</summary>
+    /// <summary>Counts the memory of a fan-out part, which may be much larger than the client's request.</summary>
     public void CountPart(Request part) => RequestBytes += part.Details!.CountedBytes = part.Bytes.Length;
 
     public void ReleasePart(Request part)

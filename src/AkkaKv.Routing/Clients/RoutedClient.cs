@@ -9,7 +9,7 @@ namespace AkkaKv.Routing.Clients;
 /// <summary>A client's connection to the router: reads its requests into the queue, sends its output, and decides when the connection ends.</summary>
 internal sealed class RoutedClient : RouterEndpoint
 {
-    /// <summary>How long a dismissed client waits for the replies that are under way, such as that to its own CLIENT KILL.</summary>
+    /// <summary>How long a client that is being disconnected waits for outstanding replies, such as the reply to its own CLIENT KILL.</summary>
     private const long DismissalMs = 250;
 
     private readonly RequestParser _parser = new();
@@ -66,10 +66,10 @@ internal sealed class RoutedClient : RouterEndpoint
 
     public OutputBuffer Output { get; } = new();
 
-    /// <summary>Whether the requests that came last have a write among them. They then all use the same shared connection.</summary>
+    /// <summary>Whether the latest input batch contains a write. All its requests then use the same shared connection.</summary>
     public bool HasWritesInInput { get; private set; }
 
-    /// <summary>Whether the client sends no more, or the router stops. A blocking command is then ended.</summary>
+    /// <summary>Whether the client has ended its input, or the router is stopping. A blocking command is then cancelled.</summary>
     public bool IsLeaving { get; private set; }
 
     public bool IsDismissed => _dismissedUntilMs is not null;
@@ -83,7 +83,7 @@ internal sealed class RoutedClient : RouterEndpoint
 
     public override bool WantsInput => !_isPaused;
 
-    /// <summary>Only a master can say whether a new client must log in. If none does in time, large requests are read so that they can get their errors.</summary>
+    /// <summary>Only a master knows whether a new client must log in. If none answers in time, large requests are read so that they can get their errors.</summary>
     private bool IsLoginPending => !Lanes.WasAdmitted && !Forwarder.HasWaitedTooLong(ConnectedAtMs);
 
     public override void OnConnected(IRouterSocket socket)
@@ -117,7 +117,7 @@ internal sealed class RoutedClient : RouterEndpoint
         return consumed;
     }
 
-    /// <summary>As in Redis, the requests that came before are executed and answered.</summary>
+    /// <summary>As in Redis, requests received before the end of input are still executed and answered.</summary>
     public override void OnEndOfInput()
     {
         _takesNoRequests = IsLeaving = true;
@@ -132,7 +132,7 @@ internal sealed class RoutedClient : RouterEndpoint
 
     public override void OnDrained() => Schedule();
 
-    /// <summary>The client is advanced with the loop's next flush.</summary>
+    /// <summary>Schedules <see cref="Advance"/> for the loop's next flush.</summary>
     public void Schedule()
     {
         if (_isDue)
@@ -141,14 +141,14 @@ internal sealed class RoutedClient : RouterEndpoint
         Loop.Schedule(this);
     }
 
-    /// <summary>Like <see cref="Schedule"/>, after a change of the masters, the connections or the time.</summary>
+    /// <summary>Like <see cref="Schedule"/>, and also rechecks the client's connections. Call it when a master or connection changes, or on a timer.</summary>
     public void Review()
     {
         _needsReview = true;
         Schedule();
     }
 
-    /// <summary>Gives the client the replies whose turn it is, and sends the requests that need not wait.</summary>
+    /// <summary>Writes the replies that are next in order, and sends the requests that need not wait.</summary>
     public void Advance()
     {
         if (IsGone)
@@ -173,7 +173,7 @@ internal sealed class RoutedClient : RouterEndpoint
         if (_needsReview)
             Schedule();
 
-        // A client stays under the limits until its last long output has left.
+        // Keep the client, and so its limits, until the last of a large output is sent.
         var isAnswered = _takesNoRequests && Queue.Head is null;
         if (IsDismissed ? Lanes.InFlight == 0 || Loop.NowMs >= _dismissedUntilMs : isAnswered && UnsentBytes <= ClientLimits.SharedBytesMax)
         {
@@ -201,7 +201,7 @@ internal sealed class RoutedClient : RouterEndpoint
         Limits.Cron();
     }
 
-    /// <summary>Drops a request, and all that the client has sent or will send behind it. The connection ends after the earlier replies.</summary>
+    /// <summary>Drops a request and all later input of the client. The connection closes after the earlier replies.</summary>
     public void EndAt(Request? request)
     {
         Queue.RemoveFrom(request);
@@ -209,8 +209,8 @@ internal sealed class RoutedClient : RouterEndpoint
         Schedule();
     }
 
-    /// <summary>Sends nothing more, and closes the connection after the replies that are under way.</summary>
-    /// <param name="reason">What to count; null if an operator's command is the reason.</param>
+    /// <summary>Stops forwarding requests, and closes the connection after the outstanding replies.</summary>
+    /// <param name="reason">The error kind for the statistics; null if an operator's command is the reason.</param>
     public void Dismiss(RouterErrorKind? reason)
     {
         if (IsDismissed)

@@ -5,14 +5,14 @@ using AkkaKv.Routing.Requests;
 
 namespace AkkaKv.Routing.Forwarding;
 
-/// <summary>Sends requests that wait at their master so that they can go on at another: for the rest of their time, and for the same stream entries.</summary>
+/// <summary>Sends blocking requests so that they can resume at another master, with the remaining timeout and the same stream ids.</summary>
 internal static class BlockingRequests
 {
-    /// <summary>Whether a request outside a transaction may wait.</summary>
+    /// <summary>Whether a request outside a transaction may block.</summary>
     public static bool Blocks(RoutedClient client, Request request) =>
         request.Command.MayBlock && (request.Command.Name[0] != 'x' || BlockingTime.HasBlock(client.Loop.Requests.Parse(request)));
 
-    /// <summary>Whether asking again means the same. <c>$</c> would mean a later entry.</summary>
+    /// <summary>Whether the request means the same if it is sent again. An unresolved <c>$</c> in XREAD would mean a later entry.</summary>
     public static bool CanRepeat(RoutedClient client, Request request) =>
         request.Command.Name != "xread" || request.Details?.Resolved is not null || FindLastEntryIds(client.Loop.Requests.Parse(request)).Count == 0;
 
@@ -34,7 +34,7 @@ internal static class BlockingRequests
         details.WaitsUntilMs ??= BlockingTime.EndOf(arguments, nowMs);
     }
 
-    /// <summary>Ends the wait of a client that is leaving.</summary>
+    /// <summary>Unblocks the request of a client that is disconnecting.</summary>
     public static void End(RoutedClient client, Request request)
     {
         foreach (var unit in request.Details?.Parts ?? [request])

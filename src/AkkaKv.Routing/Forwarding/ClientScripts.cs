@@ -5,12 +5,12 @@ using AkkaKv.Routing.Requests;
 
 namespace AkkaKv.Routing.Forwarding;
 
-/// <summary>Learns the scripts of one client's requests, and brings them to the masters at which it names them.</summary>
+/// <summary>Records the scripts in one client's requests, and loads them at the masters where the client calls them by digest.</summary>
 internal sealed class ClientScripts(RoutedClient client)
 {
     private RouterScripts Scripts => client.Loop.Common.Scripts;
 
-    /// <summary>Whether a request has to wait for all earlier ones: it may publish, or it names a script that one of them may bring.</summary>
+    /// <summary>Whether a script request must wait for all earlier requests: it may publish, or it names a script that one of them may define.</summary>
     public bool MustWait(Request request, Lane lane)
     {
         if (client.Lanes.InFlight == lane.InFlight)
@@ -49,7 +49,7 @@ internal sealed class ClientScripts(RoutedClient client)
         Scripts.Add(client.Loop.Requests.Parse(request)[isLoaded ? 2 : 1], isLoaded);
     }
 
-    /// <summary>Masters take the router's scripts unchecked, so a user who may only run EVALSHA must not be able to bring one.</summary>
+    /// <summary>Masters load the router's scripts without an ACL check, so a user who may only run EVALSHA must not be able to add one.</summary>
     private static bool MayBeDenied(ReadOnlySpan<byte> reply) =>
         reply.StartsWith("-NOPERM "u8) || reply.StartsWith("-NOAUTH "u8) || RouterErrors.HidesReply(reply) || reply.StartsWith("-ERR unknown "u8)
         || reply.StartsWith("-ERR Error compiling "u8) || RouterErrors.SaysNotExecuted(reply);

@@ -6,7 +6,7 @@ using AkkaKv.Routing.Requests;
 
 namespace AkkaKv.Routing.Forwarding;
 
-/// <summary>Where a client stands between WATCH, MULTI and EXEC. Commands are queued at a master as they come, so that the client reads the master's own errors.</summary>
+/// <summary>A client's WATCH, MULTI and EXEC state. Commands are queued at a master as they arrive, so that the client gets the master's own errors.</summary>
 internal sealed class ClientTransactions(RoutedClient client)
 {
     /// <summary>The transaction that the next request would belong to.</summary>
@@ -14,12 +14,12 @@ internal sealed class ClientTransactions(RoutedClient client)
 
     public Watch? Watch { get; private set; }
 
-    /// <summary>Whether this login has had a MULTI accepted. Until then the router waits to see whether the commands behind one are queued or run.</summary>
+    /// <summary>Whether a master has accepted MULTI for this login. Until then the router waits for MULTI's reply, to know whether the following commands are queued or executed.</summary>
     public bool MayPipeline { get; set; }
 
     public long Bytes => Open?.Log.Length ?? 0;
 
-    /// <summary>Takes note of a request, in the client's order. Returns the error for one that cannot be part of the open transaction.</summary>
+    /// <summary>Records a request, in the client's order. Returns an error if it cannot be part of the open transaction.</summary>
     public RouterError? Plan(Request request)
     {
         var action = request.Command.Action;
@@ -78,7 +78,7 @@ internal sealed class ClientTransactions(RoutedClient client)
             Discard(connection);
     }
 
-    /// <summary>Queues the request's transaction up to it, if the connection does not have that.</summary>
+    /// <summary>Replays the earlier commands of the request's transaction, unless the connection already has them.</summary>
     public void Prepare(Request request, OwnConnection connection)
     {
         if (request.Transaction is not { } transaction || Continues(request, connection))
@@ -107,7 +107,7 @@ internal sealed class ClientTransactions(RoutedClient client)
         connection.OpenTransaction = action == RouterAction.Exec ? null : (transaction, request.TransactionOffset + (isLogged ? request.Bytes.Length : 0));
     }
 
-    /// <summary>Answers an EXEC that must not reach a master. Returns false if it may.</summary>
+    /// <summary>Answers an EXEC that must not reach a master. Returns false if EXEC can be sent.</summary>
     public bool TryFailExec(Request exec, OwnConnection connection)
     {
         var transaction = exec.Transaction!;
@@ -170,7 +170,7 @@ internal sealed class ClientTransactions(RoutedClient client)
         transaction.Connection?.OpenTransaction = null;
         Open = Open == transaction ? null : Open;
 
-        // The user has just lost the right to MULTI. The commands behind it have run, and the router took them for queued.
+        // The user has just lost permission for MULTI. The following commands were executed, although the router assumed they were queued.
         if (transaction.CommandCount > 0)
             client.Dismiss(RouterErrorKind.StateLost);
     }
@@ -207,7 +207,7 @@ internal sealed class ClientTransactions(RoutedClient client)
                 Discard(connection);
         }
 
-        // A watch that stayed behind would fail a later transaction there.
+        // A leftover WATCH would abort a later transaction on that connection.
         if (transaction.Watch is { } watch && (!isOverAtMaster || watch.Connection != transaction.Connection))
             Unwatch(watch);
     }

@@ -9,10 +9,10 @@ internal static class CountedPairs
 {
     private const int FirstKey = 2;
 
-    /// <summary>Whether a request of a command that is split has the number of its keys before them.</summary>
+    /// <summary>Whether a splittable command has a key count before its keys.</summary>
     public static bool Has(CommandRow row) => row.Keys[0].Find is KeyCount;
 
-    /// <summary>The argument behind the last value. The request's keys were found, so it has a number.</summary>
+    /// <summary>The index of the argument after the last value. The key count is valid, because the request's keys were found.</summary>
     public static int End(in Arguments request) => DecimalNumber.TryParse(request[1], out long count) ? FirstKey + ((int)count * 2) : request.Count;
 
     /// <summary>NX and XX decide for all keys at once, which no single shard can. A malformed request is not split either.</summary>

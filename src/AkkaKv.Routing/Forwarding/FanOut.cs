@@ -10,14 +10,14 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Routing.Forwarding;
 
-/// <summary>Makes the parts of a request for several shards, and one reply of theirs.</summary>
+/// <summary>Splits a request into parts for several shards, and merges their replies.</summary>
 internal sealed class FanOut(RoutedClient client)
 {
     private ShardTable Shards => client.Loop.Shards;
 
     private RequestPool Pool => client.Loop.Requests;
 
-    /// <summary>Whether a request outside a transaction has parts.</summary>
+    /// <summary>Whether a request outside a transaction must be split into parts.</summary>
     public bool Applies(Request request) => Shards.HasSlots && request.Command.Rule.To switch
     {
         RouteTo.SplitKeys => request.Slot == Request.SeveralSlots,
@@ -83,7 +83,7 @@ internal sealed class FanOut(RoutedClient client)
 
     private static bool IsUnsent(Request part) => part.State == RequestState.Unsent;
 
-    /// <summary>Shards come and go while a request waits. One that has answered is not asked again.</summary>
+    /// <summary>Shards may be added or removed while a request waits. A shard that has answered is not asked again.</summary>
     private void ChooseShards(Request request, List<Request> parts)
     {
         var wanted = Shards.All.Where(shard => request.Command.Rule.To switch
@@ -102,7 +102,7 @@ internal sealed class FanOut(RoutedClient client)
         if (!parts.TrueForAll(IsUnsent))
             return;
 
-        // The home comes first: its reply is the one that describes a single server.
+        // The home shard comes first, because its reply is used for fields that describe a single server.
         foreach (var lane in wanted.Except(parts.Select(part => part.Lane!)).OrderBy(lane => !lane.IsHome).ToArray())
             AddPart(request, lane).Bytes.Write(request.Bytes.Span);
     }
@@ -117,7 +117,7 @@ internal sealed class FanOut(RoutedClient client)
         var end = request.Command.Row!.Keys[0].Find is KeyRange range ? arguments.Count + range.Last + 1 : CountedPairs.End(arguments);
         if ((end - keys[0].Position) % step != 0)
         {
-            // The last key has no value. Given only a key, a master says what is wrong.
+            // The last key has no value. Send only a key, so that a master produces the error.
             var wrong = AddPart(request, client.Lanes.Home!);
             RequestWriter.Write(wrong.Bytes, Words.Of(arguments.Text(0), arguments.Text(1)).View);
             wrong.Details!.KeyIndexes = [];
@@ -156,7 +156,7 @@ internal sealed class FanOut(RoutedClient client)
             return;
         }
 
-        // A shard without slots has nothing to show, and may be gone. If none follows, the last one is scanned again.
+        // Skip a shard without slots: it has no keys and may be gone. If no shard follows, the last one is scanned again.
         if (!map.HasSlots(cursor.Shard))
             cursor = cursor.NextShard(map) ?? cursor with { Shard = Shards.All.LastOrDefault(shard => shard.HasSlots)?.Index ?? 0, Position = 0 };
         var words = arguments.ToList();

@@ -6,16 +6,13 @@ using AkkaKv.Routing.Requests;
 namespace AkkaKv.Routing.Forwarding;
 
 /// <summary>Sends a client's requests to the masters, in order, as soon as each may go. Every request takes this path, with one shard or with many.</summary>
-/// <remarks>
-/// Requests for different shards overtake each other. A request that changes the client's state, waits, or concerns all shards runs alone instead: the earlier ones are answered before it is
-/// sent, and it is answered before the next is sent.
-/// </remarks>
+/// <remarks>Requests for different shards can overtake each other. A request that changes the client's state, blocks, or goes to all shards runs alone instead: earlier requests are answered before it is sent, and it is answered before the next is sent.</remarks>
 internal sealed class Forwarder
 {
     /// <summary>Even with a park timeout of 0, a connection may take this long to be made.</summary>
     private const long ConnectMinMs = 100;
 
-    /// <summary>The pause before a request is sent again that was refused twice.</summary>
+    /// <summary>The pause before resending a request that was refused twice.</summary>
     private const long RetryPauseMs = 20;
 
     private readonly RoutedClient _client;
@@ -69,7 +66,7 @@ internal sealed class Forwarder
             _barrier = null;
     }
 
-    /// <summary>A request that runs alone has another round of parts.</summary>
+    /// <summary>Sends the next round of parts of a multi-round request.</summary>
     public void SendAgain(Request request, long pauseMs)
     {
         (request.State, Queue.NextToSend, _barrier) = (RequestState.Unsent, request, null);
@@ -87,7 +84,7 @@ internal sealed class Forwarder
             if (request.State == RequestState.Unsent && !TrySend(request))
                 break;
 
-            // The request may have ended the queue.
+            // Sending the request may have truncated the queue.
             if (Queue.NextToSend == request)
                 Queue.NextToSend = request.Next;
         }
@@ -109,7 +106,7 @@ internal sealed class Forwarder
 
     private void EndWait(Request blocked)
     {
-        // The request may not have reached its master yet, so this is repeated.
+        // The request may not have reached its master yet, so the unblock is repeated.
         if (_loop.NowMs >= _unblockAtMs)
         {
             _unblockAtMs = _loop.NowMs + RetryPauseMs;
@@ -119,10 +116,10 @@ internal sealed class Forwarder
         _loop.ReviewAtTick(_client);
     }
 
-    /// <summary>Returns false if the request has to wait, and with it all behind it.</summary>
+    /// <summary>Returns false if the request must wait, and all later ones with it.</summary>
     private bool TrySend(Request request)
     {
-        // By a new slot map, a request could overtake one that the slot's former owner is about to refuse.
+        // Routed by a new slot map, a request could overtake one that the slot's former owner is about to refuse.
         if (Lanes.InFlight > 0 && _sentByVersion != _loop.Shards.Version)
             return false;
         _sentByVersion = _loop.Shards.Version;
@@ -193,7 +190,7 @@ internal sealed class Forwarder
         ? request.TransactionOffset == 0 && !Transactions.MayPipeline
         : request.Slot == Request.SeveralSlots && _loop.Shards.AreSlotsMoving;
 
-    /// <summary>A slot's new owner may refuse this request and, having heard of the move meanwhile, execute the next. Then this one could not be repeated.</summary>
+    /// <summary>A slot's new owner may refuse this request, then learn of the move and execute the next. This request could then not be retried in order.</summary>
     private bool MayComeTooEarly(Request request) => !request.IsQueued && _loop.Shards.HasJustMoved(request.Transaction?.Slot ?? request.Slot);
 
     private bool TrySendWhole(Request request)
@@ -263,7 +260,7 @@ internal sealed class Forwarder
         _ => false,
     };
 
-    /// <summary>Has a master check the user's rights for a request that no single master gets whole. Returns false until the answer is there; a denial answers the request.</summary>
+    /// <summary>Asks a master for the ACL check of a request that no single master gets whole. Returns false until the reply arrives; a denial becomes the request's reply.</summary>
     private bool TryCheckRights(Request request)
     {
         if (request.Details is { IsChecked: true })
@@ -285,7 +282,7 @@ internal sealed class Forwarder
         return false;
     }
 
-    /// <summary>There is no connection for a request. Returns true if it has waited too long, and is answered.</summary>
+    /// <summary>Handles a request without a connection. Returns true if it has timed out and been answered.</summary>
     private bool WaitOrGiveUp(Request request, Lane? lane)
     {
         var sinceMs = Math.Max(request.ArrivedAtNanoseconds / 1_000_000, lane is null ? long.MinValue : lane.WaitingSinceMs ??= _loop.NowMs);
@@ -324,14 +321,14 @@ internal sealed class Forwarder
             return;
         }
 
-        // After an error the client would go on as if outside the transaction, while its commands were only queued.
+        // After an error the client would continue as if outside the transaction, while its commands were only queued.
         if (request is { Transaction: not null, Command.Action: RouterAction.Discard })
         {
             _client.Replies.Answer(request, "+OK\r\n"u8);
             return;
         }
 
-        // A worker whose wait was interrupted takes an error for the end of its work.
+        // Answer as if timed out: job workers treat an error from a blocking command as fatal.
         if (request is { Blocks: true, Details.WaitsUntilMs: not null, Command.Rule.To: not RouteTo.WrittenShards })
         {
             _client.Replies.Answer(request, _client.Replies.NullArray);
@@ -340,7 +337,7 @@ internal sealed class Forwarder
 
         _client.Replies.Fail(request, error);
 
-        // What comes behind it would run as another user, in another database, or outside its transaction.
+        // Later requests would run as another user, in another database, or outside their transaction.
         var isMulti = request is { Transaction: not null, TransactionOffset: 0 };
         if (isMulti || (request.Transaction is null && (request.Command.Action is RouterAction.Login or RouterAction.Reset or RouterAction.Watch || request.Command.Name is "select" or "client|tracking")))
             _client.EndAt(request.Next);

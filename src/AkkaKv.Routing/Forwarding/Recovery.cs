@@ -6,15 +6,11 @@ using AkkaKv.Routing.Requests;
 
 namespace AkkaKv.Routing.Forwarding;
 
-/// <summary>Decides what becomes of a client's requests after one was refused or lost. It runs when nothing of the client's is in flight.</summary>
-/// <remarks>
-/// A request that was certainly not executed, or only reads, is sent again, and so are the reads behind it, which must see it. A lost write is never sent again. Nor is a request that a later
-/// write of the client may have overtaken. Keys do not matter for that: after <c>GET data</c>, <c>DEL lock</c>, a repeated GET could see what the lock's next holder wrote. Only after MOVED are
-/// other slots independent, as other shards always are.
-/// </remarks>
+/// <summary>Decides whether to retry or fail a client's requests after one was refused or lost. It runs when the client has no request in flight.</summary>
+/// <remarks>A request that was certainly not executed, or only reads, is sent again, and so are later reads, which must see its effect. A lost write is never sent again. Nor is a request that a later write of the client may have overtaken, even with other keys: after <c>GET data</c>, <c>DEL lock</c>, a repeated GET could see a write of the lock's next holder. Other shards are always independent; other slots only after MOVED.</remarks>
 internal sealed class Recovery(RoutedClient client)
 {
-    /// <summary>A read that keeps losing its connection may be what ends the masters.</summary>
+    /// <summary>Retry limit for a read that keeps losing its connection: the read itself may be crashing the masters.</summary>
     private const int TimesLostMax = 3;
 
     /// <summary>A blocking request that was refused only after this long had been accepted, so its earlier refusals do not count.</summary>
@@ -64,7 +60,7 @@ internal sealed class Recovery(RoutedClient client)
         _ => !RouterErrors.SaysNotExecuted(request.Reply.Span) && !(request.Transaction is not null && request.Reply.Span is [(byte)'_', ..] or [(byte)'*', (byte)'-', ..]),
     };
 
-    /// <summary>The requests that a master was sent, and the parts of those for several.</summary>
+    /// <summary>The requests that were sent to a master; for a fan-out request, its parts.</summary>
     private List<Request> ListSent()
     {
         var sent = new List<Request>();
@@ -91,7 +87,7 @@ internal sealed class Recovery(RoutedClient client)
         return overtaken;
     }
 
-    /// <summary>Returns false if only the end of the client's connection can tell it what happened.</summary>
+    /// <summary>Returns false if the outcome can be signalled only by closing the client's connection.</summary>
     private bool Decide(Request request, bool isOvertaken)
     {
         if (request.Transaction is { } transaction)
@@ -132,7 +128,7 @@ internal sealed class Recovery(RoutedClient client)
 
     private bool DecideLost(Request request, bool isOvertaken)
     {
-        // A worker takes an error for the end of its work, or for an empty queue. It goes on after a disconnect.
+        // Job workers treat an error as fatal, or as an empty queue, but they recover from a disconnect.
         if (request.IsStreaming || (request.Blocks && (client.IsLeaving || MayWrite(request) || !BlockingRequests.CanRepeat(client, request))))
             return false;
         if (MayWrite(request) || (++request.EnsureDetails().TimesLost > TimesLostMax && request.Command.Rule.To != RouteTo.Router && !request.Blocks))
@@ -181,7 +177,7 @@ internal sealed class Recovery(RoutedClient client)
         return true;
     }
 
-    /// <summary>Answers a command that a master did not queue, as the next one would.</summary>
+    /// <summary>Answers a command that a master did not queue, with the reply that the next master would give.</summary>
     private void Requeue(Request request, RoutedTransaction transaction)
     {
         if (transaction.Connection is { } connection && connection.OpenTransaction?.Transaction == transaction)
@@ -207,7 +203,7 @@ internal sealed class Recovery(RoutedClient client)
 
     private LaneHistory HistoryOf(Lane lane) => _lanes.TryGetValue(lane, out var history) ? history : _lanes[lane] = new LaneHistory();
 
-    /// <summary>Of one lane: the writes behind the request that is looked at, and the requests before it that are repeated.</summary>
+    /// <summary>For one lane: the writes after the current request, and the earlier requests that are retried.</summary>
     private sealed class LaneHistory
     {
         public bool HasWrite { get; set; }
@@ -218,7 +214,7 @@ internal sealed class Recovery(RoutedClient client)
 
         public HashSet<int> RepeatedSlots { get; } = [];
 
-        /// <summary>Whether a repeated request may concern a read, which must not show an older state than that one.</summary>
+        /// <summary>Whether an earlier, retried request may affect a read. The read must not return an older state than that request sees.</summary>
         public bool Precedes(Request read) => RepeatsAnySlot || RepeatedSlots.Contains(SlotOf(read));
     }
 }

@@ -5,13 +5,13 @@ using AkkaKv.Routing.Requests;
 
 namespace AkkaKv.Routing.Forwarding;
 
-/// <summary>Takes the masters' replies and messages for one client, and gives them to it in the order of its requests.</summary>
+/// <summary>Receives the masters' replies and push messages for one client, and writes them in the order of its requests.</summary>
 internal sealed class ReplyHandler(RoutedClient client)
 {
     /// <summary>Up to this size a reply is passed on only when it is whole, so that a lost connection does not cut it off.</summary>
     private const int WholeReplyMax = 64 * 1024;
 
-    /// <summary>A buffer is one array.</summary>
+    /// <summary>A buffered reply must fit into one array.</summary>
     private const int BufferedMax = 2_000_000_000;
 
     public ReadOnlySpan<byte> NullArray => client.State.IsResp3 ? "_\r\n"u8 : "*-1\r\n"u8;
@@ -83,14 +83,14 @@ internal sealed class ReplyHandler(RoutedClient client)
             client.Dismiss(RouterErrorKind.StateLost);
     }
 
-    /// <summary>A whole message. It must not overtake a reply of the same connection: an invalidation would otherwise come before the value that it is about.</summary>
+    /// <summary>Queues a complete push message. It must not overtake a reply from the same connection, or an invalidation could arrive before the value that it invalidates.</summary>
     public void OnPush(OwnConnection? connection, ReadOnlySpan<byte> message)
     {
         var sync = client.Forwarder.Sync;
         Push(message, behind: sync is { Pending: { } pending, HoldsMessages: true } ? pending : connection?.LastAnswered);
     }
 
-    /// <summary>A message that follows all replies that masters have given so far.</summary>
+    /// <summary>Queues a push message after all replies received so far.</summary>
     public void PushLast(ReadOnlySpan<byte> message)
     {
         Request? last = null;
@@ -135,7 +135,7 @@ internal sealed class ReplyHandler(RoutedClient client)
             client.Forwarder.Sync.OnAnswered(request, origin);
     }
 
-    /// <summary>Writes the replies whose turn it is.</summary>
+    /// <summary>Writes the replies that are next in order.</summary>
     public void Emit()
     {
         while (Queue.Head is { State: RequestState.Answered } head && !client.IsGone)
@@ -185,7 +185,7 @@ internal sealed class ReplyHandler(RoutedClient client)
             return;
         }
 
-        // The router no longer knows what state the connection is in.
+        // The router no longer knows the connection's state.
         if (own is not null && RouterErrors.HidesReply(reply) && ConcernsConnection(request))
         {
             request.State = RequestState.Lost;
@@ -197,7 +197,7 @@ internal sealed class ReplyHandler(RoutedClient client)
 
         if (request.Blocks && client.IsLeaving && reply.StartsWith("-UNBLOCKED "u8))
         {
-            // The router has ended the wait itself.
+            // The router itself has unblocked the request.
             request.State = RequestState.Lost;
             client.Forwarder.NeedsRecovery = true;
             return;
@@ -206,7 +206,7 @@ internal sealed class ReplyHandler(RoutedClient client)
         if (!RouterErrors.IsError(reply) || !RouterErrors.SaysNotExecuted(reply))
             OnExecuted(connection, request, request.IsStreaming ? int.MaxValue : reply.Length);
 
-        // Recovery may still decide that this reply came too early.
+        // Recovery may still discard this reply and retry the request.
         if (client.Forwarder.NeedsRecovery && request.Transaction is not null)
             request.State = RequestState.Syncing;
         else

@@ -6,7 +6,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Routing.Forwarding;
 
-/// <summary>Decides, once and in the client's order, what a request means after the earlier ones: its transaction, its reply mode, and whether the router refuses it.</summary>
+/// <summary>Decides, once and in the client's order, everything about a request that depends on earlier ones: its transaction, its reply mode, and whether the router refuses it.</summary>
 internal sealed class RequestPlanner(RoutedClient client, ClientTransactions transactions)
 {
     private readonly ReplyFilter _filter = new();
@@ -15,7 +15,7 @@ internal sealed class RequestPlanner(RoutedClient client, ClientTransactions tra
 
     public void ForgetCaching() => _hasCaching = false;
 
-    /// <summary>May answer the request.</summary>
+    /// <summary>Plans a request, and answers it if the router refuses it.</summary>
     public void Plan(Request request)
     {
         if (!_filter.PassesAll || _hasCaching || transactions.Open is not null || client.State.IsSubscribed)
@@ -29,7 +29,7 @@ internal sealed class RequestPlanner(RoutedClient client, ClientTransactions tra
         if (command.IsPlain && request.Slot != Request.SeveralSlots && transactions.Open is null && !client.State.IsSubscribed)
             return;
 
-        // A master refuses it in Redis's words, and nothing that it would otherwise mean applies.
+        // Forward it as an unknown command: a master refuses it with Redis's error, and it has no effect in the router.
         if (IsBarredBySubscription(command) && request.Slot != Request.SeveralSlots && command.Action != RouterAction.Internal)
         {
             request.Command = RoutedCommand.Unknown;
@@ -54,7 +54,7 @@ internal sealed class RequestPlanner(RoutedClient client, ClientTransactions tra
             _hasCaching |= client.Loop.Requests.Parse(request).Is(2, Encoding.ASCII.GetBytes(word));
     }
 
-    /// <summary>CLIENT REPLY, which the user may send. Masters go on answering, because that is how the router learns what was executed.</summary>
+    /// <summary>Applies a CLIENT REPLY that has passed the ACL check. Masters keep answering, because the replies tell the router which requests were executed.</summary>
     public void ObeyReplyMode(Request request)
     {
         var reply = _filter.Obey(client.Loop.Requests.Parse(request));
@@ -83,7 +83,7 @@ internal sealed class RequestPlanner(RoutedClient client, ClientTransactions tra
     private bool MaySplit(Request request) =>
         request.Command.Rule.To == RouteTo.SplitKeys && (!CountedPairs.Has(request.Command.Row!) || CountedPairs.MaySplit(client.Loop.Requests.Parse(request)));
 
-    /// <summary>A client that only wants a copy of the data, as <c>redis-cli --rdb</c> does, gets it. A replica names its port first.</summary>
+    /// <summary>Allows a client that only wants a snapshot, such as <c>redis-cli --rdb</c>. Refuses a real replica, which sends its listening port first.</summary>
     private RouterError? FindReplicationRefusal(Request request)
     {
         if (request.Command.Name != "replconf")
@@ -94,7 +94,7 @@ internal sealed class RequestPlanner(RoutedClient client, ClientTransactions tra
         return null;
     }
 
-    /// <summary>Forms about one key go to its shard, and switches to all shards. Those that describe or fill one node have no meaning here.</summary>
+    /// <summary>DEBUG subcommands for one key go to its shard, and toggles go to all shards. Those that describe or populate one node are refused.</summary>
     private RouterError? FindDebugRefusal(Request request)
     {
         var arguments = client.Loop.Requests.Parse(request);

@@ -5,7 +5,7 @@ using AkkaKv.Routing.Requests;
 
 namespace AkkaKv.Routing.Forwarding;
 
-/// <summary>Chooses the connection for a request whose shard is known, and writes it there with whatever must precede it.</summary>
+/// <summary>Chooses the connection for a request whose shard is known, and writes the request with any setup commands that it needs.</summary>
 internal sealed class RequestSender(RoutedClient client)
 {
     private OwnConnection? _tunnel;
@@ -16,7 +16,7 @@ internal sealed class RequestSender(RoutedClient client)
 
     public MasterConnection? FindConnection(Request request, Lane lane) => lane.FindConnection(MayShare(request), request.Command.MayWrite);
 
-    /// <summary>After PSYNC, requests are passed on and get no replies. Returns false before.</summary>
+    /// <summary>After PSYNC, passes a request through without expecting a reply. Returns false before PSYNC.</summary>
     public bool TryTunnel(Request request)
     {
         if (_tunnel is null)
@@ -44,7 +44,7 @@ internal sealed class RequestSender(RoutedClient client)
         client.Queue.Split(request);
         var command = request.Command;
 
-        // Whether a transaction is broken must be known before it is queued anew.
+        // Wait for the replies that show whether the transaction has failed, before it is queued again.
         if (request.Transaction is not null && client.Lanes.InFlight > 0 && (!ClientTransactions.Continues(request, own) || request is { IsQueued: false, Transaction.IsBrokenElsewhere: true }))
             return false;
         if (request is { Transaction: not null, IsQueued: false } && Transactions.TryFailExec(request, own))
@@ -95,7 +95,7 @@ internal sealed class RequestSender(RoutedClient client)
         client.Replies.Answer(request, default);
     }
 
-    /// <summary>CLIENT CACHING applies to the next command, wherever that goes, and must not stay behind for a later one.</summary>
+    /// <summary>CLIENT CACHING applies to the next command, on whichever shard, and must not stay set for a later one.</summary>
     private void SetCaching(Request request, OwnConnection own)
     {
         if (client.State.CachingWord is not { } word)
@@ -117,7 +117,7 @@ internal sealed class RequestSender(RoutedClient client)
             }
         }
 
-        // Any command but CLIENT uses it up, and every user may send HELLO.
+        // Any command except CLIENT clears the caching flag, and every user may send HELLO.
         var wanted = request.Transaction?.HasCaching ?? request.HasCaching;
         if (wanted != own.HasCaching)
             own.Ask((wanted ? Words.Of("CLIENT", "CACHING", word) : Words.Of("HELLO")).View);

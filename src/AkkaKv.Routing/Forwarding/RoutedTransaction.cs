@@ -45,6 +45,6 @@ internal sealed class RoutedTransaction(Watch? watch)
     /// <summary>The client has read an error for one of its commands, so EXEC must not run it.</summary>
     public bool IsBroken { get; set; }
 
-    /// <summary>That error is one that the present connection knows nothing of.</summary>
+    /// <summary>The current connection has not seen that error, so its master would not abort EXEC.</summary>
     public bool IsBrokenElsewhere { get; set; }
 }

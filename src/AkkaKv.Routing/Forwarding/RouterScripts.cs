@@ -14,11 +14,11 @@ internal sealed class RouterScript(byte[] text, string digest)
     /// <summary>Whether its text names PUBLISH or SPUBLISH.</summary>
     public bool MayPublish { get; } = Encoding.Latin1.GetString(text).Contains("publish", StringComparison.OrdinalIgnoreCase);
 
-    /// <summary>Its place among the scripts of EVAL, by last use; null after SCRIPT LOAD, which Redis never forgets either.</summary>
+    /// <summary>The script's node in the LRU list of EVAL scripts; null after SCRIPT LOAD, whose scripts Redis never evicts either.</summary>
     public LinkedListNode<RouterScript>? Use { get; set; }
 }
 
-/// <summary>The scripts that the router's clients have brought, so that EVALSHA finds them at every shard and every later master. Safe from any thread.</summary>
+/// <summary>The scripts that the router's clients have sent, so that EVALSHA works at every shard and after a failover. Thread-safe.</summary>
 internal sealed class RouterScripts
 {
     /// <summary>Redis 8 keeps 500 scripts of EVAL.</summary>

@@ -6,13 +6,10 @@ using AkkaKv.Routing.Requests;
 
 namespace AkkaKv.Routing.Forwarding;
 
-/// <summary>
-/// A master has accepted a change of the client's state. The router remembers it and repeats it on the client's other connections. Where messages depend on it, the reply waits until every shard
-/// that is up has the change.
-/// </summary>
+/// <summary>Records a client state change that a master has accepted, and replays it on the client's other connections. If push messages depend on the change, the reply waits until every shard that is up has it.</summary>
 internal sealed class StateSync(RoutedClient client)
 {
-    /// <summary>The reply to CLIENT ID does not wait longer for a shard that is slow.</summary>
+    /// <summary>The longest time that the reply to CLIENT ID waits for a slow shard.</summary>
     private const long IdPatienceMs = 500;
 
     private OwnConnection? _asked;
@@ -22,7 +19,7 @@ internal sealed class StateSync(RoutedClient client)
     /// <summary>The request whose reply waits.</summary>
     public Request? Pending { get; private set; }
 
-    /// <summary>Whether new messages must follow that reply. Those of ended subscriptions must precede it.</summary>
+    /// <summary>Whether new push messages must follow the pending reply. Messages of ended subscriptions must precede it.</summary>
     public bool HoldsMessages { get; private set; }
 
     /// <summary>Takes the reply to a request that may have changed the state, or to the EXEC of such requests.</summary>
@@ -47,7 +44,7 @@ internal sealed class StateSync(RoutedClient client)
         client.State.LoginCount += mayLogIn ? 1 : 0;
         _affectsMessages |= client.State.Listens;
 
-        // The user that another master has named is out of date, and this one does not name the new user.
+        // The user that another master reported is out of date, and this master does not report the new one.
         if (mayLogIn && !origin.IsTrusted)
             client.State.ForgetUser();
         if (mayLogIn && origin.IsTrusted)
@@ -63,7 +60,7 @@ internal sealed class StateSync(RoutedClient client)
             return;
         if (_asked is { State: ConnectionState.Closed })
         {
-            // Nobody knows which user the client is now.
+            // The client's current user is unknown.
             client.Dismiss(RouterErrorKind.StateLost);
         }
         else if (_asked is not null || (MustWaitForShards(request) && client.Lanes.All.Exists(IsBehind)))

@@ -6,7 +6,7 @@ using AkkaKv.Routing.Requests;
 namespace AkkaKv.Routing.Forwarding;
 
 /// <summary><c>INFO akkakv_status</c>, which the router answers itself because it is needed most when no master does.</summary>
-/// <remarks>Only a master can check a login. Without one the client gets the redacted status, unless the masters last said that they need no login.</remarks>
+/// <remarks>Only a master can check a login. Without a master the client gets the redacted status, unless the masters last reported that they need no login.</remarks>
 internal static class StatusRequests
 {
     /// <summary>How long a master has to accept a new client.</summary>

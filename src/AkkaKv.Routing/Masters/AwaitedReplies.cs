@@ -3,7 +3,7 @@ using AkkaKv.Routing.Requests;
 
 namespace AkkaKv.Routing.Masters;
 
-/// <summary>A client's request, or one of the router's with what is done with its reply.</summary>
+/// <summary>A request that awaits its reply: a client's, or the router's own with its callback.</summary>
 internal readonly record struct Awaited(Request? Request, Action<RespValue>? OnReply, int Frames);
 
 /// <summary>The requests on a connection that the master has not answered, in order.</summary>
@@ -11,7 +11,7 @@ internal sealed class AwaitedReplies
 {
     private readonly Queue<Awaited> _sent = new();
 
-    /// <summary>The members of a group that was split when it was the first. They come before all others.</summary>
+    /// <summary>The members of a group that was split at the head of the queue. They come before all other requests.</summary>
     private readonly Queue<Awaited> _members = new();
 
     public int Count => _members.Count + _sent.Count;

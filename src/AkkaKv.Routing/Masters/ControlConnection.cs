@@ -38,7 +38,7 @@ internal sealed class ControlConnection(RoutedShard shard, MasterAddress address
         return true;
     }
 
-    /// <summary>Ends a client's blocking command with an error, unless it has been served. Closing its connection instead could lose an element.</summary>
+    /// <summary>Ends a client's blocking command with an error, unless it has been served. Closing its connection instead could lose a popped element.</summary>
     public void Unblock(long clientId)
     {
         if (IsUsable && IsTrusted)

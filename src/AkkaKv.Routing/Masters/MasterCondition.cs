@@ -2,9 +2,9 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Routing.Masters;
 
-/// <summary>What a master says about itself behind its <see cref="MasterSettings"/>. Earlier releases say nothing, which reads as all false.</summary>
-/// <param name="RefusesAll">It serves neither reads nor writes.</param>
-/// <param name="TakesWrites">It has its lease and its majority, if it needs them.</param>
+/// <summary>A master's report about itself, which follows its <see cref="MasterSettings"/> in the reply. Earlier releases send none, which reads as all false.</summary>
+/// <param name="RefusesAll">The master serves neither reads nor writes.</param>
+/// <param name="TakesWrites">The master has its lease and its majority, if it needs them.</param>
 /// <param name="IsOpen">Clients may send every command without a login.</param>
 internal readonly record struct MasterCondition(bool RefusesAll, bool TakesWrites, bool IsOpen)
 {

@@ -4,12 +4,12 @@ using AkkaKv.Routing.Requests;
 
 namespace AkkaKv.Routing.Masters;
 
-/// <summary>How far a connection to a master has come.</summary>
+/// <summary>The state of a connection to a master.</summary>
 internal enum ConnectionState
 {
     Connecting,
 
-    /// <summary>The router asks what the master is.</summary>
+    /// <summary>The router identifies itself and finds out whether the master trusts it.</summary>
     Greeting,
 
     /// <summary>The router has sent the state that the connection needs, and waits for the replies.</summary>
@@ -42,15 +42,15 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
 
     public bool IsTrusted => RunId is not null;
 
-    /// <summary>Whether the master calls the connection by the id that the router gave it.</summary>
+    /// <summary>Whether the master uses the client id that the router chose for this connection.</summary>
     public bool HasItsId { get; private set; }
 
-    /// <summary>What the master said when it turned the connection away.</summary>
+    /// <summary>The error with which the master refused the connection.</summary>
     public string? Refusal { get; private set; }
 
     public bool WasReady { get; private set; }
 
-    /// <summary>When it is closed at the latest, because its node is not the master any more; null while it is.</summary>
+    /// <summary>The deadline for closing the connection after its node has stopped being the master; null while it is the master.</summary>
     public long? RetiredUntilMs { get; private set; }
 
     public bool IsUsable => State == ConnectionState.Ready && RetiredUntilMs is null;
@@ -63,7 +63,7 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
     /// <summary>The client's request that the next reply is for; null if it is for the router, or none is due.</summary>
     public Request? NextAwaited => _awaited.TryPeek(out var next) ? next.Request : null;
 
-    /// <summary>Takes bytes to be sent with the next flush.</summary>
+    /// <summary>The bytes to send with the next flush.</summary>
     public OutputBuffer Output { get; } = new();
 
     public override bool WantsInput => true;
@@ -95,7 +95,7 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
     /// <summary>Sends a request of the router's own.</summary>
     /// <param name="request">The request.</param>
     /// <param name="onReply">Gets the reply, or the last of its frames; it is not called if the connection ends first.</param>
-    /// <param name="frames">How many values answer it, unless the first is an error.</param>
+    /// <param name="frames">The number of RESP values in the reply, unless the first is an error.</param>
     public void Ask(in Arguments request, Action<RespValue>? onReply = null, int frames = 1)
     {
         RequestWriter.Write(Output, request);
@@ -104,7 +104,7 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
         Schedule();
     }
 
-    /// <summary>Takes no more requests, and closes when those under way are answered.</summary>
+    /// <summary>Stops accepting requests, and closes once those in flight are answered.</summary>
     public void Retire(long untilMs)
     {
         RetiredUntilMs ??= untilMs;
@@ -214,10 +214,10 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
 
     protected abstract void OnEnded();
 
-    /// <summary>Whether a value that begins with this byte may answer no request.</summary>
+    /// <summary>Whether a value that begins with this byte may be a push message rather than a reply.</summary>
     protected virtual bool MayBePush(byte type) => false;
 
-    /// <summary>Returns true if the whole value answers no request, and was dealt with.</summary>
+    /// <summary>Returns true if the complete value is a push message, and has been handled.</summary>
     protected virtual bool TryTakePush(ReadOnlySpan<byte> frame) => false;
 
     /// <summary>Returns false, and consumes nothing, unless it is the group's turn and all its replies are here without an error.</summary>
@@ -327,14 +327,14 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
                 return;
             }
 
-            // The introduction follows at once. If the proof fails, so does all of it, and the connection is closed.
+            // The connection's state is sent without waiting. If the proof fails, those requests fail too, and the connection is closed.
             Ask(trust.View, OnProofAnswered);
         }
 
         BeginIntroduction();
     }
 
-    /// <summary>During a rotation the introduction waits for this reply, so that the same connection can go on with the previous secret.</summary>
+    /// <summary>During a secret rotation, the connection's state is sent only after this reply, so that the same connection can retry with the previous secret.</summary>
     private void OnFirstProofAnswered(RespValue reply, string previous)
     {
         if (reply.IsError && reply.Text.StartsWith("WRONGPASS", StringComparison.Ordinal))

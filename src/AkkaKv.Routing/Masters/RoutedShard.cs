@@ -8,19 +8,19 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
     /// <summary>The pause between attempts to connect.</summary>
     public const long ReconnectMs = 40;
 
-    /// <summary>When every client is another user there is nothing to share, and the master's limit of clients must not be used up by it.</summary>
+    /// <summary>Limit on shared connections. If every client logs in as a different user, they would only use up the master's client limit.</summary>
     private const int SharedMax = 512;
 
     /// <summary>How long requests wait for the subscribers to arrive at a new master.</summary>
     private const long ResubscribeMaxMs = 1_000;
 
-    /// <summary>How long connections stay at a shard that has lost its last slot, for the messages that are still on their way.</summary>
+    /// <summary>How long connections to a shard stay open after it has lost its last slot, for push messages still in transit.</summary>
     private const long LingerMs = 2_000;
 
-    /// <summary>The pause between attempts to connect grows to this while nobody waits.</summary>
+    /// <summary>The pause between connection attempts while no client is waiting.</summary>
     private const long ReconnectMaxMs = 500;
 
-    /// <summary>How often a master with another secret is asked again.</summary>
+    /// <summary>The interval between authentication retries at a master with a different secret.</summary>
     private const long ProofRetryMs = 5_000;
 
     private readonly HashSet<MasterConnection> _connections = [];
@@ -37,7 +37,7 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
 
     public RouterLoop Loop => loop;
 
-    /// <summary>Its index in the slot map.</summary>
+    /// <summary>The shard's index in the slot map.</summary>
     public int Index => index;
 
     public string Name { get; set; } = "";
@@ -46,7 +46,7 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
 
     public bool HasSlots { get; private set; }
 
-    /// <summary>Whether it has slots, or some are on their way to it.</summary>
+    /// <summary>Whether the shard owns slots or is the target of a slot move.</summary>
     public bool IsInUse { get; private set; }
 
     public ControlConnection? Control { get; private set; }
@@ -54,16 +54,16 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
     /// <summary>The last report of this or a former master.</summary>
     public MasterCondition Condition { get; set; }
 
-    /// <summary>The master has another secret, so it is treated like a Redis.</summary>
+    /// <summary>The master has a different secret, so the router treats it like a plain Redis server.</summary>
     public bool RejectsProof { get; private set; }
 
     /// <summary>Whether the last attempt to connect to the master did not fail.</summary>
     public bool MayConnect => Master is not null && !_isUnreachable;
 
-    /// <summary>Whether nothing says that the master is gone.</summary>
+    /// <summary>Whether the master is reachable and not reported down.</summary>
     public bool IsUp => MayConnect && !_isReportedDown;
 
-    /// <summary>Since when it is not up.</summary>
+    /// <summary>When the master went down.</summary>
     public long DownSinceMs { get; private set; } = loop.NowMs;
 
     public bool IsHandingOver => loop.NowMs < _handoverUntilMs;
@@ -71,7 +71,7 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
     /// <summary>Whether the master is so new that requests wait for the subscribers.</summary>
     public bool AwaitsSubscribers => loop.NowMs < _resubscribeUntilMs;
 
-    /// <summary>False while requests are held for a successor, or for subscribers that would miss their messages.</summary>
+    /// <summary>False while requests are held for a handover, or for subscribers that would miss their messages.</summary>
     public bool TakesRequests => !IsHandingOver && (!AwaitsSubscribers || !loop.Common.IsResubscribing);
 
     public void Update(MasterAddress? master, bool isReportedDown, bool hasSlots, bool isInUse)
@@ -95,7 +95,7 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
 
     public void ExpectHandover() => _handoverUntilMs = loop.NowMs + loop.Limits.HandoverTimeoutMs;
 
-    /// <summary>The shared connection for an identity, which may still be on its way; null if there can be none.</summary>
+    /// <summary>The shared connection for an identity, which may still be connecting; null if there can be none.</summary>
     public SharedConnection? FindShared(SharedIdentity identity, bool carriesWrites)
     {
         if (_shared.TryGetValue((identity, carriesWrites), out var known) && !(known.State == ConnectionState.Closed && known.IsObsolete))
@@ -107,7 +107,7 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
         return connection;
     }
 
-    /// <summary>The client goes on as soon as a shared connection is ready.</summary>
+    /// <summary>Wakes the client as soon as a shared connection is ready.</summary>
     public void AddWaiter(RoutedClient client) => _waiters.Add(client);
 
     public void WakeWaiters()
@@ -128,7 +128,7 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
         (RejectsProof, _proofRetryAtMs) = (true, loop.NowMs + ProofRetryMs);
     }
 
-    /// <summary>New connections are trusted again. Clients keep those that they have.</summary>
+    /// <summary>The master trusts new connections again. Clients keep their existing connections.</summary>
     public void OnProofAccepted()
     {
         RejectsProof = false;
@@ -150,7 +150,7 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
             return;
         Control = null;
 
-        // A master that turns connections away is up, and its clients are to hear why.
+        // A master that refuses connections is up, and clients should get its error.
         var isUnreachable = control is { Socket: null } or { WasReady: false, Refusal: null, IsTrusted: false };
         if (IsUp && isUnreachable)
             DownSinceMs = loop.NowMs;
@@ -166,7 +166,7 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
             loop.Host.RequestTicks();
     }
 
-    /// <summary>Returns whether something still depends on the time.</summary>
+    /// <summary>Returns whether further ticks are needed.</summary>
     public bool Tick()
     {
         if (Master is not null && loop.NowMs - _unusedSinceMs >= LingerMs)

@@ -6,7 +6,7 @@ namespace AkkaKv.Routing.Masters;
 /// <summary>The shards and their slots. A cluster without shards is one shard that has every key.</summary>
 internal sealed class ShardTable(RouterLoop loop, bool hasSlots)
 {
-    /// <summary>How long after the router a slot's new owner may hear of it.</summary>
+    /// <summary>How much later than the router a slot's new owner may learn of the move.</summary>
     private const long ArrivalMs = 500;
 
     private readonly List<RoutedShard> _shards = [];
@@ -26,15 +26,15 @@ internal sealed class ShardTable(RouterLoop loop, bool hasSlots)
 
     public bool AreSlotsMoving => Map is { Moves.Count: > 0 };
 
-    /// <summary>By their index in the slot map. Empty until a master or a map is known.</summary>
+    /// <summary>The shards, by their index in the slot map. Empty until a master or a map is known.</summary>
     public IReadOnlyList<RoutedShard> All => _shards;
 
     public bool IsAnyReachable => _shards.Exists(shard => shard is { HasSlots: true, IsUp: true, Control.IsUsable: true });
 
-    /// <summary>Whether every master last said that it needs no login.</summary>
+    /// <summary>Whether every master last reported that it needs no login.</summary>
     public bool AreOpen => _shards.Exists(shard => shard.HasSlots) && _shards.TrueForAll(shard => !shard.HasSlots || shard.Condition.IsOpen);
 
-    /// <summary>The owner of a slot. For a slot that nobody has, some shard says so.</summary>
+    /// <summary>The owner of a slot. An unassigned slot goes to the first shard, which replies with the error.</summary>
     public RoutedShard OwnerOf(int slot) => _shards[Map is { } map ? Math.Max(0, map.IndexOfOwner(slot)) : 0];
 
     /// <summary>Whether the owner of a slot, or of any of several, may not know yet that it has it.</summary>
@@ -44,7 +44,7 @@ internal sealed class ShardTable(RouterLoop loop, bool hasSlots)
     public RoutedShard? Find(string name) => hasSlots ? _shards.Find(shard => shard.Name == name) : _shards.FirstOrDefault();
 
     /// <summary>One of the shards that have slots and are up; null if there is none.</summary>
-    /// <param name="choice">Different numbers spread evenly.</param>
+    /// <param name="choice">Selects the shard; different values spread evenly over the shards.</param>
     public RoutedShard? PickLive(long choice)
     {
         var count = 0;

@@ -3,7 +3,7 @@ using AkkaKv.Routing.Requests;
 
 namespace AkkaKv.Routing.Masters;
 
-/// <summary>All that a plain request depends on. Clients for which it is equal can share a connection.</summary>
+/// <summary>The connection state that a plain request depends on. Clients with equal identities can share a connection.</summary>
 /// <param name="User">The user's name.</param>
 /// <param name="HasPassword">Whether the login needed a password.</param>
 /// <param name="IsResp3">The protocol.</param>
@@ -17,7 +17,7 @@ internal sealed record SharedIdentity(string User, bool HasPassword, bool IsResp
 /// </summary>
 internal sealed class SharedConnection(RoutedShard shard, MasterAddress address, SharedIdentity identity, bool carriesWrites) : MasterConnection(shard, address)
 {
-    /// <summary>After a failed introduction, clients use their own connections for this long.</summary>
+    /// <summary>After a shared connection's setup has failed, clients use their own connections for this long.</summary>
     private const long RetryMs = 1_000;
 
     private const long UnusedMaxMs = 10_000;
@@ -26,7 +26,7 @@ internal sealed class SharedConnection(RoutedShard shard, MasterAddress address,
 
     public long UsedAtMs { get; set; } = shard.Loop.NowMs;
 
-    /// <summary>Whether the shard can drop it.</summary>
+    /// <summary>Whether the shard can discard this connection.</summary>
     public bool IsObsolete => State == ConnectionState.Closed ? WasReady || Loop.NowMs - UsedAtMs >= RetryMs : IsIdle && Loop.NowMs - UsedAtMs >= UnusedMaxMs;
 
     protected override long Id { get; } = shard.Loop.Host.NextClientId();

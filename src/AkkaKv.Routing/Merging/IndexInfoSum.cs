@@ -6,10 +6,10 @@ using AkkaKv.Search.Schema;
 
 namespace AkkaKv.Routing.Merging;
 
-/// <summary>One FT.INFO of those of several masters: the first one's, with the figures of all. Order and types stay, because some clients read by position.</summary>
+/// <summary>Merges the FT.INFO replies of several masters: the first reply, with the figures of all. Order and types are kept, because some clients read by position.</summary>
 internal static class IndexInfoSum
 {
-    /// <summary>The entries with figures further down. The others are the definition, in which any word may be a name that a user chose.</summary>
+    /// <summary>The entries with nested figures. Other nested entries are the index definition, in which any word may be a user-chosen name.</summary>
     private static readonly string[] Nested = ["cursor_stats", "Index Errors"];
 
     public static void Write(List<ByteBuffer> replies, ByteBuffer output) =>

@@ -5,13 +5,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Routing.Merging;
 
-/// <summary>
-/// One INFO of those of several masters: the first one's, in which what can be summed up is the sum of all. A client of the router takes it for the INFO of a single server, and most that
-/// is asked of it is how much there is.
-/// </summary>
+/// <summary>Merges the INFO replies of several masters: the first reply, with additive fields summed over all. Clients of the router read it as a single server's INFO, mostly for totals.</summary>
 internal static class InfoSum
 {
-    /// <summary>The end of a field's name that has another one's size for people.</summary>
+    /// <summary>The suffix of a field that shows another field's size in human-readable form.</summary>
     private const string Human = "_human";
 
     /// <summary>The name of each module's line. Masters add a number to it, which clients do not get.</summary>
@@ -64,7 +61,7 @@ internal static class InfoSum
         return isHuman ? HumanSize.Format(long.CreateSaturating(sum)) : sum.ToString(CultureInfo.InvariantCulture);
     }
 
-    /// <summary><c>db0:keys=3,expires=1,avg_ttl=70</c>: everything but the time is a sum, and the time is the mean of all that expire.</summary>
+    /// <summary>Merges lines like <c>db0:keys=3,expires=1,avg_ttl=70</c>. Counts are summed, and <c>avg_ttl</c> is the mean over all expiring keys.</summary>
     private static void WriteDatabases(IReadOnlyList<Dictionary<string, string>> fields, StringBuilder text)
     {
         foreach (var database in fields.SelectMany(one => one.Keys).Where(IsDatabase).Distinct().OrderBy(name => int.Parse(name.AsSpan(2), CultureInfo.InvariantCulture)))

@@ -6,10 +6,10 @@ using AkkaKv.Routing.Requests;
 
 namespace AkkaKv.Routing.Merging;
 
-/// <summary>Makes one reply of those of several shards.</summary>
+/// <summary>Merges the replies of several shards into one.</summary>
 internal static class ReplyMerge
 {
-    /// <summary>SLOWLOG GET without a count.</summary>
+    /// <summary>The number of entries that SLOWLOG GET returns without a count.</summary>
     private const int SlowLogDefault = 10;
 
     private static readonly string[] ReasonEnds = [". Nothing was", "; nothing was", "; the command was not", ", the command was not", "\r\n"];
@@ -27,7 +27,7 @@ internal static class ReplyMerge
             replies.RemoveAll(IsError);
         if (by == MergeBy.IndexInfo && replies.Find(IsUnknownIndex) is { } unknown && !replies.TrueForAll(IsError))
         {
-            // A client that reads the first words creates the index, which completes it.
+            // The error keeps its usual prefix, so a client that matches it creates the index, which adds it at the remaining shards.
             output.Write([.. unknown.Span[..^2], .. " at some shards only; repeat the command that created or dropped it through the router\r\n"u8]);
             return;
         }
@@ -82,7 +82,7 @@ internal static class ReplyMerge
         }
     }
 
-    /// <summary>Where the elements of an array stand in its reply.</summary>
+    /// <summary>The byte ranges of an array reply's elements.</summary>
     public static List<Range> Elements(ReadOnlySpan<byte> reply)
     {
         var position = reply.IndexOf((byte)'\n') + 1;
@@ -142,7 +142,7 @@ internal static class ReplyMerge
             WriteHeader(output, ':', numbers.Min(row => row[i]));
     }
 
-    /// <summary>A client that waits at a shard is listed there as well as at its home, and that line says more.</summary>
+    /// <summary>A blocked client is listed at the shard where it blocks and at its home shard. Prefer the blocked line, which has more detail.</summary>
     private static string ListClients(List<ByteBuffer> replies) => string.Concat(replies
         .SelectMany(reply => ReadText(reply).Split('\n', StringSplitOptions.RemoveEmptyEntries))
         .Select(line => (Line: line, Fields: line.Split(' ')))
@@ -151,7 +151,7 @@ internal static class ReplyMerge
         .OrderBy(client => client.Fields[0].Length).ThenBy(client => client.Fields[0], StringComparer.Ordinal)
         .Select(client => client.Line + "\n"));
 
-    /// <summary>In RESP3 such text has <c>txt:</c> before it.</summary>
+    /// <summary>A RESP3 verbatim string starts with <c>txt:</c>.</summary>
     private static string ReadText(ByteBuffer reply) => Encoding.Latin1.GetString(reply.Span[(reply.Span.IndexOf((byte)'\n') + (reply.Span[0] == '=' ? 5 : 1))..^2]);
 
     private static void WriteText(ByteBuffer model, string text, ByteBuffer output)

@@ -7,19 +7,16 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Routing.Merging;
 
-/// <summary>
-/// The cursor of a SCAN over all shards, one after the other: the shard's cursor with the shard's place in the slot map in its lower bits. A plain number that clients may keep, also while
-/// masters change, because the nodes of a shard have the same cursors.
-/// </summary>
-/// <param name="Shard">The place of the shard.</param>
-/// <param name="Era">Stands for the slot map with which the first shard was begun.</param>
+/// <summary>The cursor of a SCAN over all shards in turn: one shard's cursor, with the shard's index in the lower bits. It is a plain number that stays valid across a failover, because all nodes of a shard have the same cursors.</summary>
+/// <param name="Shard">The shard's index in the slot map.</param>
+/// <param name="Era">Identifies the slot map version with which the scan of the first shard started.</param>
 /// <param name="Position">The shard's own cursor.</param>
 internal readonly record struct ShardCursor(int Shard, int Era, ulong Position)
 {
     private const int ShardBits = 12;
     private const int EraBits = 12;
 
-    /// <summary>Reads what a client sends; false if no SCAN over shards has returned it.</summary>
+    /// <summary>Parses a client's cursor; false if a SCAN over shards cannot have returned it.</summary>
     public static bool TryParse(ReadOnlySpan<byte> text, SlotMap map, out ShardCursor cursor)
     {
         var isNumber = Utf8Parser.TryParse(text, out ulong number, out var used) && used == text.Length;
@@ -29,10 +26,7 @@ internal readonly record struct ShardCursor(int Shard, int Era, ulong Position)
         return isNumber && cursor.Shard < map.Shards.Count;
     }
 
-    /// <summary>
-    /// The next shard that has slots; null: everything was seen. Where the slot map has changed meanwhile, keys may have moved to a shard that was through already, so all are looked at once more: a SCAN may
-    /// return a key twice, and never misses one that was there all the time.
-    /// </summary>
+    /// <summary>The cursor for the next shard with slots; null when the scan is complete. If the slot map has changed, keys may have moved to a shard that was already scanned, so all shards are scanned again: SCAN may return a key twice, but never misses one that existed throughout.</summary>
     public ShardCursor? NextShard(SlotMap map)
     {
         for (var shard = Shard + 1; shard < map.Shards.Count; shard++)
@@ -44,12 +38,12 @@ internal readonly record struct ShardCursor(int Shard, int Era, ulong Position)
         return Era == EraOf(map) ? null : new ShardCursor(-1, EraOf(map), 0).NextShard(map);
     }
 
-    /// <summary>Never 0, so that no cursor but the first one is.</summary>
+    /// <summary>Never 0, so that only the initial cursor is 0.</summary>
     private static int EraOf(SlotMap map) => 1 + (int)(map.Version % ((1 << EraBits) - 1));
 
     private ulong ToNumber() => (Position << (ShardBits + EraBits)) | ((ulong)Era << ShardBits) | (uint)Shard;
 
-    /// <summary>The reply of a shard's SCAN with the cursor that leads on through all of them.</summary>
+    /// <summary>Writes a shard's SCAN reply with its cursor replaced by the cursor over all shards.</summary>
     public void WriteReply(ReadOnlySpan<byte> reply, SlotMap map, ByteBuffer output)
     {
         // *2, then the cursor as a string, then the keys.

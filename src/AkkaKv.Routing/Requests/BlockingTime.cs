@@ -6,16 +6,16 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Routing.Requests;
 
-/// <summary>How long a request waits, and where it says so: the next master is asked for what is left of that.</summary>
+/// <summary>Reads and rewrites the timeout of a blocking request, so that it can resume at the next master with the remaining time.</summary>
 internal static class BlockingTime
 {
-    /// <summary>It waits for ever, or says nothing that is a time.</summary>
+    /// <summary>The request blocks indefinitely, or has no valid timeout.</summary>
     public const long Endless = long.MaxValue;
 
-    /// <summary>Zero would mean for ever.</summary>
+    /// <summary>The smallest remaining timeout, because zero would block indefinitely.</summary>
     private const long LeftMinMs = 1;
 
-    /// <summary>When the wait of a request that is sent at <paramref name="now"/> is over, in milliseconds.</summary>
+    /// <summary>The deadline of a blocking request that is sent at <paramref name="now"/>, in milliseconds.</summary>
     public static long EndOf(in Arguments request, long now)
     {
         var place = PlaceIn(request, out var unitMs);
@@ -25,10 +25,10 @@ internal static class BlockingTime
         return end < Endless ? (long)end : Endless;
     }
 
-    /// <summary>Writes the request with what is left of its time.</summary>
+    /// <summary>Writes the request with its remaining timeout.</summary>
     public static void WriteRest(IBufferWriter<byte> output, in Arguments request, long leftMs) => RequestWriter.Write(output, WithRest(request, leftMs).View);
 
-    /// <summary>The request with what is left of its time.</summary>
+    /// <summary>The request with its remaining timeout.</summary>
     public static OwnedArguments WithRest(in Arguments request, long leftMs)
     {
         var place = PlaceIn(request, out var unitMs);
@@ -38,7 +38,7 @@ internal static class BlockingTime
         return new OwnedArguments(arguments);
     }
 
-    /// <summary>Whether XREAD or XREADGROUP waits.</summary>
+    /// <summary>Whether XREAD or XREADGROUP has the BLOCK option.</summary>
     public static bool HasBlock(in Arguments request) => PlaceOfBlock(request) > 0;
 
     private static int PlaceIn(in Arguments request, out long unitMs)

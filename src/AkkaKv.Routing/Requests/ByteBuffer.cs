@@ -2,7 +2,7 @@ using System.Buffers;
 
 namespace AkkaKv.Routing.Requests;
 
-/// <summary>Contiguous bytes that grow. An array of up to <paramref name="keptMax"/> bytes is kept for the next use; larger ones are pooled.</summary>
+/// <summary>A growable byte buffer. An array of up to <paramref name="keptMax"/> bytes is kept for the next use; larger ones are pooled.</summary>
 internal sealed class ByteBuffer(int keptMax = ByteBuffer.UsualKeptMax) : IBufferWriter<byte>
 {
     public const int UsualKeptMax = 256;

@@ -18,7 +18,7 @@ internal enum RequestState
     Sent,
     Syncing,
 
-    /// <summary>The node executed nothing, and another master may.</summary>
+    /// <summary>The node refused the request without executing it; another master may accept it.</summary>
     Refused,
 
     /// <summary>The connection ended before the reply.</summary>
@@ -36,7 +36,7 @@ internal sealed class Request(bool isForGroups = false)
     /// <summary>The memory of an instance without its buffers' contents; an estimate.</summary>
     public const int Overhead = 256;
 
-    /// <summary>Tells uses of this instance apart.</summary>
+    /// <summary>Incremented at each reuse of this instance.</summary>
     public int Generation { get; private set; }
 
     public Request? Next { get; set; }
@@ -44,12 +44,12 @@ internal sealed class Request(bool isForGroups = false)
     /// <summary>The request in RESP.</summary>
     public ByteBuffer Bytes { get; } = new(isForGroups ? RequestGroup.BytesMax : ByteBuffer.UsualKeptMax);
 
-    /// <summary>How many of the client's requests it stands for: one, or those of a <see cref="RequestGroup"/>.</summary>
+    /// <summary>The number of client requests that this represents: one, or the size of a <see cref="RequestGroup"/>.</summary>
     public int Count { get; set; } = 1;
 
     public bool IsForGroups => isForGroups;
 
-    /// <summary>The memory that counts for it, without its reply. A group's buffer may be much larger than its content.</summary>
+    /// <summary>The memory counted for the request, without its reply. A group's buffer may be much larger than its content.</summary>
     public int HeldBytes => (isForGroups ? Bytes.Array.Length : Bytes.Length) + (Count * Overhead);
 
     /// <summary>Its reply, unless that went straight to the client.</summary>
@@ -64,10 +64,10 @@ internal sealed class Request(bool isForGroups = false)
 
     public long ArrivedAtNanoseconds { get; set; }
 
-    /// <summary>The shard that it was last sent to.</summary>
+    /// <summary>The lane on which the request was last sent.</summary>
     public Lane? Lane { get; set; }
 
-    /// <summary>Whether what depends on the client's earlier requests is decided. A repetition keeps it.</summary>
+    /// <summary>Whether <see cref="RequestPlanner"/> has processed the request. Stays set on a retry.</summary>
     public bool IsPlanned { get; set; }
 
     /// <summary>CLIENT REPLY suppresses the reply.</summary>
@@ -76,7 +76,7 @@ internal sealed class Request(bool isForGroups = false)
     /// <summary>CLIENT CACHING was given for it.</summary>
     public bool HasCaching { get; set; }
 
-    /// <summary>It may wait at the master for as long as it says itself.</summary>
+    /// <summary>The request may block at the master until its own timeout.</summary>
     public bool Blocks { get; set; }
 
     /// <summary>A part of its reply has gone to the client already.</summary>
@@ -85,19 +85,19 @@ internal sealed class Request(bool isForGroups = false)
     /// <summary>How many RESP values of its reply are still to come.</summary>
     public int FramesLeft { get; set; }
 
-    /// <summary>The transaction from whose MULTI to whose EXEC it stands.</summary>
+    /// <summary>The transaction that the request belongs to, from MULTI to EXEC.</summary>
     public RoutedTransaction? Transaction { get; set; }
 
-    /// <summary>The bytes of that transaction before it.</summary>
+    /// <summary>The request's byte offset in its transaction.</summary>
     public int TransactionOffset { get; set; }
 
-    /// <summary>What only few requests need; null until one of its properties is set.</summary>
+    /// <summary>Rarely needed state; null until one of its properties is set.</summary>
     public RequestDetails? Details { get; private set; }
 
     /// <summary>The client's request that this is a part of, or itself.</summary>
     public Request Root => Details?.Whole ?? this;
 
-    /// <summary>Whether a transaction holds it until EXEC.</summary>
+    /// <summary>Whether the request is queued in a transaction until EXEC.</summary>
     public bool IsQueued => Transaction is not null && Command.Action != Commands.Table.RouterAction.Exec;
 
     public RequestDetails EnsureDetails() => Details ??= new RequestDetails();
@@ -113,19 +113,19 @@ internal sealed class Request(bool isForGroups = false)
     }
 }
 
-/// <summary>The part of a <see cref="Request"/> that plain requests do without.</summary>
+/// <summary>The state of a <see cref="Request"/> that plain requests do not need.</summary>
 internal sealed class RequestDetails
 {
     /// <summary>Messages that must reach the client after the reply.</summary>
     public ByteBuffer? Pushes { get; set; }
 
-    /// <summary>Of a request for several shards: what goes to each.</summary>
+    /// <summary>For a fan-out request: its part for each shard.</summary>
     public List<Request>? Parts { get; set; }
 
-    /// <summary>Of a part: the client's request.</summary>
+    /// <summary>For a part: the client's whole request.</summary>
     public Request? Whole { get; set; }
 
-    /// <summary>Of a part: which of the whole request's keys it has.</summary>
+    /// <summary>For a part: the indexes of its keys in the whole request.</summary>
     public List<int>? KeyIndexes { get; set; }
 
     /// <summary>The <see cref="Masters.ShardTable.Version"/> by which the parts were made.</summary>
@@ -133,10 +133,10 @@ internal sealed class RequestDetails
 
     public Merging.ShardCursor? Cursor { get; set; }
 
-    /// <summary>Of a request whose parts are sent in several rounds: how far it has come.</summary>
+    /// <summary>For a request that is sent in several rounds: its progress.</summary>
     public Searching.Rounds? Rounds { get; set; }
 
-    /// <summary>Of a part: its bytes that count towards the client's memory.</summary>
+    /// <summary>For a part: its bytes that count towards the client's memory.</summary>
     public int CountedBytes { get; set; }
 
     /// <summary>Whether the user's rights were checked ahead.</summary>
@@ -144,12 +144,12 @@ internal sealed class RequestDetails
 
     public long? FirstRefusedAtMs { get; set; }
 
-    /// <summary>When a request that waits was last sent.</summary>
+    /// <summary>When a blocking request was last sent.</summary>
     public long? SentAtMs { get; set; }
 
     public int TimesLost { get; set; }
 
-    /// <summary>When the wait ends that it asks for; null until it is sent.</summary>
+    /// <summary>The deadline of a blocking request; null until it is sent.</summary>
     public long? WaitsUntilMs { get; set; }
 
     /// <summary>XREAD with the ids that its <c>$</c> meant when it was first sent; null if they are not known.</summary>

@@ -2,10 +2,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Routing.Requests;
 
-/// <summary>
-/// In a cluster without slots, the plain requests with which a pipeline begins become one <see cref="Request"/>, so the router decides once for all of them. A group lasts only while its
-/// members are treated alike: it goes on a shared connection, and its replies arrive together, at its turn and without an error. Otherwise <see cref="Clients.RequestQueue.Split"/> makes single requests of it.
-/// </summary>
+/// <summary>In a cluster without slots, the plain requests at the start of a pipeline become one <see cref="Request"/>, so the router routes them once. A group stays intact only if it goes on a shared connection and its replies arrive together, at the head of the queue and without an error. Otherwise <see cref="Clients.RequestQueue.Split"/> splits it into single requests.</summary>
 /// <param name="Count">How many requests it has.</param>
 /// <param name="Length">Their bytes.</param>
 /// <param name="Command">The command by which it is routed: a write, if it has one.</param>
@@ -26,7 +23,7 @@ internal readonly record struct RequestGroup(int Count, int Length, RoutedComman
         ReadOnlySpan<byte> lastName = default;
         while (count < CountMax && ShortFrames.FindRequestEnd(input, length, out var name, out var argumentCount) is var end and not ShortFrames.Unknown)
         {
-            // The only request of a client that does not pipeline is not looked up twice.
+            // A lone request cannot form a group; stop before its command is looked up twice.
             if (count == 0 && end == input.Length)
                 break;
             var command = name.SequenceEqual(lastName) ? last : RoutedCommand.OfName(name);

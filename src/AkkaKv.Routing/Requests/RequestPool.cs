@@ -10,7 +10,7 @@ internal sealed class RequestPool
     private const int KeptMax = 8 * 1024;
     private const int GroupsKeptMax = 2 * 1024;
 
-    /// <summary>FT.CURSOR READ index id.</summary>
+    /// <summary>The position of the id in <c>FT.CURSOR READ index id</c>.</summary>
     private const int CursorIdAt = 3;
 
     private readonly Stack<Request> _free = new();
@@ -70,7 +70,7 @@ internal sealed class RequestPool
         return _batch;
     }
 
-    /// <summary>Where a request's keys stand. The list is valid until the next call.</summary>
+    /// <summary>The argument positions of a request's keys. The list is valid until the next call.</summary>
     public List<(int Position, KeySpec Spec)> FindKeys(CommandRow row, in Arguments arguments)
     {
         _keys.Clear();
@@ -79,7 +79,7 @@ internal sealed class RequestPool
         return _keys;
     }
 
-    /// <summary>Any master can say what is wrong with an id that is no number.</summary>
+    /// <summary>A non-numeric id gets no slot, because any master can produce the error.</summary>
     private static int SlotOfCursor(in Arguments arguments) =>
         arguments.Count > CursorIdAt && DecimalNumber.TryParse(arguments[CursorIdAt], out long id) ? (int)(id & (KeySlot.Count - 1)) : Request.NoSlot;
 

@@ -4,7 +4,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Routing.Requests;
 
-/// <summary>What the router needs to know of a command, derived once from its row.</summary>
+/// <summary>The routing properties of a command, derived once from its row in the command table.</summary>
 internal sealed class RoutedCommand
 {
     private static readonly RoutedCommand[] ById = [.. CommandTable.Default.RowsAndSubcommands.OrderBy(row => row.Id).Select(row => new RoutedCommand(row))];
@@ -19,7 +19,7 @@ internal sealed class RoutedCommand
         var reportsOnly = Rule.To == RouteTo.Router || (Rule.To == RouteTo.AllShards && !Rule.Changes) || Rule.Merge == MergeBy.Clients || Name == "config|get";
         MayWrite = Rule.Changes || row.Has(CommandFlags.Write | CommandFlags.MayReplicate | CommandFlags.RunsScript) || (row.Has(CommandFlags.Admin) && !reportsOnly);
 
-        // MIGRATE waits for another server, and a script that runs long must leave the others their BUSY errors.
+        // MIGRATE waits for another server, and a long script must not hold up the BUSY errors for other clients, so neither shares a connection.
         IsPlain = Rule.To is RouteTo.Keys or RouteTo.SplitKeys
             ? !MayBlock && !row.Has(CommandFlags.RunsScript | CommandFlags.Admin) && Name != "migrate"
             : Name is "ping" or "echo" or "time" or "publish";
@@ -30,7 +30,7 @@ internal sealed class RoutedCommand
 
     private RoutedCommand() => (Name, Rule, MayWrite, IsAllowedWhenSubscribed) = ("", new RoutingRule(RouteTo.AnyShard), true, true);
 
-    /// <summary>A request without a row, or with the wrong number of arguments. Any master can say what is wrong with it, and one with modules or renamed commands may know it.</summary>
+    /// <summary>A command that is not in the table, or has the wrong number of arguments. Any master can produce the error, and a master with modules or renamed commands may know the command.</summary>
     public static RoutedCommand Unknown { get; } = new();
 
     /// <summary>Null for <see cref="Unknown"/>.</summary>
@@ -43,25 +43,25 @@ internal sealed class RoutedCommand
 
     public RouterAction Action { get; }
 
-    /// <summary>Whether it may change data, publish or administer. If not, it can be repeated.</summary>
+    /// <summary>Whether the command may change data, publish or administer. If not, it can be retried.</summary>
     public bool MayWrite { get; }
 
     public bool MayBlock { get; }
 
-    /// <summary>Whether it may use a connection that clients share: it never waits, and depends only on the user, the protocol and the database.</summary>
+    /// <summary>Whether the command may use a shared connection: it never blocks, and depends only on the user, the protocol and the database.</summary>
     public bool IsPlain { get; }
 
-    /// <summary>Whether it may be part of a <see cref="RequestGroup"/>.</summary>
+    /// <summary>Whether the command may be part of a <see cref="RequestGroup"/>.</summary>
     public bool MayJoinGroup { get; }
 
     public bool IsAllowedWhenSubscribed { get; }
 
     public RepeatRule Repeat { get; }
 
-    /// <summary>Whether its acceptance changes what the router remembers of the client.</summary>
+    /// <summary>Whether the command, once accepted, changes the client state that the router keeps.</summary>
     public bool ChangesState => Action is RouterAction.Login or RouterAction.Remember or RouterAction.Subscription or RouterAction.Reset;
 
-    /// <summary><see cref="Unknown"/> for a command with subcommands, too.</summary>
+    /// <summary>Looks a command up by name. Returns <see cref="Unknown"/> also for a command with subcommands.</summary>
     public static RoutedCommand OfName(ReadOnlySpan<byte> name) => CommandTable.Default.Find(name) is { IsServed: true, Subcommands.Count: 0 } row ? ById[row.Id] : Unknown;
 
     public static RoutedCommand Of(in Arguments request)

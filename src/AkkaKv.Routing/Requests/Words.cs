@@ -9,13 +9,13 @@ internal static class Words
 {
     public static OwnedArguments Of(params IEnumerable<string> words) => new([.. words.Select(Encoding.Latin1.GetBytes)]);
 
-    /// <summary>A form of CLIENT ROUTED.</summary>
+    /// <summary>A CLIENT ROUTED subcommand.</summary>
     public static OwnedArguments Routed(params IEnumerable<string> words) => Of(["CLIENT", "ROUTED", .. words]);
 
-    /// <summary>A form of CLIENT ROUTED that wraps another request.</summary>
+    /// <summary>A CLIENT ROUTED subcommand that wraps another request.</summary>
     public static OwnedArguments Routed(string verb, in Arguments request) => new([.. Routed(verb).View.ToList(), .. request.ToList()]);
 
-    /// <summary>Logs a connection in as a user whom another master has accepted that long ago.</summary>
+    /// <summary>Logs a connection in as a user that another master authenticated <paramref name="ageMs"/> ago.</summary>
     public static OwnedArguments LogIn(string user, bool hasPassword, long ageMs) => Routed("USER", user, Number(ageMs), hasPassword ? "PASSWORD" : "NOPASS");
 
     public static string Number(long number) => number.ToString(CultureInfo.InvariantCulture);

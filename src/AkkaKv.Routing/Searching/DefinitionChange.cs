@@ -8,16 +8,7 @@ using AkkaKv.Slots;
 namespace AkkaKv.Routing.Searching;
 
 /// <summary>FT.CREATE, FT.ALTER, FT.DROPINDEX or a change of an alias, at the first shard and then at all others.</summary>
-/// <remarks>
-/// <para>
-/// A master answers three values: the slots that it owns, whether the change was in effect already, and its usual reply. The client gets an error such as "Index already exists" only if no
-/// shard has changed. So the command can be repeated until all shards agree, and the router does that itself after a failover.
-/// </para>
-/// <para>
-/// The first shard decides between clients that create different indexes of one name at the same time. The change is complete when the owner of every slot has made it: a shard
-/// that gets its first slots later gets the definitions with them.
-/// </para>
-/// </remarks>
+/// <remarks><para>A master replies with three values: the slots that it owns, whether the change was already in effect, and its usual reply. The client gets an error such as "Index already exists" only if no shard has changed. So the command can be repeated until all shards agree, and the router does that itself after a failover.</para> <para>The first shard decides between clients that create different indexes of one name at the same time. The change is complete when the owner of every slot has made it: a shard that gets its first slots later gets the definitions with them.</para></remarks>
 internal sealed class DefinitionChange(RoutedClient client, Request request) : Rounds(client, request)
 {
     private readonly HashSet<RoutedShard> _done = [];
@@ -29,10 +20,10 @@ internal sealed class DefinitionChange(RoutedClient client, Request request) : R
     /// <summary>The reply of a shard that had nothing to change.</summary>
     private byte[]? _repetition;
 
-    /// <summary>Whether a shard may have changed without saying so.</summary>
+    /// <summary>Whether a shard may have made the change although its reply was lost.</summary>
     private bool _isInDoubt;
 
-    /// <summary>A shard that is known to be down leaves the others unchanged.</summary>
+    /// <summary>While a shard is known to be down, the change is not started at any shard.</summary>
     public override RoutedShard? AwaitedShard => !IsAccepted && !_isInDoubt ? Shards.All.FirstOrDefault(shard => shard is { HasSlots: true, IsUp: false }) : null;
 
     private bool IsAccepted => (_success ?? _repetition) is not null;
@@ -53,7 +44,7 @@ internal sealed class DefinitionChange(RoutedClient client, Request request) : R
         }
         else if (IsComplete)
         {
-            // With several shards, the others show whether a change is new whose first reply was lost.
+            // If the first reply was lost, the other shards' replies show whether the change was new. A single shard cannot show that, so answer OK.
             Client.Replies.Answer(Request, _success ?? (_isInDoubt && _done.Count == 1 ? "+OK\r\n"u8 : _repetition));
         }
         else if (!ListOwners().TrueForAll(_done.Contains))
@@ -62,7 +53,7 @@ internal sealed class DefinitionChange(RoutedClient client, Request request) : R
         }
         else
         {
-            // Slots have moved meanwhile, or the router has not heard yet where they are.
+            // Slots have moved meanwhile, or the router's slot map is out of date.
             _done.Clear();
             if (!TryAgain(UsualPatienceMs))
                 Fail(RouterErrors.SlotMoved.Reply);

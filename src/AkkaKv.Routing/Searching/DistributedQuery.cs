@@ -6,7 +6,7 @@ using AkkaKv.Routing.Requests;
 
 namespace AkkaKv.Routing.Searching;
 
-/// <summary>FT.SEARCH or FT.AGGREGATE over all shards. The router understands neither the query nor the parts; it checks that the parts fit together.</summary>
+/// <summary>Runs FT.SEARCH or FT.AGGREGATE over all shards. The router parses neither the query nor the partial results; it only checks that they are consistent.</summary>
 /// <remarks>
 /// <code>
 /// BEGIN at all ──► SCORE at all ──► MERGE at one ──► the reply
@@ -16,13 +16,13 @@ namespace AkkaKv.Routing.Searching;
 /// </remarks>
 internal sealed class DistributedQuery(RoutedClient client, Request request) : Rounds(client, request)
 {
-    /// <summary>Another client's FT.CREATE or FT.ALTER may be on its way to some of the shards.</summary>
+    /// <summary>How long to retry while the shards' index definitions differ: another client's FT.CREATE or FT.ALTER may still be in progress.</summary>
     private const long DisagreementMs = 1_000;
 
-    /// <summary>The parts travel in one request, which is one array.</summary>
+    /// <summary>All partial results are sent in one request, which must fit into one array.</summary>
     private const long PartsBytesMax = 1024 * 1024 * 1024;
 
-    /// <summary>More than the words before the inputs take, without the index's name.</summary>
+    /// <summary>Upper bound on the size of the arguments before the inputs, excluding the index name.</summary>
     private const int HeadBytesMax = 256;
 
     private string _stage = ShardQueryWords.Begin;
@@ -68,7 +68,7 @@ internal sealed class DistributedQuery(RoutedClient client, Request request) : R
 
     private static bool IsError(Request part) => RouterErrors.IsError(part.Reply.Span);
 
-    /// <summary>Whether a master's error may be gone at the next attempt. The router's own errors come after it has waited already.</summary>
+    /// <summary>Whether a master's error is transient. The router's own errors are not retried, because it has already waited.</summary>
     private static bool MayPass(Request part) => part.Lane is not null && (part.Reply.Span.StartsWith("-TRYAGAIN "u8) || RouterErrors.HidesReply(part.Reply.Span));
 
     private void OnReplies(List<PartReply> replies)

@@ -7,7 +7,7 @@ using AkkaKv.Slots;
 namespace AkkaKv.Routing.Searching;
 
 /// <summary>A master's reply to a stage of a query; see <see cref="ShardQueryWords"/>.</summary>
-/// <param name="Fingerprint">Stands for the index's definition; empty if the master does not have the index.</param>
+/// <param name="Fingerprint">Identifies the index definition; empty if the master does not have the index.</param>
 /// <param name="NextStage">The stage that takes <paramref name="Payload"/>.</param>
 /// <param name="Slots">The slots that were searched.</param>
 /// <param name="Payload">A string or an error, in RESP. It is valid until the part is released.</param>
@@ -25,7 +25,7 @@ internal sealed record PartReply(string Fingerprint, string NextStage, List<Slot
             : null;
     }
 
-    /// <summary>Reads a string of ranges with blanks between them; null if the value is something else.</summary>
+    /// <summary>Parses a space-separated list of slot ranges; null if the value is something else.</summary>
     public static List<SlotRange>? ReadSlots(ReadOnlyMemory<byte> value)
     {
         if (TextOf(value) is not { } text)

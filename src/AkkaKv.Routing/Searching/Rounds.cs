@@ -4,13 +4,13 @@ using AkkaKv.Routing.Requests;
 
 namespace AkkaKv.Routing.Searching;
 
-/// <summary>A request for several shards whose next parts depend on the replies to the last ones. It runs alone, so nothing else of the client's is in flight between two rounds.</summary>
+/// <summary>A multi-round request to several shards, in which each round depends on the replies to the previous one. It runs alone, so the client has no other request in flight between rounds.</summary>
 internal abstract class Rounds(RoutedClient client, Request request)
 {
-    /// <summary>A long round may use up the whole time for attempts by itself.</summary>
+    /// <summary>Minimum number of attempts, because one slow round may use up the whole retry time.</summary>
     private const int AttemptsMin = 3;
 
-    /// <summary>Each further attempt waits this much longer, because it makes all shards work again.</summary>
+    /// <summary>The pause grows by this much with each attempt, because each attempt loads all shards again.</summary>
     private const long PauseStepMs = 20;
 
     private int _failedAttempts;
@@ -28,7 +28,7 @@ internal abstract class Rounds(RoutedClient client, Request request)
 
     protected ShardTable Shards => client.Loop.Shards;
 
-    /// <summary>As long as any refused request is sent again.</summary>
+    /// <summary>The retry time, the same as for any refused request.</summary>
     protected long UsualPatienceMs => Math.Max(client.Loop.Limits.ParkTimeoutMs, client.Loop.Limits.HandoverTimeoutMs);
 
     /// <summary>The shard of each part. A part that the router has answered itself has no lane any more.</summary>
@@ -49,7 +49,7 @@ internal abstract class Rounds(RoutedClient client, Request request)
         IsRoundOver = false;
     }
 
-    /// <summary>All parts are answered. Either answers the request, or goes on with another round.</summary>
+    /// <summary>Called when all parts are answered. Either answers the request or starts another round.</summary>
     public abstract void OnAnswered(List<Request> parts);
 
     /// <summary>The slot map has changed while some of these parts waited to be sent.</summary>
@@ -65,7 +65,7 @@ internal abstract class Rounds(RoutedClient client, Request request)
         return client.Forwarder.FanOut.AddPart(request, client.Lanes.Of(shard)).Bytes;
     }
 
-    /// <summary>The shards that have slots. While none has, the home says what is wrong.</summary>
+    /// <summary>The shards that have slots. If none has, the home shard, which replies with the error.</summary>
     protected List<RoutedShard> ListOwners() => [.. Shards.All.Where(shard => shard.HasSlots).DefaultIfEmpty(client.Lanes.Home!.Shard)];
 
     protected void Continue(long pauseMs = 0)

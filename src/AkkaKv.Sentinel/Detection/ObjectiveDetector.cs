@@ -27,10 +27,7 @@ internal sealed class ObjectiveDetector(MonitorState monitor)
         }
     }
 
-    /// <summary>
-    /// The master says itself that it is a replica, and the peer, which knows no newer configuration, takes another one for the master: it agrees that this one is none. Which
-    /// other one does not matter: masters that give their role away before the first election, while sentinels stand still, can leave each sentinel with a master of its own.
-    /// </summary>
+    /// <summary>Whether a peer's choice of another master counts as agreeing that this one is down. It does if our master reports itself as a replica and the peer has the same config epoch. The peer's choice is irrelevant: handovers before the first election, while sentinels are paused, can leave each sentinel with a different master.</summary>
     private bool TakesAnotherForMaster(PeerSentinel peer) => monitor.Master.ReportedRole == InstanceRole.Replica
         && peer.Hello is { } hello
         && hello.MasterAddress != monitor.Master.Address

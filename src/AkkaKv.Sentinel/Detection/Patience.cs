@@ -1,19 +1,13 @@
 namespace AkkaKv.Sentinel;
 
-/// <summary>
-/// How long a silence is borne: down-after-milliseconds where answers come at once, and longer where they are usually late, because a machine does too much at a time or a network loses what
-/// is sent. There a living master would be replaced again and again, which costs more than to notice a frozen one later. A process that is gone is told by other evidence and waits for none of this.
-/// </summary>
-/// <remarks>
-/// Lateness has no mean worth the name: nearly all answers come in time and some take a thousand times as long. So what counts is the worst answer of each second, and usual is what several
-/// seconds of the last minute have seen. A single pause of one process says nothing about the next one.
-/// </remarks>
+/// <summary>The adaptive down timeout: down-after-milliseconds while replies are prompt, and longer while they are usually late because of overload or packet loss. Otherwise a live master would be replaced repeatedly, which costs more than detecting a frozen one later. A dead process is detected by other evidence, without this timeout.</summary>
+/// <remarks>Mean latency is useless here: nearly all replies are prompt, and a few take a thousand times as long. So the worst delay of each second is recorded, and the usual delay is the one reached in several seconds of the last minute. A single pause of one process does not raise it.</remarks>
 internal sealed class Patience(MonitorState monitor)
 {
-    /// <summary>So many times the usual lateness is silence.</summary>
+    /// <summary>The timeout is this multiple of the usual delay.</summary>
     private const int Factor = 3;
 
-    /// <summary>In so many seconds of the last minute an answer came as late as what is called usual.</summary>
+    /// <summary>A delay counts as usual if it was reached in this many seconds of the last minute.</summary>
     private const int SecondsNeeded = 3;
 
     private const int SecondsKept = 60;
@@ -21,13 +15,13 @@ internal sealed class Patience(MonitorState monitor)
     private readonly long[] _worst = new long[SecondsKept];
     private long _second = monitor.Now / 1000;
 
-    /// <summary>Silence beyond this is down, in milliseconds; never less than down-after-milliseconds.</summary>
+    /// <summary>The silence after which an instance is down, in milliseconds; never less than down-after-milliseconds.</summary>
     public long LimitMs => Math.Max(monitor.Settings.DownAfterMs, Math.Min(Factor * UsualMs, monitor.Timings.PatienceMaxMs));
 
-    /// <summary>How late answers usually come.</summary>
+    /// <summary>The usual reply delay in milliseconds.</summary>
     public long UsualMs { get; private set; }
 
-    /// <summary>Time has passed: what is older than a minute is forgotten.</summary>
+    /// <summary>Drops the samples that are older than a minute.</summary>
     public void Pass()
     {
         var second = monitor.Now / 1000;
@@ -39,9 +33,7 @@ internal sealed class Patience(MonitorState monitor)
         Judge();
     }
 
-    /// <summary>
-    /// Something came that much later than it could have. Who was silent for several times as long as anybody waits did not answer late: it stood still, or was cut off.
-    /// </summary>
+    /// <summary>Records a delay. Delays of several times the timeout are ignored: the sender was paused or partitioned, not slow.</summary>
     public void Note(long lateMs)
     {
         ref var worst = ref _worst[_second % SecondsKept];

@@ -1,13 +1,10 @@
 namespace AkkaKv.Sentinel;
 
-/// <summary>
-/// The host's clock without its steps back, and without the time for which this process stood still. What was to happen in a second happens in a second, however far the clock was set
-/// back; and an answer that nobody could read is no silence: a machine that freezes for longer than down-after, with sentinels that are to wait no longer than that, costs no failover.
-/// </summary>
+/// <summary>The host's clock, minus backward jumps and the time in which this process was paused. Timers keep their length however far the clock is set back, and a pause does not count as silence of other nodes: a machine that freezes for longer than down-after causes no failover.</summary>
 /// <param name="now">The host's time.</param>
 internal sealed class SteadyClock(long now)
 {
-    /// <summary>Steps come late by less on any busy machine.</summary>
+    /// <summary>The shortest delay that counts as a pause. Shorter delays are normal on a busy machine.</summary>
     private const long StandstillMinMs = 100;
 
     private long _last = now;
@@ -17,13 +14,13 @@ internal sealed class SteadyClock(long now)
     /// <summary>Whether the last reading was smaller than the one before.</summary>
     public bool WentBack { get; private set; }
 
-    /// <summary>For how long this process stood still before the last reading, in milliseconds; 0 for less than <see cref="StandstillMinMs"/>.</summary>
+    /// <summary>How long this process was paused before the last reading, in milliseconds; 0 for less than <see cref="StandstillMinMs"/>.</summary>
     public long StoodStillMs { get; private set; }
 
     /// <summary>By how much the steady time is ahead of the host's, in milliseconds.</summary>
     public long AheadMs => _differenceMs;
 
-    /// <summary>The steady time at the host's time.</summary>
+    /// <summary>Converts the host's time to steady time.</summary>
     public long Read(long now)
     {
         WentBack = now < _last;
@@ -35,7 +32,7 @@ internal sealed class SteadyClock(long now)
         return now + _differenceMs;
     }
 
-    /// <summary>The host owes a reading by that steady time. Returns it as the host's time.</summary>
+    /// <summary>Sets the steady time at which the next reading is expected, and returns it as the host's time.</summary>
     public long Expect(long time)
     {
         _expectedAt = time - _differenceMs;

@@ -1,11 +1,7 @@
 namespace AkkaKv.Sentinel;
 
-/// <summary>SDOWN: what this sentinel alone believes about an instance or a peer.</summary>
-/// <remarks>
-/// Down is: no valid reply to PING, nor word that the instance is at work, for as long as <see cref="Patience"/> bears; or a link that broke and is refused when reopened (hard evidence, a dead
-/// process need not be waited for); or a master that gave its role away, that calls itself a replica for too long, or that loads after a
-/// restart for too long.
-/// </remarks>
+/// <summary>SDOWN: this sentinel's own judgement that an instance or a peer is down.</summary>
+/// <remarks>An instance is down if it sends neither a valid PING reply nor a busy notice within the timeout of <see cref="Patience"/>, or if its link broke and reconnecting is refused (hard evidence of a dead process). A master is also down if it has handed over its role, reports itself as a replica for too long, or loads for too long after a restart.</remarks>
 internal sealed class SubjectiveDetector(MonitorState monitor, ElectionSchedule schedule)
 {
     private readonly UnfitMaster _unfit = new(monitor);
@@ -19,7 +15,7 @@ internal sealed class SubjectiveDetector(MonitorState monitor, ElectionSchedule 
             CheckPeer(peer);
     }
 
-    /// <summary>When the next instance or peer falls down if it stays silent.</summary>
+    /// <summary>When the next instance or peer times out if it stays silent.</summary>
     public long NextDeadline()
     {
         var next = long.MaxValue;
@@ -56,21 +52,13 @@ internal sealed class SubjectiveDetector(MonitorState monitor, ElectionSchedule 
             peer.MarkUp();
     }
 
-    /// <summary>
-    /// The master follows one of its replicas, and that one says that it is the master: a user sent FAILOVER to the master itself. Both nodes told it, so there is nothing to
-    /// wait for; the failover that follows changes no role and makes the new one known, with an epoch and a lease. What a sentinel that leads a failover brings about looks the
-    /// same, and makes no master down that was not.
-    /// </summary>
+    /// <summary>The master follows one of its replicas, which reports itself as master: a user sent FAILOVER directly to the master. Both nodes confirm it, so there is no need to wait. The failover that follows changes no role, and only gives the new master an epoch and a lease. A failover led by a sentinel looks the same, and must not mark the master down.</summary>
     private bool HasGivenItsRoleAway() =>
         monitor.Master is { ReportedRole: InstanceRole.Replica, TellsItsState: true, RefersTo: { } successor }
         && monitor.FindReplica(successor) is { ReportedRole: InstanceRole.Master, TellsItsState: true }
         && (monitor.Master.IsDown || (monitor.NewMaster is null && schedule.LeaderAtWork() is null));
 
-    /// <summary>
-    /// A master that reports to be a replica, longer than a switch needs to become known, does not serve as a master. Redis waits for two
-    /// periods of INFO; a node that tells its state by itself needs two of its own. Before the first failover the declaration may be
-    /// what is wrong: then the longer time leaves it to <see cref="RoleCorrection"/> to find the true master.
-    /// </summary>
+    /// <summary>A master that reports itself as a replica for longer than a switch takes to propagate is not serving as master. Redis waits two INFO periods; a node that pushes its status needs two status periods. Before the first failover the configured address may be wrong, so the longer wait lets <see cref="RoleCorrection"/> find the real master.</summary>
     private bool IsMasterInWrongRole()
     {
         var master = monitor.Master;

@@ -1,16 +1,13 @@
 namespace AkkaKv.Sentinel;
 
-/// <summary>
-/// TILT: a step that comes much later than it was asked for, or earlier than the one before, means that this process stood still or its
-/// clock moved. For a while it then observes but does not act, as in Redis; that the time itself is no silence is the business of <see cref="SteadyClock"/>.
-/// </summary>
+/// <summary>TILT: a step that comes much too late, or earlier than the previous one, means that this process was paused or its clock jumped. The sentinel then observes without acting for a while, as in Redis. <see cref="SteadyClock"/> keeps the pause from counting as silence.</summary>
 internal sealed class TiltGuard(MonitorState monitor)
 {
     private long _since;
 
     public long NextDeadline => monitor.InTilt ? _since + monitor.Timings.TiltPeriodMs : long.MaxValue;
 
-    /// <summary>To be called first in every step, when the clock was read for it.</summary>
+    /// <summary>Call first in every step, right after reading the clock.</summary>
     public void Observe(SteadyClock clock)
     {
         var irregular = clock.WentBack || clock.StoodStillMs > monitor.Timings.TiltTriggerMs;

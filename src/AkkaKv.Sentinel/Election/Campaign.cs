@@ -14,7 +14,7 @@ internal sealed class Campaign(MonitorState monitor, VoteBook votes, FailoverMac
     {
         _answers.Clear();
         _votesForOthers.Clear();
-        // Ahead of the vote, which must wait for the disk: by then another one could have become a candidate as well.
+        // Sent before the vote, which waits for the disk: meanwhile another sentinel could become a candidate too.
         monitor.Outbox.Add(new TellPeers(new CandidacyNotice(monitor.Settings.Name, monitor.Identity.Id)));
         var epoch = votes.OpenEpoch();
         Ask(epoch);
@@ -77,10 +77,10 @@ internal sealed class Campaign(MonitorState monitor, VoteBook votes, FailoverMac
         }));
     }
 
-    /// <summary>With a quorum a replica's link stays down until its master leads: so long it cannot be told from the link whether the one that it follows has a lease.</summary>
+    /// <summary>With a quorum, a replica's link stays down until its master leads. Until then the link does not show whether that master has a lease.</summary>
     private bool IsMasterWaitingForAnother => QuorumChoice.IsNeeded(monitor) && monitor.Master.ReportedRole == InstanceRole.Replica;
 
-    /// <summary>Even with every vote that is still out there is no majority.</summary>
+    /// <summary>Whether a majority is out of reach even with all outstanding votes.</summary>
     private bool IsLost(int won)
     {
         var total = monitor.Voters.Count;
@@ -88,19 +88,13 @@ internal sealed class Campaign(MonitorState monitor, VoteBook votes, FailoverMac
         return total - refused < monitor.NeededVotes && won < monitor.NeededVotes;
     }
 
-    /// <summary>A voter that nobody declared can have come back under another id since it answered; then its old vote is not counted beside its new one.</summary>
+    /// <summary>An undeclared voter may have restarted with another id since it answered. Its old vote must not be counted as well as its new one.</summary>
     private int CountAnswers(bool granted) => _answers.Count(answer => answer.Value == granted && monitor.Voters.Includes(answer.Key));
 
-    /// <summary>
-    /// Another candidate was elected in this epoch. Where sentinels find each other a leader is not heard at work before it has promoted somebody, and another election meanwhile would
-    /// give it a rival.
-    /// </summary>
+    /// <summary>Whether another candidate was elected in this epoch. With discovered voters, a leader is invisible until it has promoted a replica, and another election meanwhile would create a second leader.</summary>
     private bool HasAnotherWon() => monitor.Voters.AreFound
         && _votesForOthers.Values.CountBy(leader => leader).Any(votes => votes.Value >= monitor.NeededVotes);
 
-    /// <summary>
-    /// SENTINEL FAILOVER needs no agreement in Redis. Here it asks like any other failover, and goes on without the majority only when
-    /// the majority is not there to be asked: then it is the user's decision and the user's responsibility.
-    /// </summary>
+    /// <summary>SENTINEL FAILOVER needs no agreement in Redis. Here it asks for votes like any failover, and proceeds without a majority only if a majority is unreachable. That is then the user's decision and responsibility.</summary>
     private bool IsOverriddenByUser() => failover is { IsManual: true, IsCoordinated: false, IsAskedByMaster: false } && monitor.LiveVotingPeers + 1 < monitor.NeededVotes;
 }

@@ -1,9 +1,6 @@
 namespace AkkaKv.Sentinel;
 
-/// <summary>
-/// The sentinels that may vote, by their ids. A leader needs a majority of them, however many are alive or known, so that two leaders in one epoch cannot be. Redis counts
-/// whoever is known; there a sentinel that was thrown away counts until SENTINEL RESET.
-/// </summary>
+/// <summary>The configured voters, by id. A leader needs a majority of them, however many are alive or known, so one epoch cannot have two leaders. Redis counts all known sentinels instead, including decommissioned ones until SENTINEL RESET.</summary>
 public sealed class DeclaredVoters : IVoters
 {
     private readonly SortedSet<string> _ids;
@@ -17,13 +14,13 @@ public sealed class DeclaredVoters : IVoters
             throw new ArgumentException("Nobody could vote.", nameof(ids));
     }
 
-    /// <summary>These sentinels vote.</summary>
+    /// <summary>Creates a set of voters from their ids.</summary>
     public static DeclaredVoters Of(params IEnumerable<string> ids) => new(ids, []);
 
-    /// <summary>These sentinels vote, and the second ones are Redis's.</summary>
+    /// <summary>Creates a set of voters that includes Redis Sentinels.</summary>
     public static DeclaredVoters Of(IEnumerable<string> ids, IEnumerable<string> redisSentinels) => new(ids, redisSentinels);
 
-    /// <summary>How many they are.</summary>
+    /// <summary>The number of voters.</summary>
     public int Count => _ids.Count;
 
     /// <summary>The smallest number of votes that no second candidate can reach in the same epoch.</summary>
@@ -32,10 +29,10 @@ public sealed class DeclaredVoters : IVoters
     /// <inheritdoc/>
     bool IVoters.AreFound => false;
 
-    /// <summary>Whether there are Redis Sentinels among them.</summary>
+    /// <summary>Whether any voter is a Redis Sentinel.</summary>
     public bool HasRedisSentinels => _redisSentinels.Count > 0;
 
-    /// <summary>Whether this voter is a Redis Sentinel, which is spoken to by RESP.</summary>
+    /// <summary>Whether this voter is a Redis Sentinel, which is reached over RESP.</summary>
     public bool IsRedisSentinel(string id) => _redisSentinels.Contains(id);
 
     /// <summary>Whether the opinion and the vote of this sentinel count.</summary>

@@ -1,10 +1,6 @@
 namespace AkkaKv.Sentinel;
 
-/// <summary>
-/// When this sentinel becomes a candidate. Redis waits a random second so that candidates do not split the votes; here they are ranked:
-/// of the live voters, the one with the smallest id starts at once, each next one a stagger later, and none
-/// while another one leads. A lost election is repeated after a short growing pause.
-/// </summary>
+/// <summary>Decides when this sentinel becomes a candidate. Redis waits a random second to avoid split votes. Here the live voters are ranked by id: the smallest starts at once, each next one a stagger interval later, and none while another leads. A lost election is retried with a short, growing back-off.</summary>
 internal sealed class ElectionSchedule(MonitorState monitor, VoteBook votes)
 {
     private long? _candidateAt;
@@ -13,13 +9,13 @@ internal sealed class ElectionSchedule(MonitorState monitor, VoteBook votes)
     private readonly FutileFailovers _futile = new(monitor);
     private (long Epoch, long Until) _redisLeader;
 
-    /// <summary>When <see cref="IsDue"/> may change by time alone.</summary>
+    /// <summary>The next time at which <see cref="IsDue"/> may change without an input.</summary>
     public long NextDeadline => _candidateAt ?? (monitor.Master.IsObjectivelyDown && _notBefore > monitor.Now ? _notBefore : long.MaxValue);
 
-    /// <summary>Whether to start an election now. To be asked only while the master is objectively down and no failover runs here.</summary>
+    /// <summary>Whether to start an election now. Call only while the master is objectively down and this sentinel runs no failover.</summary>
     public bool IsDue()
     {
-        // What a leader tries in vain takes its time, and the pause comes after that.
+        // The back-off starts when the current leader's attempt has ended, however long that takes.
         if (LeaderAtWork() is not null)
             _notBefore = Math.Max(_notBefore, monitor.Now + _futile.PauseMs);
         if (_futile.HaveChancesRisen() && _notBefore > monitor.Now + monitor.Timings.ElectionTimeoutMs)
@@ -33,12 +29,12 @@ internal sealed class ElectionSchedule(MonitorState monitor, VoteBook votes)
         return monitor.Now >= _candidateAt;
     }
 
-    /// <summary>The peer that was elected and is heard at work; null when there is none.</summary>
+    /// <summary>The elected peer that has recently reported leading a failover; null if there is none.</summary>
     public PeerSentinel? LeaderAtWork() => monitor.Peers.Find(peer => !peer.IsDown
         && peer.Hello is { Phase: FailoverPhase.Leading }
         && monitor.Now - peer.HelloAt <= Math.Max(5 * PeerBook.LeadingHelloPeriodMs, monitor.HelloPeriodMs));
 
-    /// <summary>The master is not objectively down, or another one is master now.</summary>
+    /// <summary>Clears the back-off, because the master is not objectively down or has been replaced.</summary>
     public void Reset()
     {
         _candidateAt = null;
@@ -47,10 +43,7 @@ internal sealed class ElectionSchedule(MonitorState monitor, VoteBook votes)
         _futile.Reset();
     }
 
-    /// <summary>
-    /// The vote went to somebody else, who now gets the time to use it. A Redis Sentinel takes longer, and is not heard at work until its
-    /// replica is promoted.
-    /// </summary>
+    /// <summary>Gives the candidate that got this sentinel's vote time to act. A Redis Sentinel takes longer, and reports no progress until its replica is promoted.</summary>
     public void VotedForOther(string candidate)
     {
         _candidateAt = null;
@@ -62,11 +55,11 @@ internal sealed class ElectionSchedule(MonitorState monitor, VoteBook votes)
             LostTo(monitor.LeaderEpoch);
     }
 
-    /// <summary>Another one leads since this epoch, and is not heard of until its replica is promoted.</summary>
+    /// <summary>Another sentinel has won this epoch, and will report no progress until its replica is promoted.</summary>
     public void LostTo(long epoch) =>
         _redisLeader = (epoch, monitor.Now + Math.Min(monitor.Timings.RedisLeaderPatienceMs, monitor.Settings.FailoverTimeoutMs));
 
-    /// <summary>The own candidacy, or the failover after it, came to nothing.</summary>
+    /// <summary>This sentinel's candidacy, or the failover after it, has failed.</summary>
     public void Failed(bool forWantOfReplica)
     {
         _candidateAt = null;
@@ -76,31 +69,25 @@ internal sealed class ElectionSchedule(MonitorState monitor, VoteBook votes)
             _replicasNotBefore = monitor.Now + _futile.CountWantOfReplica();
     }
 
-    /// <summary>Somebody else asks for votes, and gets half of an election's time before he is given up.</summary>
+    /// <summary>Whether another sentinel is asking for votes. It gets half of the election timeout.</summary>
     private bool IsAnotherCandidate() => monitor.Peers.Exists(peer => peer.IsVoter && !peer.IsDown
         && monitor.Now - peer.CandidacyHeardAt < monitor.Timings.ElectionTimeoutMs / 2);
 
-    /// <summary>A sentinel that is spoken to by RESP has this one's vote or has won against it, and what it was elected for is not heard of yet.</summary>
+    /// <summary>Whether a RESP-only sentinel has got this sentinel's vote or won against it, and has not announced a new master yet.</summary>
     private bool IsRedisLeaderAtWork() => monitor.Now < _redisLeader.Until && monitor.ConfigEpoch < _redisLeader.Epoch;
 
-    /// <summary>
-    /// Sentinels and nodes that are started together come up one after the other. A master that has not answered this sentinel since its own start gets more time than its silence would,
-    /// and while none of its replicas has answered either there is nothing to elect a leader for.
-    /// </summary>
+    /// <summary>Sentinels and nodes that are started together come up one by one. A master that has not answered since this sentinel started gets extra time, and no election is useful until one of its replicas has answered.</summary>
     private bool IsMasterStarting() => monitor.Master.Link.LastOkReplyAt is null
         && (monitor.Now - monitor.StartedAt < monitor.Timings.FirstContactMs || monitor.Replicas.TrueForAll(replica => replica.Link.LastOkReplyAt is null));
 
-    /// <summary>The master answers nobody because of a script, and is told to end it: it will be back in a moment, or cannot be helped.</summary>
+    /// <summary>Whether the master is blocked by a script and is being sent SCRIPT KILL. It either recovers within the grace time or is replaced.</summary>
     private bool IsScriptBeingKilled() => monitor.Master is { Link.IsInScript: true } master
         && monitor.Now - (master.ScriptKillSentAt ?? master.DownSince) < monitor.Timings.ScriptKillGraceMs;
 
-    /// <summary>Too few voters are alive: an election would only burn epochs.</summary>
+    /// <summary>Whether enough voters are alive. Otherwise an election would only waste epochs.</summary>
     private bool CanWin() => monitor.Voters.Includes(monitor.Identity.Id) && monitor.LiveVotingPeers + 1 >= monitor.NeededVotes;
 
-    /// <summary>
-    /// With a quorum, a master that refuses connections is down before its lease is over. Voters agree that it is down when their
-    /// promises have ended, so an election that starts before a majority agrees would only burn an epoch.
-    /// </summary>
+    /// <summary>With a quorum, a master that refuses connections is down before its lease expires. Voters agree that it is down only when their lease grants have expired, so an earlier election would only waste an epoch.</summary>
     private bool MayOthersBeBound() => monitor.MasterEpoch.Number > 0
         && monitor.Master.Link.IsRefusedAfterLoss
         && monitor.Now - monitor.Master.DownSince < monitor.Timings.LeaseMaxMs

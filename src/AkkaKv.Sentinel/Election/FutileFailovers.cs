@@ -1,22 +1,19 @@
 namespace AkkaKv.Sentinel;
 
-/// <summary>
-/// Counts the failovers that came to nothing, this sentinel's own and those that had its vote. A few are repeated soon, because votes split and leaders die; the next ones ever later, up to what
-/// Redis waits after the first, for each is a round of elections and of notification scripts at every sentinel. When something has changed that may help, the next one comes at once.
-/// </summary>
+/// <summary>The back-off after failed failovers, both this sentinel's and those it voted for. The first few are retried quickly, because votes split and leaders die. Then the pause grows up to Redis's pause after the first failure, because each attempt runs an election and notification scripts at every sentinel. A change that may help ends the pause.</summary>
 internal sealed class FutileFailovers(MonitorState monitor)
 {
-    /// <summary>So many in a row are an accident.</summary>
+    /// <summary>Consecutive failures that are retried quickly.</summary>
     private const int AccidentsMax = 5;
 
     private int _count;
     private int _wantOfReplica;
     private Chances _chances;
 
-    /// <summary>Longest pause between two of them.</summary>
+    /// <summary>The longest pause between two attempts.</summary>
     private long PauseMaxMs => Math.Max(monitor.Timings.NoReplicaPauseMs, monitor.Timings.FutilePauseFactor * monitor.Settings.FailoverTimeoutMs);
 
-    /// <summary>How long to wait before the next one.</summary>
+    /// <summary>The pause before the next attempt.</summary>
     public long PauseMs
     {
         get
@@ -26,19 +23,17 @@ internal sealed class FutileFailovers(MonitorState monitor)
         }
     }
 
-    /// <summary>One more.</summary>
+    /// <summary>Records a failed failover.</summary>
     public void Count()
     {
         _count++;
         _chances = Look();
     }
 
-    /// <summary>One more for which there was no replica to promote; returns how long to wait before the next while there is none.</summary>
+    /// <summary>Records a failover that found no replica to promote. Returns the pause before the next attempt while there is still none.</summary>
     public long CountWantOfReplica() => Math.Min(monitor.Timings.NoReplicaPauseMs << Math.Min(_wantOfReplica++, 20), PauseMaxMs);
 
-    /// <summary>
-    /// Whether something has changed since the last failover that may help the next. Replicas that were away in between do not count: the order to take over ends their connections.
-    /// </summary>
+    /// <summary>Whether conditions have improved since the last failover. Replicas that only reconnected do not count, because the promotion command itself closes their connections.</summary>
     public bool HaveChancesRisen()
     {
         var now = Look();
@@ -56,10 +51,10 @@ internal sealed class FutileFailovers(MonitorState monitor)
         monitor.MasterEpoch.Number,
         monitor.Settings);
 
-    /// <summary>The master is not down, or another one is master now.</summary>
+    /// <summary>Clears the counts, because the master is not down or has been replaced.</summary>
     public void Reset() => (_count, _wantOfReplica) = (0, 0);
 
-    /// <summary>What a failover depends on. The quorum's epoch rises when a user accepts a loss.</summary>
+    /// <summary>The conditions on which a failover depends. The quorum's epoch rises when a user accepts a loss.</summary>
     private readonly record struct Chances(int Replicas, int WholeMembers, int Voters, long QuorumEpoch, MasterSettings? Settings)
     {
         public bool IsBetterThan(Chances other) =>

@@ -1,21 +1,21 @@
 namespace AkkaKv.Sentinel;
 
-/// <summary>Who may vote about one master: the sentinels that are declared, or whoever is known to watch it.</summary>
+/// <summary>The voters for one master: the configured sentinels, or else all sentinels known to watch it.</summary>
 internal interface IVoters
 {
-    /// <summary>How many there are, dead ones included.</summary>
+    /// <summary>The number of voters, including dead ones.</summary>
     int Count { get; }
 
     /// <summary>The smallest number of votes that no second candidate can reach in the same epoch.</summary>
     int Majority { get; }
 
-    /// <summary>Nobody declared them: who greets is one from then on.</summary>
+    /// <summary>Whether voters are discovered rather than configured: every sentinel that sends a hello becomes one.</summary>
     bool AreFound { get; }
 
-    /// <summary>Whether some of them are spoken to by RESP.</summary>
+    /// <summary>Whether any voter is reached over RESP.</summary>
     bool HasRedisSentinels { get; }
 
-    /// <summary>Whether this sentinel is spoken to by RESP.</summary>
+    /// <summary>Whether this sentinel is reached over RESP.</summary>
     bool IsRedisSentinel(string id);
 
     /// <summary>Whether the opinion and the vote of this sentinel count.</summary>

@@ -1,9 +1,6 @@
 namespace AkkaKv.Sentinel;
 
-/// <summary>
-/// Whoever is known to watch the same master, and this sentinel: the way of Redis Sentinel. Who was met counts until SENTINEL RESET, also when it is dead, so sentinels that do not know
-/// each other yet can elect two leaders in one epoch. All are spoken to as Redis's, because some may be.
-/// </summary>
+/// <summary>Voters as in Redis Sentinel: this sentinel and all others known to watch the same master. A known sentinel counts until SENTINEL RESET, even if it is dead. Sentinels that do not know each other yet can elect two leaders in one epoch. All are reached over RESP, because some may be Redis Sentinels.</summary>
 internal sealed class KnownVoters(MonitorState monitor) : IVoters
 {
     public int Count => monitor.Peers.Count + 1;

@@ -1,21 +1,13 @@
 namespace AkkaKv.Sentinel;
 
-/// <summary>
-/// The voter's side of an election: epochs only grow, one vote per epoch, and the vote is durable before anybody hears of it.
-/// </summary>
-/// <remarks>
-/// Two refusals that Redis does not know keep elections calm. A voter that hears an elected leader at work does not vote for another
-/// (Raft's leader stickiness), and a candidate whose configuration is older than the voter's would fail over a master that is none any
-/// more. A sentinel that lost its memory withholds its vote until it has heard from every voter; then it takes the newest epoch that it heard
-/// of as one in which it may have voted, and votes in later ones only. If somebody cannot be reached for long, it skips as many epochs as
-/// the two of them will hardly have opened without the others.
-/// </remarks>
+/// <summary>The voter's side of an election: epochs only grow, there is one vote per epoch, and a vote is durable before it is sent.</summary>
+/// <remarks>Two rules beyond Redis's keep elections stable. A voter does not vote for another candidate while an elected leader is active (Raft's leader stickiness), nor for a candidate with an older configuration, which would fail over a former master. A sentinel that lost its state does not vote until it has heard from every voter; it then assumes that it voted in the newest epoch seen, and votes only in later ones. If a voter stays unreachable, it skips more epochs than the two could plausibly have opened without the others.</remarks>
 internal sealed class VoteBook(MonitorState monitor)
 {
     /// <summary>Whether this sentinel may vote, for others or for itself.</summary>
     public bool MayVote => !monitor.MayHaveForgotten;
 
-    /// <summary>Ends the time without a vote if it is over. The vote of the newest known epoch then goes to nobody: it may have been given before.</summary>
+    /// <summary>Allows voting again after a loss of state, once that is safe. The vote of the newest known epoch is withheld, because it may have been cast before.</summary>
     public void RegainMemory()
     {
         if (!monitor.MayHaveForgotten)
@@ -33,7 +25,7 @@ internal sealed class VoteBook(MonitorState monitor)
         monitor.Persist();
     }
 
-    /// <summary>A newer epoch was heard of; voting in an older one is over.</summary>
+    /// <summary>Advances to a newer epoch, which ends voting in older ones.</summary>
     public void AdoptEpoch(long epoch)
     {
         if (!TryRaise(epoch))
@@ -52,14 +44,14 @@ internal sealed class VoteBook(MonitorState monitor)
         return monitor.CurrentEpoch;
     }
 
-    /// <summary>Votes for the candidate if that is still possible. True when this request made the vote.</summary>
+    /// <summary>Votes for the candidate if that is still possible. Returns true if this call cast the vote.</summary>
     /// <param name="candidate">The candidate's id.</param>
     /// <param name="epoch">The epoch it asks for.</param>
     public bool TryVote(string candidate, long epoch)
     {
         if (!MayVote)
             return false;
-        // Epoch and vote go to the disk together: the voter's disk is on the way of every failover.
+        // Epoch and vote are persisted in one write, because the voter's disk is on the critical path of every failover.
         var isNew = TryRaise(epoch);
         if (isNew)
             monitor.Event(EventLevel.Warning, "+new-epoch", $"{epoch}");
@@ -89,7 +81,7 @@ internal sealed class VoteBook(MonitorState monitor)
         monitor.Event(EventLevel.Warning, "+vote-for-leader", $"{candidate} {epoch}");
     }
 
-    /// <summary>Whether every voter has spoken since this process began. Those that nobody declared are all known when each of them must have greeted.</summary>
+    /// <summary>Whether every voter has sent a hello since this process started. Discovered voters count as complete once each has had time to send one.</summary>
     public bool HasHeardFromEveryVoter()
     {
         if (monitor.Voters.AreFound && monitor.Now - monitor.StartedAt < monitor.Timings.FirstGreetingsMs)

@@ -1,6 +1,6 @@
 namespace AkkaKv.Sentinel;
 
-/// <summary>Answers those who ask for this sentinel's vote, whether by message or by SENTINEL IS-MASTER-DOWN-BY-ADDR.</summary>
+/// <summary>Answers vote requests, which arrive as messages or as SENTINEL IS-MASTER-DOWN-BY-ADDR.</summary>
 internal sealed class VoteDesk(MonitorState monitor, VoteBook votes, FailoverMachine failover, ElectionSchedule schedule, LeaseBook leases)
 {
     private (VoteRequest Request, long Until)? _postponed;
@@ -13,11 +13,11 @@ internal sealed class VoteDesk(MonitorState monitor, VoteBook votes, FailoverMac
             peer.HeardAt = monitor.Now;
         if (!request.SparesLease && !leases.IsFree)
         {
-            // The master may still write by this sentinel's word; that is over in a moment, or when the death of its process is seen here, too.
+            // The master still holds this sentinel's lease grant. Answer when that expires, or when this sentinel also sees that the process is dead.
             _postponed = (request, monitor.Now + monitor.Timings.ElectionTimeoutMs);
             return;
         }
-        // A candidate with an old configuration gets ours by the hello that answers its own.
+        // A candidate with an old configuration gets ours in the reply to its hello.
         if (request.ConfigEpoch >= monitor.ConfigEpoch && Vote(request.SenderId, request.Epoch))
             leases.VotedForReplacement(isDead: !request.SparesLease);
         if (!votes.MayVote)
@@ -33,12 +33,12 @@ internal sealed class VoteDesk(MonitorState monitor, VoteBook votes, FailoverMac
         if (_postponed is not { } postponed || !leases.IsFree)
             return;
         _postponed = null;
-        // After that the candidate has given up.
+        // After this deadline the candidate has given up.
         if (monitor.Now < postponed.Until)
             OnRequest(postponed.Request);
     }
 
-    /// <summary>Votes if nothing speaks against it; the vote that stands afterwards is in the monitor's state. True when another one got it by this.</summary>
+    /// <summary>Votes if the rules allow it; the resulting vote is in the monitor's state. Returns true if this call voted for another sentinel.</summary>
     public bool Vote(string candidate, long epoch)
     {
         if (failover.Phase == FailoverPhase.Leading)

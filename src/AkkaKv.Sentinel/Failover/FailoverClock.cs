@@ -1,6 +1,6 @@
 namespace AkkaKv.Sentinel;
 
-/// <summary>When the running failover reached which step; becomes a <see cref="FailoverTimeline"/>.</summary>
+/// <summary>The times at which the running failover reached each step; becomes a <see cref="FailoverTimeline"/>.</summary>
 internal sealed class FailoverClock
 {
     public long? LastReplyAt { get; init; }

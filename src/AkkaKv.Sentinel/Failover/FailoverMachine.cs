@@ -1,9 +1,6 @@
 namespace AkkaKv.Sentinel;
 
-/// <summary>
-/// The failover that this sentinel runs, or none: the present state and what belongs to it. Each state has its handler in a class of its
-/// own topic (<see cref="Campaign"/>, <see cref="Promotion"/>, <see cref="Reconfigurator"/>); this class walks them.
-/// </summary>
+/// <summary>The state machine of the failover that this sentinel runs, if any. <see cref="Campaign"/>, <see cref="Promotion"/> and <see cref="Reconfigurator"/> handle the states; this class drives them.</summary>
 internal sealed class FailoverMachine
 {
     private readonly MonitorState _monitor;
@@ -40,10 +37,10 @@ internal sealed class FailoverMachine
     /// <summary>A user asked for it by SENTINEL FAILOVER; the master may be alive.</summary>
     public bool IsManual { get; private set; }
 
-    /// <summary>The master gives its role away itself and loses nothing; if it cannot, the failover ends.</summary>
+    /// <summary>The master hands over its role without losing writes; if it cannot, the failover is aborted.</summary>
     public bool IsCoordinated { get; private set; }
 
-    /// <summary>The master itself has asked for it, not a user: nobody takes the responsibility for going on without a majority.</summary>
+    /// <summary>The master requested the failover, not a user, so it must not proceed without a majority.</summary>
     public bool IsAskedByMaster { get; private set; }
 
     public WatchedReplica? Promoted { get; set; }
@@ -81,7 +78,7 @@ internal sealed class FailoverMachine
             replica.Link.RequestInfoSoon();
     }
 
-    /// <summary>Runs the handler of the state until nothing moves.</summary>
+    /// <summary>Runs the state handlers until the state stops changing.</summary>
     public void Advance()
     {
         if (IsMasterBack)
@@ -115,7 +112,7 @@ internal sealed class FailoverMachine
         while (State != before);
     }
 
-    /// <summary>The master was down for a quorum and is not any more, and nobody was told to take its place yet.</summary>
+    /// <summary>Whether the master is no longer objectively down, and no replica has been ordered to take over yet.</summary>
     private bool IsMasterBack => State is > FailoverState.None and < FailoverState.WaitPromotion && !IsManual && !_monitor.Master.IsObjectivelyDown;
 
     public void Enter(FailoverState next)
@@ -131,7 +128,7 @@ internal sealed class FailoverMachine
     /// <summary>A vote, or a refusal, arrived.</summary>
     public void OnVote(VoteReply reply) => _campaign.OnVote(reply);
 
-    /// <summary>The master does not give its role away.</summary>
+    /// <summary>The master has refused the handover.</summary>
     public void OnHandoverRefused(string error)
     {
         if (State != FailoverState.WaitPromotion || !IsCoordinated)
@@ -140,7 +137,7 @@ internal sealed class FailoverMachine
         Abort("-failover-abort-handover-refused");
     }
 
-    /// <summary>A replica says that it is a master: if it is the chosen one, that is the promotion. A coordinated one takes the word of the master as well.</summary>
+    /// <summary>A replica reports that it is a master. If it is the chosen one, the promotion has succeeded; a coordinated failover also needs the old master's confirmation.</summary>
     public void OnReplicaBecameMaster(WatchedReplica replica)
     {
         if (State == FailoverState.WaitPromotion && replica == Promoted && !IsCoordinated)
@@ -156,7 +153,7 @@ internal sealed class FailoverMachine
         _schedule.Failed(forWantOfReplica);
     }
 
-    /// <summary>A newer configuration, or a reset, makes this failover meaningless.</summary>
+    /// <summary>Drops the failover after a newer configuration or a reset has made it obsolete.</summary>
     public void Abandon(string outcome)
     {
         if (!IsRunning)
@@ -166,7 +163,7 @@ internal sealed class FailoverMachine
         End();
     }
 
-    /// <summary>When a handler has something to do by time alone.</summary>
+    /// <summary>The next time at which a state handler must run without an input.</summary>
     public long NextDeadline() => State switch
     {
         FailoverState.None => long.MaxValue,
@@ -189,7 +186,7 @@ internal sealed class FailoverMachine
         _configuration.SwitchTo(address);
     }
 
-    /// <summary>What this failover has noted at the replicas would keep the next one from telling them anything.</summary>
+    /// <summary>Clears the replicas' failover state, which would keep the next failover from reconfiguring them.</summary>
     private void End()
     {
         foreach (var replica in _monitor.Replicas)

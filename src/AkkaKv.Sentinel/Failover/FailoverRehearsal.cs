@@ -2,10 +2,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Sentinel;
 
-/// <summary>
-/// Plays a failover between two monitors and three made-up nodes, in memory. A sentinel's first failover is usually its only one, and loading and compiling that code takes longer
-/// than running it.
-/// </summary>
+/// <summary>Warms up the failover code with two monitors and three simulated nodes, in memory. A sentinel's first failover is usually its only one, and loading and compiling that code takes longer than running it.</summary>
 public sealed class FailoverRehearsal
 {
     private const string Name = "rehearsal";

@@ -12,22 +12,22 @@ public enum FailoverState
     /// <summary>No failover.</summary>
     None,
 
-    /// <summary>Candidate: the votes are asked for.</summary>
+    /// <summary>This sentinel is a candidate and asks for votes.</summary>
     WaitStart,
 
-    /// <summary>Elected: the replica to promote is chosen.</summary>
+    /// <summary>This sentinel is elected and chooses the replica to promote.</summary>
     SelectReplica,
 
-    /// <summary>It is told to become a master.</summary>
+    /// <summary>The chosen replica is ordered to become a master.</summary>
     SendReplicaOfNoOne,
 
-    /// <summary>It is waited for.</summary>
+    /// <summary>The leader waits for the chosen replica to report that it is a master.</summary>
     WaitPromotion,
 
-    /// <summary>It is a master; the other replicas are pointed at it.</summary>
+    /// <summary>The other replicas are pointed at the new master.</summary>
     ReconfigureReplicas,
 
-    /// <summary>The new configuration takes the place of the old one.</summary>
+    /// <summary>The new configuration replaces the old one.</summary>
     UpdateConfiguration,
 }
 

@@ -2,10 +2,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Sentinel;
 
-/// <summary>
-/// Where the time of one failover went. Times are the monitor's own milliseconds (the <c>now</c> of its steps); null for a step that was
-/// not reached, or not observed by this sentinel.
-/// </summary>
+/// <summary>The timestamps of one failover's steps, in the monitor's milliseconds (the <c>now</c> of its steps); null for a step that was not reached, or not observed by this sentinel.</summary>
 /// <param name="MasterName">The master.</param>
 /// <param name="Epoch">The epoch of the failover.</param>
 /// <param name="From">The old master.</param>
@@ -13,12 +10,12 @@ namespace AkkaKv.Sentinel;
 /// <param name="Manual">Whether a user asked for it.</param>
 /// <param name="Outcome"><c>switched</c>, or the name of the event that ended it.</param>
 /// <param name="LastReplyAt">The old master's last valid reply.</param>
-/// <param name="DetectedAt">Subjectively down here.</param>
+/// <param name="DetectedAt">When this sentinel marked the master subjectively down.</param>
 /// <param name="AgreedAt">Objectively down: the quorum agreed.</param>
 /// <param name="TriedAt">This sentinel became a candidate.</param>
-/// <param name="ElectedAt">It had the votes.</param>
-/// <param name="SelectedAt">It chose the replica.</param>
-/// <param name="PromotedAt">The replica was seen to be a master, and everybody was told: clients can write again.</param>
+/// <param name="ElectedAt">When this sentinel won the election.</param>
+/// <param name="SelectedAt">When this sentinel chose the replica.</param>
+/// <param name="PromotedAt">When the replica was seen to be a master and was announced. Clients can write again from then on.</param>
 /// <param name="LastReconfiguredAt">The last replica followed the new master.</param>
 /// <param name="SwitchedAt">The +switch-master event.</param>
 public sealed record FailoverTimeline(
@@ -38,7 +35,7 @@ public sealed record FailoverTimeline(
     long? LastReconfiguredAt,
     long? SwitchedAt)
 {
-    /// <summary>The phases in milliseconds, one after the other, as a line for people: <c>detected 120 agreed 1 elected 4 …</c>.</summary>
+    /// <summary>The duration of each phase in milliseconds, for the log: <c>detected 120 agreed 1 elected 4 …</c>.</summary>
     public string Describe()
     {
         var text = new System.Text.StringBuilder();

@@ -1,14 +1,12 @@
 namespace AkkaKv.Sentinel;
 
-/// <summary>What <c>SENTINEL ACCEPT-DATA-LOSS</c> does: which data node leads afterwards, and what may be lost.</summary>
+/// <summary>The outcome of <c>SENTINEL ACCEPT-DATA-LOSS</c>: which data node leads afterwards, and which writes may be lost.</summary>
 internal static class LossPlan
 {
-    /// <summary>
-    /// An accepted loss moves the epochs on to the next multiple of this. Data nodes tell a user's consent from sentinels that lost their state by that alone (EpochGeneration).
-    /// </summary>
+    /// <summary>An accepted loss advances the epoch to the next multiple of this. Only that lets data nodes distinguish a user's consent from sentinels that lost their state (EpochGeneration).</summary>
     private const long GenerationLength = 1_000_000_000;
 
-    /// <summary>Names both forms of the command, for messages that say why nobody leads.</summary>
+    /// <summary>Advice on both forms of the command, for messages that explain why a shard has no master.</summary>
     public static string Advice(MonitorState monitor) =>
         $"If the missing data are gone for good, SENTINEL ACCEPT-DATA-LOSS {monitor.Settings.Name} DRYRUN shows which node would lead and what may be lost, "
         + $"and SENTINEL ACCEPT-DATA-LOSS {monitor.Settings.Name} lets it lead";
@@ -24,7 +22,7 @@ internal static class LossPlan
     /// <summary>Whether the node's data are older than a loss that a user has accepted.</summary>
     public static bool Covers(MonitorState monitor, QuorumReport report) => monitor.MasterEpoch.Number / GenerationLength > report.Epoch / GenerationLength;
 
-    /// <summary>After an accepted loss: a member that has more than the master, or may turn out to when it has loaded its files. Null if there is none.</summary>
+    /// <summary>After an accepted loss: a member that has more data than the master, or may have once it has loaded its files. Null if there is none.</summary>
     public static WatchedReplica? FindRival(MonitorState monitor)
     {
         if (monitor.MasterEpoch.IsEstablished || monitor.Master.Quorum is not { IsLoading: false } own || !Covers(monitor, own))
@@ -33,7 +31,7 @@ internal static class LossPlan
             .FirstOrDefault(replica => Covers(monitor, replica.Quorum!) && (replica.Quorum!.IsLoading || Outranks(replica, monitor.Master)));
     }
 
-    /// <summary>The plan by what the data nodes said last, line by line.</summary>
+    /// <summary>Describes the plan line by line, from the data nodes' last reports.</summary>
     public static List<string> Describe(MonitorState monitor)
     {
         var members = QuorumChoice.Newest(monitor)?.Members ?? [];
@@ -86,7 +84,7 @@ internal static class LossPlan
         ? other.Quorum!.Epoch > 0
         : QuorumChoice.AmountOf(other).CompareTo(QuorumChoice.AmountOf(master)) > 0;
 
-    /// <summary>Not the same as being up: a master that is deposed, or has restarted as a replica, counts as down and answers.</summary>
+    /// <summary>Whether an instance responds. It may still count as down: a master that is deposed, or has restarted as a replica, does.</summary>
     private static bool Answers(MonitorState monitor, WatchedInstance instance) => instance.Link.IsUp && !(monitor.Now - instance.Link.SilentSince > monitor.Patience.LimitMs);
 
     private static IEnumerable<WatchedInstance> Reachable(MonitorState monitor, IReadOnlyList<string> members) => monitor.Instances

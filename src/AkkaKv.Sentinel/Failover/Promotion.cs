@@ -11,7 +11,7 @@ internal sealed class Promotion(MonitorState monitor, FailoverMachine failover)
     /// <summary>How long the chosen replica may take to obey.</summary>
     public long TimeoutMs => Math.Min(monitor.Timings.PromotionTimeoutMs, monitor.Settings.FailoverTimeoutMs);
 
-    /// <summary>When there is something to do by time alone.</summary>
+    /// <summary>The next time at which a state must be handled without an input.</summary>
     public long NextDeadline
     {
         get
@@ -25,10 +25,10 @@ internal sealed class Promotion(MonitorState monitor, FailoverMachine failover)
         }
     }
 
-    /// <summary>The same while a replica is being chosen. Only the wait for the cluster's id lasts longer than that for the replicas' answers.</summary>
+    /// <summary>The deadline while a replica is being chosen. After the wait for the replicas' offsets, only the wait for the cluster id remains.</summary>
     public long SelectionDeadline => failover.StateSince + monitor.Timings.SelectionWaitMs is var end && end > monitor.Now ? end : monitor.Now + monitor.Timings.HandoverLookMs;
 
-    /// <summary>Chooses, as soon as every candidate's offset is newer than the start of this failover, or the wait for it is over.</summary>
+    /// <summary>Chooses the replica once every candidate has reported its offset since the failover started, or the wait has timed out.</summary>
     public void Select()
     {
         var ranked = ReplicaSelection.Rank(monitor);
@@ -42,10 +42,10 @@ internal sealed class Promotion(MonitorState monitor, FailoverMachine failover)
             return;
         }
         var chosen = ranked.Count > 0 ? ranked[0] : null;
-        // One that is sound and answered late is better than one that lacks something.
+        // Prefer an intact replica with a stale report to one whose data may differ.
         if (fresh.Count > 0 && (chosen is { MayDiffer: true } || !fresh[0].MayDiffer))
             chosen = fresh[0];
-        // A master that gives its role away itself waits until its successor has everything.
+        // A coordinated handover needs no quorum check: the master waits until its successor has caught up.
         if (QuorumChoice.IsNeeded(monitor) && !failover.IsCoordinated)
         {
             var best = QuorumChoice.Choose(monitor, failover.StartedAt, out var problem);
@@ -93,7 +93,7 @@ internal sealed class Promotion(MonitorState monitor, FailoverMachine failover)
                 return;
             if (promoted.ReportedRole == InstanceRole.Master && monitor.Master.ReportedRole == InstanceRole.Master)
             {
-                // Asked to by an earlier process in the master's place; what this one has written since is not there.
+                // The replica took over from an earlier master process at this address, and lacks the current process's writes.
                 failover.Abort("-failover-abort-no-good-slave", forWantOfReplica: true);
                 return;
             }
@@ -136,10 +136,7 @@ internal sealed class Promotion(MonitorState monitor, FailoverMachine failover)
         AbortIfLost(promoted);
     }
 
-    /// <summary>
-    /// The replica is a master. From here the new configuration is in force: it carries the epoch of the election, so every sentinel
-    /// that hears of it adopts it.
-    /// </summary>
+    /// <summary>Completes the promotion. The new configuration takes effect with the epoch of the election, so every sentinel that sees it adopts it.</summary>
     public void Succeeded()
     {
         var promoted = Chosen();
@@ -153,23 +150,20 @@ internal sealed class Promotion(MonitorState monitor, FailoverMachine failover)
         monitor.RunClientReconfigScript(isLeader: true, monitor.Master.Address, promoted.Address);
         monitor.Event(EventLevel.Warning, "+failover-state-reconf-slaves", monitor.Master.Details);
         monitor.Announce(promoted.Address);
-        // A node that tells its state by itself sends its clients away by itself, too, and no sooner than they are answered.
+        // A node that pushes its status also disconnects its own clients, after it has answered them.
         if (monitor.Master is { Link.IsUp: true, ReportedRole: InstanceRole.Replica, StatusAt: null })
             RoleOrder.DisconnectClients(monitor.Master.Link);
     }
 
-    /// <summary>Whether an answer is still to be expected that counts. With a quorum the master's does as well, if it lives.</summary>
+    /// <summary>Whether the selection still waits for this instance's INFO. With a quorum it also waits for a live master.</summary>
     private bool IsUnheard(WatchedInstance instance) => instance.Link.IsUp
         && !(instance.RefreshAskedAt >= failover.StartedAt)
         && (instance is WatchedReplica ? !instance.IsDown : QuorumChoice.IsNeeded(monitor) && !IsMasterDispensable);
 
-    /// <summary>A frozen master still accepts connections. Once the shard has a past, the choice rests on any majority of the members, so its answer is not waited for.</summary>
+    /// <summary>A frozen master still accepts connections. Once the quorum is established, any majority of the members is enough for the choice, so do not wait for the master.</summary>
     private bool IsMasterDispensable => monitor.Master.Link.IsSilent && monitor.MasterEpoch.IsEstablished;
 
-    /// <summary>
-    /// A handover fails if only some of the three processes have learned the cluster's id, so a user's order waits while the id spreads, or is about to be created.
-    /// A master that asks for a successor repeats that by itself.
-    /// </summary>
+    /// <summary>A handover fails if only some of the three processes know the cluster id, so a user's request waits while the id is being created or propagated. A master that requests a handover retries by itself.</summary>
     private bool WaitsForClusterId(WatchedReplica chosen)
     {
         if (!failover.IsCoordinated || failover.IsAskedByMaster || monitor.Master.IsDown || monitor.Now - failover.StateSince >= TimeoutMs)
@@ -189,17 +183,14 @@ internal sealed class Promotion(MonitorState monitor, FailoverMachine failover)
             link.RequestInfoSoon();
     }
 
-    /// <summary>Whether the process is known to which the present connection to the master leads: there may be another one since it was chosen whom to ask.</summary>
+    /// <summary>Whether INFO has identified the process behind the current connection to the master. It may have restarted since the replica was chosen.</summary>
     private bool KnowsMasterProcess() => monitor.Master.Link.InfoAnswerAskedAt >= monitor.Master.Link.UpSince;
 
-    /// <summary>
-    /// The process that was asked is a replica by now, or is gone. While it is a master still, the chosen replica can only have taken over for an earlier process, and lacks what this
-    /// one has written.
-    /// </summary>
+    /// <summary>Whether the process that got the handover command is now a replica, or is gone. If it is still a master, the chosen replica took over from an earlier process and lacks this one's writes.</summary>
     private bool HasMasterGivenUp() =>
         monitor.Master.ReportedRole == InstanceRole.Replica || monitor.Master.IsDown || monitor.Master.RunId != _askedProcess;
 
-    /// <summary>The process that was to give its role away has ended, and its successor did not take it in time. The master that is there now goes on, or an election follows.</summary>
+    /// <summary>Whether the process that was to hand over has exited, and its successor did not take over in time. Then the restarted master continues, or an election follows.</summary>
     private bool IsMasterGone()
     {
         var hasRestarted = _askedProcess.Length > 0 && monitor.Master.RunId != _askedProcess;

@@ -1,10 +1,7 @@
 namespace AkkaKv.Sentinel;
 
-/// <summary>
-/// Which replica is promoted where a shard has a quorum: of those that have every write that a client was told of, the one that has taken over already, then the one with the smallest priority, then the one with
-/// the most data, then the one with the smallest run id. Priority 0 comes last. Who has every such write follows from what a majority of the members says.
-/// </summary>
-/// <remarks>The new master makes sure of that itself (QuorumLeadership); a choice that could not hold is not made in the first place, and the operator is told why.</remarks>
+/// <summary>Chooses the replica to promote in a shard with a quorum. The reports of a majority of the members show which nodes have every acknowledged write. Among those it prefers one that has already taken over, then the smallest priority (0 last), then the most data, then the smallest run id.</summary>
+/// <remarks>The new master verifies this itself (QuorumLeadership). Checking here as well avoids a promotion that must fail, and tells the operator why.</remarks>
 internal static class QuorumChoice
 {
     /// <summary>Whether the shard has a quorum. A mark on a data node proves it to sentinels that lost their state.</summary>
@@ -12,23 +9,23 @@ internal static class QuorumChoice
         monitor.MasterEpoch.IsEstablished || (Newest(monitor) is { } newest && (monitor.MasterEpoch.Number > 0 || newest.Epoch > 0));
 
     /// <summary>The report with the latest mark, which names the members; null if no data node has reported.</summary>
-    /// <remarks>The members also change within an epoch, and a node that lags or has restarted from an old snapshot names the former ones. Offsets are comparable only behind a mark.</remarks>
+    /// <remarks>Members can change within an epoch, and a node that lags or has restarted from an old snapshot reports the former ones. Offsets are comparable only after a mark.</remarks>
     public static QuorumReport? Newest(MonitorState monitor) => monitor.Instances
         .Where(instance => instance.Quorum is not null)
         .MaxBy(instance => AmountOf(instance) is { Epoch: > 0 } amount ? amount : default)?.Quorum;
 
-    /// <summary>Who may found the shard anew: the newest members, and those that the master knows, since it waits for any of them that has more than itself.</summary>
+    /// <summary>The nodes that may re-establish the shard: the newest members, and the members known to the master, since it waits for any of them that has more data.</summary>
     public static IReadOnlyList<string> Founders(MonitorState monitor) => [.. (Newest(monitor)?.Members ?? []).Union(monitor.Master.Quorum?.Members ?? [])];
 
-    /// <summary>The node to promote; null: that cannot be known, and the text says why. It may be the configured master, which was told to follow another one, or started as a replica.</summary>
-    /// <param name="monitor">The master's state here.</param>
-    /// <param name="since">What was asked for before may be out of date.</param>
-    /// <param name="problem">Why there is none.</param>
+    /// <summary>The node to promote; null if no safe choice is known. It may be the configured master, if that was ordered to follow another node or started as a replica.</summary>
+    /// <param name="monitor">This sentinel's state for the master.</param>
+    /// <param name="since">Reports requested before this time are ignored as stale.</param>
+    /// <param name="problem">The reason if no node is chosen.</param>
     public static WatchedInstance? Choose(MonitorState monitor, long since, out string problem)
     {
         var newest = Newest(monitor);
 
-        // Where the sentinels know of no acknowledged write, the node with the most is promoted, and finds out itself whether it may lead.
+        // If the sentinels know of no acknowledged write, the node with the most data is promoted, and checks itself whether it may lead.
         var isEstablished = monitor.MasterEpoch.IsEstablished;
         var members = isEstablished ? newest?.Members ?? [] : Founders(monitor);
         var heard = monitor.Instances
@@ -55,18 +52,18 @@ internal static class QuorumChoice
         if (!isEstablished)
             return WithMost(monitor, heard);
 
-        // An acknowledged write is with a majority. Whoever has as much as a majority, itself among it, has it as well.
+        // Every acknowledged write is on a majority. So a node has them all if no member of some majority, itself included, has more data.
         return Prefer(monitor, heard, heard.Select(AmountOf).Order().ElementAt(newest.Majority - 1));
     }
 
-    /// <summary>The preferred one of the nodes that have the most.</summary>
+    /// <summary>The preferred node among those with the most data.</summary>
     public static WatchedInstance WithMost(MonitorState monitor, List<WatchedInstance> nodes) => Prefer(monitor, nodes, nodes.Max(AmountOf));
 
-    /// <summary>How much a member has, in the order of comparison.</summary>
+    /// <summary>A sort key for how much data a member has.</summary>
     public static (long Epoch, bool HasUnmarkedKeys, long Offset) AmountOf(WatchedInstance instance) =>
         (instance.Quorum!.Epoch, instance.Quorum.HasUnmarkedKeys, instance is WatchedReplica replica ? replica.Offset : ((WatchedMaster)instance).Offset);
 
-    /// <summary>Why the master could not be replaced if it were lost now, by what the data nodes said last; null: it could.</summary>
+    /// <summary>Why the master could not be replaced if it failed now, judged by the data nodes' last reports; null if it could.</summary>
     public static string? Shortage(MonitorState monitor)
     {
         if (!monitor.MasterEpoch.IsEstablished && !(Newest(monitor) is { Epoch: > 0 } marked && !LossPlan.Covers(monitor, marked)))
@@ -79,7 +76,7 @@ internal static class QuorumChoice
             : $"{whole} replicas of {newest.Members.Count} data nodes say that they have everything they ever confirmed, and {newest.Majority} are needed. {LossPlan.Advice(monitor)}";
     }
 
-    /// <summary>One that has answered is there, whatever else is wrong with it.</summary>
+    /// <summary>A node that has answered counts, even if it is marked down for another reason.</summary>
     private static bool IsHeard(WatchedInstance instance, long since) => instance.Link.IsUp && instance.RefreshAskedAt >= since;
 
     private static WatchedInstance Prefer(MonitorState monitor, List<WatchedInstance> nodes, (long, bool, long) amountMin) => nodes

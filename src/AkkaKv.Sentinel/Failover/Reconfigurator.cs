@@ -13,7 +13,7 @@ internal sealed class Reconfigurator(MonitorState monitor, FailoverMachine failo
         var promoted = failover.Promoted ?? throw new InvalidOperationException("Replicas are reconfigured without a promoted one.");
         ReleaseLateOnes();
         Observe(promoted.Address);
-        // A new master that is lost again, or cannot lead and so refuses its replicas, must come under watch as the master: the rest of this failover would only delay the next one.
+        // If the new master fails, or cannot lead and so refuses its replicas, switch to monitoring it as the master at once: the rest of this failover would only delay the next one.
         var isCutShort = promoted.IsDown || failover.MasterResignedAt > failover.StateSince;
         var isTimedOut = monitor.Now - failover.StateSince > monitor.Settings.FailoverTimeoutMs;
         if (!isCutShort && !isTimedOut)
@@ -40,7 +40,7 @@ internal sealed class Reconfigurator(MonitorState monitor, FailoverMachine failo
         return next;
     }
 
-    /// <summary>Under whatever name: a master must not be told to follow itself.</summary>
+    /// <summary>Also matches the new master under another address, because a master must not be ordered to follow itself.</summary>
     private bool IsNewMaster(WatchedReplica replica) => replica.IsPromoted || (failover.Promoted is { } promoted && replica.IsSameProcess(promoted));
 
     private bool IsAwaited(WatchedReplica replica) =>
@@ -94,7 +94,7 @@ internal sealed class Reconfigurator(MonitorState monitor, FailoverMachine failo
         }
     }
 
-    /// <summary>Time is over: whoever is left is told at least, best effort.</summary>
+    /// <summary>After the timeout, sends REPLICAOF to all remaining replicas, best effort.</summary>
     private void OrderRest(HostPort newMaster)
     {
         foreach (var replica in monitor.Replicas)

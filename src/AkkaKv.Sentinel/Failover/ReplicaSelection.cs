@@ -1,10 +1,6 @@
 namespace AkkaKv.Sentinel;
 
-/// <summary>
-/// Which replica is promoted. Excluded: down, disconnected, silent for five ping periods, priority 0, state unknown or old, cut off from
-/// the master for much longer than the master is down, without anything of its data (for as long as failover-timeout), a master of its own making (unless the configured master itself follows it). Of
-/// the others: the one that the master has given its role to, then one that a lost leader promoted already, then those that could execute everything that the master sent, then the smallest priority, then the largest offset, then the smallest run id, then the address.
-/// </summary>
+/// <summary>Chooses the replica to promote. A replica is excluded if it is down, disconnected or silent for five ping periods; has priority 0 or a stale report; lost its master link long before the master went down; has never synchronised (until failover-timeout); or became a master by itself (unless the configured master follows it). The rest are ranked: the one that the master handed over to, then one that a failed leader already promoted, then those that executed the whole stream, then by smallest priority, largest offset, smallest run id and address.</summary>
 /// <remarks>
 /// Redis compares offsets that may be 30 s old and so may promote a replica that lacks writes which another one has. Here every
 /// candidate is asked when the election starts, and a replica whose answer is older competes only if no newer one came in time.
@@ -25,7 +21,7 @@ internal static class ReplicaSelection
     /// <summary>Whether this replica's state was asked for at that time or later, so that its offset is worth comparing.</summary>
     public static bool IsFresh(WatchedReplica replica, long since) => replica.RefreshAskedAt >= since;
 
-    /// <summary>Whether this one could.</summary>
+    /// <summary>Whether this replica could be promoted now.</summary>
     public static bool IsEligible(MonitorState monitor, WatchedReplica replica)
     {
         var now = monitor.Now;
@@ -38,18 +34,17 @@ internal static class ReplicaSelection
         var infoValidity = master.IsDown ? pingPeriods : 3 * monitor.Timings.InfoPeriodMs;
         if (replica.RefreshedAt is not { } refreshedAt || now - refreshedAt > infoValidity)
             return false;
-        // A master that nobody in sight promoted holds a history of its own. Where the configured master follows it, that history is the
-        // configured master's too: all restarted with roles from before the last failover.
+        // A master that no known sentinel promoted has a diverged history. The exception is one that the configured master follows: then all nodes restarted with their roles from before the last failover.
         if (replica.ReportedRole == InstanceRole.Master && replica.CameBack)
             return master.ReportedRole == InstanceRole.Replica && master.RefersTo == replica.Address;
-        // Beside a master that is one and lives, another one has nothing to take over from it.
+        // While the configured master is alive and still a master, a second master cannot be its successor.
         if (replica.ReportedRole == InstanceRole.Master && master is { IsDown: false, ReportedRole: InstanceRole.Master })
             return false;
-        // Nobody can have followed a master that is a replica itself, for longer than anybody knows.
+        // If the master is itself a replica, the link may have been down for an unknown time, so skip the link checks.
         if (master.ReportedRole == InstanceRole.Replica)
             return true;
 
-        // It has nothing of the master's. Promoted, it would serve nothing, and have the master drop what that has on its disk; so that gets the time to come back. With a quorum it is known who has everything.
+        // The replica has none of the master's data. If promoted, it would serve an empty keyspace and make the old master discard its files, so the master gets time to return. With a quorum, the members' reports decide instead.
         if (replica is { ReportedRole: InstanceRole.Replica, Offset: 0, HasSynchronized: false } && !QuorumChoice.IsNeeded(monitor)
             && !(master.IsDown && now - master.DownSince >= monitor.Settings.FailoverTimeoutMs))
         {
@@ -74,10 +69,7 @@ internal static class ReplicaSelection
         return order != 0 ? order : string.CompareOrdinal(left.Address.ToString(), right.Address.ToString());
     }
 
-    /// <summary>
-    /// Of two that took over already, the one that the master follows has its data. The other may have been asked to by the same master in an earlier life, and lack what was written
-    /// since; their offsets, of two histories, say nothing about that.
-    /// </summary>
+    /// <summary>Of two replicas that have already taken over, the one that the master follows has its data. The other may have taken over from an earlier process of that master, and lack later writes. Their offsets belong to different histories and cannot be compared.</summary>
     public static int RankOfRole(WatchedMaster master, WatchedReplica replica) =>
         replica.ReportedRole != InstanceRole.Master ? 0 : master.RefersTo == replica.Address ? 2 : 1;
 

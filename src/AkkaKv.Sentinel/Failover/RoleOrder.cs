@@ -2,22 +2,18 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Sentinel;
 
-/// <summary>
-/// The command sequence by which Redis Sentinel changes an instance's role: in one transaction the new role, an attempt to write it into
-/// the instance's configuration, and the end of all client connections, so that clients look again for who is master. INFO follows on
-/// the same link, so that the effect is known one round trip later instead of at the next poll.
-/// </summary>
+/// <summary>The commands with which Redis Sentinel changes an instance's role: one transaction sets the role, tries CONFIG REWRITE, and closes all client connections so that clients look up the master again. INFO follows on the same link, so the result is known after one round trip instead of at the next poll.</summary>
 internal static class RoleOrder
 {
     public static void BecomeMaster(InstanceLink link) => Send(link, "NO", "ONE", disconnects: true);
 
-    /// <summary>To one that has become the master before anybody ordered it: the clients that it has found by now may stay.</summary>
+    /// <summary>Confirms a node that is already the master, without disconnecting the clients that have found it.</summary>
     public static void RemainMaster(InstanceLink link) => Send(link, "NO", "ONE", disconnects: false);
 
     public static void Follow(InstanceLink link, HostPort master) =>
         Send(link, master.Host, master.Port.ToString(System.Globalization.CultureInfo.InvariantCulture), disconnects: true);
 
-    /// <summary>The master waits until that replica has everything, and lets it take over; if that takes too long it goes on itself.</summary>
+    /// <summary>The master waits until the replica has caught up, and hands over to it. After a timeout it continues as master.</summary>
     public static void HandOver(InstanceLink master, HostPort replica, long pauseMaxMs) => master.Send(
         CommandTag.Handover,
         "FAILOVER",
@@ -27,7 +23,7 @@ internal static class RoleOrder
         "TIMEOUT",
         pauseMaxMs.ToString(System.Globalization.CultureInfo.InvariantCulture));
 
-    /// <summary>Clients look for the master when their connection ends. Whoever gave its role away itself still has them.</summary>
+    /// <summary>Disconnects clients so that they look up the master again. A master that handed over its role itself still has them.</summary>
     public static void DisconnectClients(InstanceLink link)
     {
         link.Send(CommandTag.Discard, "CLIENT", "KILL", "TYPE", "normal");

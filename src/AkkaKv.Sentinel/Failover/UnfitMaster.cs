@@ -4,9 +4,7 @@ namespace AkkaKv.Sentinel;
 /// Decides that a master counts as down although it answers PING: it does not belong to its shard any more, or, with a quorum, it cannot serve and the other data nodes could,
 /// or it must not lead after an accepted loss.
 /// </summary>
-/// <remarks>
-/// A sentinel cannot see whether the replicas reach each other. If the successor turns out to be cut off as well, each further attempt waits much longer than the one before.
-/// </remarks>
+/// <remarks>A sentinel cannot see whether the replicas reach each other. If the successor turns out to be cut off as well, further attempts back off exponentially.</remarks>
 internal sealed class UnfitMaster(MonitorState monitor)
 {
     /// <summary>Time for replicas that have just come back to reconnect, and for the master to report that.</summary>
@@ -21,7 +19,7 @@ internal sealed class UnfitMaster(MonitorState monitor)
     private bool _hasTried;
     private int _attempts;
 
-    /// <summary>Whether the master is to be replaced. To be called at every step.</summary>
+    /// <summary>Whether the master must be replaced. Call at every step.</summary>
     public bool Check()
     {
         var master = monitor.Master;
@@ -71,7 +69,7 @@ internal sealed class UnfitMaster(MonitorState monitor)
     {
         if (master.Quorum is not { } quorum)
         {
-            // A node with a new disk can answer at the master's address while it waits for a place.
+            // A node with a new disk can answer at the master's address while it waits for a shard assignment.
             var followed = monitor.Replicas.Select(replica => replica.Quorum).FirstOrDefault(report => report is { IsWhole: true, Epoch: > 0 });
             return master.RefreshedAt is not null && followed is not null && HasMajority(master, followed, needsClusterPort: false)
                 ? "it belongs to no quorum, while a majority of the shard's data nodes runs and has all its data"

@@ -2,12 +2,8 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Sentinel;
 
-/// <summary>Proves that the process which holds a lease has ended, so that no sentinel has to wait for the end of that lease.</summary>
-/// <remarks>
-/// A master names its beacon (<see cref="IBeacons"/>) in each request. A sentinel that has found it present runs under the same kernel, and when that kernel later finds it absent,
-/// the process has no thread left that could answer a client. Absence alone proves nothing: every beacon of another machine is absent.
-/// A run id belongs to one process, so the proof stays true however late it arrives, and one witness is enough for all sentinels.
-/// </remarks>
+/// <summary>Proves that a lease holder's process has exited, so that sentinels need not wait for the lease to expire.</summary>
+/// <remarks>A master names its beacon (<see cref="IBeacons"/>) in each request. A sentinel that has found it present runs on the same kernel; if it is later absent, the process has no thread left that could answer a client. Absence alone proves nothing, because every beacon of another machine is absent. A run id belongs to one process, so the proof stays valid however late it arrives, and one witness is enough for all sentinels.</remarks>
 internal sealed class ExitWitness(MonitorState monitor)
 {
     /// <summary>The kernel closes a process's sockets one by one, so the beacon may outlast the link by a moment.</summary>
@@ -16,7 +12,7 @@ internal sealed class ExitWitness(MonitorState monitor)
     private LeaseRequest? _watched;
     private bool _wasPresent;
 
-    /// <summary>The last holder of this sentinel's promise that is proven to have ended; empty: none.</summary>
+    /// <summary>The run id of the last lease holder that is proven to have exited; empty: none.</summary>
     public string EndedRunId { get; private set; } = "";
 
     /// <summary>When <see cref="HasEnded"/> should be asked again.</summary>
@@ -24,7 +20,7 @@ internal sealed class ExitWitness(MonitorState monitor)
 
     private bool IsWorthProbing => _wasPresent && !monitor.Master.Link.IsUp;
 
-    /// <summary>The sender of this request holds the promise now.</summary>
+    /// <summary>Starts watching the process that now holds this sentinel's lease grant.</summary>
     public void Watch(LeaseRequest holder)
     {
         if (_watched?.RunId == holder.RunId)

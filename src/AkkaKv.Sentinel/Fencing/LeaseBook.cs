@@ -2,16 +2,8 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Sentinel;
 
-/// <summary>
-/// The sentinel's side of the masters' leases: it promises itself to one node at a time, and only to the one that it takes for the master, or that a leader which has
-/// its vote is promoting. While a promise holds it does not vote for a failover that replaces that node without its consent.
-/// </summary>
-/// <remarks>
-/// That no two nodes write at the same time rests on the promises alone (see <see cref="WriteLease"/>), not on who was elected: an order to become master may arrive
-/// late, when another node is the master already. Promises are not written down. A sentinel that restarts knows by its epochs to whom it can have given one: to the
-/// master of its configuration, unless it had voted for a failover of which it does not know the end, or another one had it when that configuration was written down.
-/// Until such a promise must be over, nobody else gets one.
-/// </remarks>
+/// <summary>The sentinel's side of a master's lease. It grants the lease to one node at a time: the current master, or the replica that the leader it voted for is promoting. While a grant is valid, it does not vote for a failover that replaces that node without the node's consent.</summary>
+/// <remarks>The single-writer guarantee rests on the grants alone (see <see cref="WriteLease"/>), not on elections: a promotion command may arrive late, when another node is already the master. Grants are not persisted. After a restart, the possible holder is the configured master, unless the sentinel had voted in a failover whose outcome it does not know, or another node held the grant when the configuration was saved. No other node gets a grant until any such grant has expired.</remarks>
 internal sealed class LeaseBook
 {
     private readonly MonitorState _monitor;
@@ -39,25 +31,22 @@ internal sealed class LeaseBook
             || restored.LeaderEpoch > restored.ConfigEpoch;
     }
 
-    /// <summary>Whether this sentinel's promise to the present master is over, or was never given, so that it may take part in replacing it.</summary>
+    /// <summary>Whether this sentinel has no valid grant to the current master, and so may take part in replacing it.</summary>
     public bool IsFree => _holder is null;
 
-    /// <summary>Whether the master refuses connections, and this sentinel keeps its promise to it because the shard has a quorum.</summary>
+    /// <summary>Whether the master refuses connections, but this sentinel waits for its grant to expire because the shard has a quorum.</summary>
     public bool IsWaitingOutPromise => _holder is { Epoch: > 0 } holder && _monitor.Master.Link.IsRefusedAfterLoss && !IsSuccessor(AddressOf(holder));
 
     /// <inheritdoc cref="ExitWitness.EndedRunId"/>
     public string EndedRunId => _witness.EndedRunId;
 
-    /// <summary>When the promise ends, or may be found void.</summary>
+    /// <summary>When the grant expires, or its holder must be probed again.</summary>
     public long NextDeadline => _holder is not null ? Math.Min(_until, _witness.NextDeadline) : long.MaxValue;
 
-    /// <summary>
-    /// Shorter than down-after-milliseconds by the longest time between two PINGs: silence counts from the last answer, so a master can be down that much earlier after its
-    /// death, and then nobody should have to wait for the end of its lease.
-    /// </summary>
+    /// <summary>The lease length: down-after-milliseconds minus the longest PING interval. Silence counts from the last reply, so a dead master can be marked down that much earlier, and the failover should not have to wait for its lease.</summary>
     private long LengthMs => Math.Clamp(_monitor.Settings.DownAfterMs * 4 / 5, _monitor.Timings.LeaseMinMs, _monitor.Timings.LeaseMaxMs);
 
-    /// <summary>Whether the sender is the master that this sentinel stands behind.</summary>
+    /// <summary>Whether the sender holds this sentinel's grant.</summary>
     public bool IsHolder(LeaseMessage message) => _holder is { } holder && holder.RunId == message.RunId && holder.Term == message.Term;
 
     public void OnRequest(LeaseRequest request)
@@ -77,10 +66,10 @@ internal sealed class LeaseBook
             Release();
     }
 
-    /// <summary>The vote went to somebody who replaces the master: until the failover is over, or was given up, a dead one gets no lease, and a living one only as the same process.</summary>
+    /// <summary>Records a vote to replace the master. Until the failover ends, a master presumed dead gets no lease, and a live one only if it has not restarted.</summary>
     public void VotedForReplacement(bool isDead) => _replacement = (isDead, _monitor.Now + _monitor.Timings.ElectionTimeoutMs);
 
-    /// <summary>Ends the promise to a process that is proven to have ended. To be called before down detection.</summary>
+    /// <summary>Releases the grant of a process that is proven to have exited. Call before down detection.</summary>
     public void ReleaseEnded()
     {
         if (_holder is not { } holder || !_witness.HasEnded())
@@ -91,7 +80,7 @@ internal sealed class LeaseBook
             _monitor.Master.Link.ProcessEnded();
     }
 
-    /// <summary>Ends the promises that are over. To be called before votes are decided.</summary>
+    /// <summary>Releases expired grants. Call before votes are decided.</summary>
     public void Expire()
     {
         if (_holder is { } holder && (_monitor.Now >= _until || IsDead(holder)))
@@ -100,12 +89,12 @@ internal sealed class LeaseBook
             ForgetFormerHolder();
         else if (IsFirstStart())
             _monitor.HasUnknownLeaseHolder = false;
-        // That promise is over by now. Later than it could be, for not to hold up a failover by the disk.
+        // The grant to another node has expired by now. It is cleared on disk later than necessary, so that the write does not delay a failover.
         if (_monitor.PromisedElsewhereSince is { } since && _monitor.Now - since >= _monitor.Timings.LeaseMaxMs)
             _monitor.Persist();
     }
 
-    /// <summary>Grants what can be granted. To be called at the end of a step: what it rests on is written down first.</summary>
+    /// <summary>Answers the waiting requests that can be granted. Call at the end of a step, so that the state behind a grant is persisted first.</summary>
     public void Grant()
     {
         for (var index = _waiting.Count - 1; index >= 0; index--)
@@ -121,7 +110,7 @@ internal sealed class LeaseBook
         }
     }
 
-    /// <summary>The master counts its lease from when it asked: a request that had to wait is promised the less.</summary>
+    /// <summary>The master counts its lease from when it asked, so the time that a request has waited is deducted from the grant.</summary>
     private void Grant(LeaseRequest request, long arrivedAt)
     {
         if (!_monitor.MasterEpoch.Allows(request))
@@ -136,7 +125,7 @@ internal sealed class LeaseBook
             _monitor.Persist();
         }
 
-        // What was promised stays promised, also when SENTINEL SET has shortened down-after since.
+        // A grant is never shortened, even if SENTINEL SET has lowered down-after since.
         var isRenewal = _holder?.RunId == request.RunId;
         _until = isRenewal ? Math.Max(_until, arrivedAt + LengthMs) : arrivedAt + LengthMs;
         if (!isRenewal)
@@ -169,7 +158,7 @@ internal sealed class LeaseBook
         return !_monitor.HasUnknownLeaseHolder && (_formerHolder is null || AddressOf(request) == _formerHolder);
     }
 
-    /// <summary>What this sentinel promised before it restarted is over.</summary>
+    /// <summary>Any grant from before this sentinel's restart has expired.</summary>
     private void ForgetFormerHolder()
     {
         _monitor.HasUnknownLeaseHolder = false;
@@ -185,16 +174,13 @@ internal sealed class LeaseBook
         return address == _monitor.CurrentAddress ? !IsBeingReplaced(request) : IsSuccessor(address);
     }
 
-    /// <summary>The node as this sentinel knows it: perhaps by a name where it says an address, but as the same process.</summary>
+    /// <summary>Finds the requesting node by address or by run id, because this sentinel may know it by a host name.</summary>
     private WatchedInstance? Find(LeaseRequest request) =>
         _monitor.Instances.FirstOrDefault(instance => instance.Address == request.Address || instance.RunId == request.RunId);
 
     private HostPort AddressOf(LeaseRequest request) => Find(request)?.Address ?? request.Address;
 
-    /// <summary>
-    /// A failover is under way, with this sentinel's vote, that takes the master for dead, or in which the master was asked to give its role away and this is another
-    /// process in its place. The former one's request to its successor may still be on its way, and what the new one wrote meanwhile would be lost.
-    /// </summary>
+    /// <summary>Whether this sentinel has voted for a running failover that presumes the master dead, or for a handover after which the master has restarted. The old process's takeover request may still be in transit, and the new process's writes would then be lost.</summary>
     private bool IsBeingReplaced(LeaseRequest request)
     {
         if (_monitor.NewMaster is not null)
@@ -208,7 +194,7 @@ internal sealed class LeaseBook
             && (_monitor.Now < replacement.Until || _schedule.LeaderAtWork() is not null);
     }
 
-    /// <summary>The leader that has this sentinel's vote is promoting this node. To wait until it has told that it did would cost every failover a few milliseconds.</summary>
+    /// <summary>Whether the leader that has this sentinel's vote is promoting this node. Waiting for the leader's announcement would add a few milliseconds to every failover.</summary>
     private bool IsSuccessor(HostPort address)
     {
         if (_failover.State >= FailoverState.SendReplicaOfNoOne)
@@ -219,18 +205,13 @@ internal sealed class LeaseBook
             && hello.FailoverEpoch == _monitor.LeaderEpoch;
     }
 
-    /// <summary>
-    /// A broken link whose reconnection is refused proves that the process is gone, where nothing else can have refused it. A connection that was begun before this process
-    /// had its first promise may have been refused in place of the one before it, of the same address.
-    /// A firewall that rejects connections gives the same answer while the master lives. A quorum promises that reads are never
-    /// stale, so there the promise is kept to its end, unless <see cref="ExitWitness"/> has a proof.
-    /// </summary>
+    /// <summary>A refused reconnection after a broken link proves that the process is gone, if no proxy can have refused it. An attempt that started before this process's first grant does not count: it may have been meant for its predecessor at the same address. A rejecting firewall looks the same while the master is alive. A quorum guarantees that reads are never stale, so there the grant runs until it expires, unless <see cref="ExitWitness"/> has a proof.</summary>
     private bool IsDead(LeaseRequest holder) => holder.IsDirect
         && holder.Epoch == 0
         && _monitor.Settings.TrustHardEvidence
         && Find(holder) is { Link: { IsRefusedAfterLoss: true } link }
         && link.RefusedAttemptAt > _holderSince;
 
-    /// <summary>There was no election yet, as all voters know: nobody but the declared master can have had a lease.</summary>
+    /// <summary>All voters confirm that there has been no election, so only the configured master can have had a lease.</summary>
     private bool IsFirstStart() => _monitor.CurrentEpoch == 0 && _votes.HasHeardFromEveryVoter();
 }

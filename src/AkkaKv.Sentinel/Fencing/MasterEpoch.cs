@@ -1,31 +1,25 @@
 namespace AkkaKv.Sentinel;
 
-/// <summary>
-/// The masters of a shard with a quorum have numbers. A sentinel gives each number once, to one node in one term, and writes that down before it says so; two majorities have a sentinel
-/// in common, so no two masters have the same one, and a later one has a larger one.
-/// </summary>
-/// <param name="Number">The largest that this sentinel has granted; 0: none.</param>
-/// <param name="Holder">Who has it.</param>
-/// <param name="IsEstablished">Whether clients were answered by a quorum already. Then a master must have what a majority of the data nodes has.</param>
+/// <summary>The number of a master in a shard with a quorum. A sentinel grants each number once, to one node in one term, and persists that before it answers. Any two majorities share a sentinel, so numbers are unique and increasing.</summary>
+/// <param name="Number">The largest epoch that this sentinel has granted; 0: none.</param>
+/// <param name="Holder">The run id and term of the master that has it.</param>
+/// <param name="IsEstablished">Whether the quorum has ever acknowledged writes. If so, a master must have the data of a majority of the data nodes.</param>
 public sealed record MasterEpoch(long Number, string Holder, bool IsEstablished)
 {
-    /// <summary>There was no quorum yet.</summary>
+    /// <summary>The value before any master with a quorum.</summary>
     public static readonly MasterEpoch None = new(0, "", IsEstablished: false);
 
     /// <summary>Whether that master may have the epoch that it asks for.</summary>
     public bool Allows(LeaseRequest request) => request.Epoch == 0 ? !IsEstablished : request.Epoch > Number || (request.Epoch == Number && NameOf(request) == Holder);
 
-    /// <summary>After the request was granted.</summary>
+    /// <summary>The epoch after the request was granted.</summary>
     public MasterEpoch After(LeaseRequest request) =>
         request.Epoch == 0 ? this : new MasterEpoch(request.Epoch, NameOf(request), IsEstablished || request.Establishes);
 
-    /// <summary>A user gives up what only data nodes have that are gone: the next master begins as the first one did.</summary>
+    /// <summary>The epoch after a user has accepted a data loss. The next master starts like the shard's first one.</summary>
     public MasterEpoch AfterLoss() => new(Number + 1, "", IsEstablished: false);
 
-    /// <summary>
-    /// After another sentinel has said what it knows. That clients were answered by a quorum stays true under a newer master, of which a sentinel may tell that never heard of those clients;
-    /// only a user can take it back.
-    /// </summary>
+    /// <summary>Merges another sentinel's epoch. An established quorum stays established under a newer master, even if the reporting sentinel never learned of it; only an accepted loss clears it.</summary>
     public MasterEpoch After(MasterEpoch heard)
     {
         if (heard.Number > Number)

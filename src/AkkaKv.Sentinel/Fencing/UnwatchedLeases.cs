@@ -1,11 +1,8 @@
 namespace AkkaKv.Sentinel;
 
-/// <summary>
-/// Leases of masters that this sentinel does not watch, because SENTINEL REMOVE took them away or nobody declared them. It will never have such a master replaced, so it
-/// stands behind whoever asks first, and still behind one node at a time.
-/// </summary>
-/// <param name="myId">This sentinel.</param>
-/// <param name="voters">Who may vote.</param>
+/// <summary>Leases for masters that this sentinel does not watch, because they were removed by SENTINEL REMOVE or never configured. It never fails such a master over, so it grants the lease to the first node that asks, still to one node at a time.</summary>
+/// <param name="myId">This sentinel's id.</param>
+/// <param name="voters">The configured voters.</param>
 public sealed class UnwatchedLeases(string myId, DeclaredVoters voters)
 {
     private const long LengthMs = 1_000;
@@ -22,7 +19,7 @@ public sealed class UnwatchedLeases(string myId, DeclaredVoters voters)
             return null;
         _promises[request.MasterName] = (request, now + LengthMs);
 
-        // Nothing is written down here, so a quorum must not take this word for it that the shard is a new one.
+        // Nothing is persisted here, so report the quorum as established: the master must not conclude that the shard is new.
         return new LeaseGrant(
             request.MasterName, request.RunId, request.Term, request.AskedAt, myId, LengthMs, voters.HasRedisSentinels ? 0 : voters.Majority)
         {

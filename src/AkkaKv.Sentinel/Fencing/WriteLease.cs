@@ -2,26 +2,20 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Sentinel;
 
-/// <summary>
-/// A master's own side of its lease: asks the sentinels in time, counts what they grant, and knows until when a majority stands behind it. Two majorities have a
-/// sentinel in common, and that one promises itself to one node at a time; so two masters never hold a lease at the same time.
-/// </summary>
-/// <remarks>
-/// A grant counts from when it was asked for, which is before the sentinel gave it, and for a tenth less than the sentinel promised: so it is over here first, as long
-/// as no clock runs wrong by more than 5 %. Times are monotonic milliseconds of the master.
-/// </remarks>
+/// <summary>A master's side of its lease: renews it in time, counts the sentinels' grants, and knows until when a majority's grants are valid. Any two majorities share a sentinel, which grants to one node at a time, so two masters never hold a lease at once.</summary>
+/// <remarks>A grant counts from the time of the request, and for a tenth less than the granted length. So it expires at the master first, as long as no clock rate is off by more than 5 %. Times are monotonic milliseconds of the master.</remarks>
 /// <param name="masterName">The name under which the sentinels watch the master.</param>
-/// <param name="runId">The process.</param>
-/// <param name="term">Counts how often it became a master. Each time is a lease of its own: what was granted before is void.</param>
+/// <param name="runId">The run id of the master's process.</param>
+/// <param name="term">Counts how often the process became a master. Each term has its own lease; earlier grants are void.</param>
 /// <param name="address">Where the master is reached.</param>
-/// <param name="now">Since when it is the master.</param>
+/// <param name="now">When the node became the master.</param>
 /// <param name="epoch">With a quorum: a number that no master before has had, as far as this node knows. 0: there is no quorum.</param>
 public sealed class WriteLease(string masterName, string runId, int term, HostPort address, long now, long epoch = 0)
 {
     /// <summary>How long writes wait for a lost lease before they are refused.</summary>
     public const long PatienceMs = 1_000;
 
-    /// <summary>How long they wait for the first one: sentinels that start at the same time have to meet first.</summary>
+    /// <summary>How long writes wait for the first lease. Sentinels that start at the same time must find each other first.</summary>
     public const long FirstPatienceMs = 5_000;
 
     private const long RetryMs = 100;
@@ -36,45 +30,40 @@ public sealed class WriteLease(string masterName, string runId, int term, HostPo
     /// <summary>Until when writes may be executed; in the past when they may not.</summary>
     public long HeldUntil { get; private set; } = long.MinValue;
 
-    /// <summary>
-    /// From when on writes are refused that are not covered; before, they wait. Never before the sentinels were asked in vain: a process that stood still asks first.
-    /// </summary>
+    /// <summary>When writes without a lease start being refused; until then they wait. Never before an unanswered lease request, so a process that was paused asks first.</summary>
     public long RefusesFrom { get; private set; } = long.MaxValue;
 
-    /// <summary>The number of this master among those of the shard, while it has a lease; see <see cref="MasterEpoch"/>. 0: there is no quorum.</summary>
+    /// <summary>This master's epoch while it has a lease; see <see cref="MasterEpoch"/>. 0: there is no quorum.</summary>
     public long Epoch { get; private set; } = epoch;
 
-    /// <summary>
-    /// The master must know this version of the slot map, or a newer one. A map that a majority has accepted is named by every majority that has promised anything since; one that only a few
-    /// have accepted may come to nothing, and then their next promises name it no longer.
-    /// </summary>
+    /// <summary>The oldest slot map version with which the master may serve. Once a majority has accepted a map, every later majority of grants names it. A map that only a minority has accepted may be dropped, and later grants then stop naming it.</summary>
     public long SlotMap { get; private set; }
 
     /// <summary>See <see cref="LeaseRequest.Establishes"/>.</summary>
     public bool Establishes { get; set; }
 
-    /// <summary>Whether a sentinel knows that the shard has answered clients by a quorum. When a majority has written that down, there is always one that does.</summary>
+    /// <summary>Whether any granting sentinel knows that the quorum is established. Once a majority has persisted that, one always does.</summary>
     public bool IsEstablishedSomewhere(long now) => CountEstablished(now) > 0;
 
-    /// <summary>Whether a majority of the sentinels has written that down.</summary>
+    /// <summary>Whether a majority of the sentinels has persisted that the quorum is established.</summary>
     public bool IsEstablished(long now) => _grants.Count > 0 && CountEstablished(now) >= _grants.Values.Max(grant => grant.Needed);
 
-    /// <summary>How many sentinels stand behind this master.</summary>
+    /// <summary>The number of sentinels whose grant is still valid.</summary>
     public int CountGrants(long now) => _grants.Values.Count(grant => grant.Until > now);
 
     /// <summary>When <see cref="Ask"/> is due.</summary>
     public long NextDeadline => _askAt;
 
-    /// <summary>A sentinel was found: it shall be asked at once.</summary>
+    /// <summary>Makes the next request due at once, because a new sentinel was found.</summary>
     public void AskSoon(long now) => _askAt = now;
 
-    /// <summary>The node is a master no longer: what to tell all sentinels, so that its successor need not wait.</summary>
+    /// <summary>The message that returns the lease when the node stops being master, so that its successor need not wait.</summary>
     public LeaseReturned Return() => new(masterName, runId, term);
 
-    /// <summary>What to ask a sentinel when the process is about to end.</summary>
+    /// <summary>The handover request to send when the process is about to stop.</summary>
     public HandoverRequest HandOver() => new(masterName, runId, term);
 
-    /// <summary>What to ask all sentinels now; null while nothing is due.</summary>
+    /// <summary>The lease request to send to all sentinels now; null if none is due.</summary>
     public LeaseRequest? Ask(long now)
     {
         if (now < _askAt)
@@ -82,7 +71,7 @@ public sealed class WriteLease(string masterName, string runId, int term, HostPo
         if (now >= HeldUntil && RefusesFrom == long.MaxValue)
             RefusesFrom = now + (HeldUntil == long.MinValue ? FirstPatienceMs : PatienceMs);
 
-        // Counted from now, renewals as frequent as retries would drift off the beat.
+        // Align renewals to the beat. Counted from now, they would drift off it when they are as frequent as retries.
         _askAt = now < HeldUntil ? Beat.After(now, RetryMs) : now + RetryMs;
         return new LeaseRequest(masterName, runId, term, now, address, IsDirect) { Epoch = Epoch, Establishes = Establishes };
     }
@@ -108,7 +97,7 @@ public sealed class WriteLease(string masterName, string runId, int term, HostPo
         var end = MajoritysEnd(now);
         if (SlotMap > 0 && now >= HeldUntil && end > now)
         {
-            // Until now another master may have held the lease, and have changed the slot map after some of these promises were given. So a majority has to promise itself once more.
+            // Until now another master may have held the lease, and changed the slot map after some of these grants. So a majority must grant the lease once more.
             if (_confirmedFrom is null)
             {
                 _confirmedFrom = _askAt = now + 1;
@@ -125,7 +114,7 @@ public sealed class WriteLease(string masterName, string runId, int term, HostPo
         _askAt = Math.Max(_askAt, Math.Min(Beat.After(grant.AskedAt, Math.Max(1, grant.LengthMs / 4)), HeldUntil));
     }
 
-    /// <summary>Another master has had this epoch, or a later one. While a majority stands behind this one nevertheless, that other had none.</summary>
+    /// <summary>Claims a higher epoch, because another master has had this one or a later one. Not needed while this master holds the lease: the other master then had no majority.</summary>
     private void Overbid(long taken, long now)
     {
         if (Epoch == 0 || taken < Epoch || now < HeldUntil)
@@ -139,13 +128,13 @@ public sealed class WriteLease(string masterName, string runId, int term, HostPo
 
     private int CountEstablished(long now) => _grants.Values.Count(grant => grant.IsEstablished && grant.Until > now);
 
-    /// <summary>The moment at which fewer than a majority of the promises are left.</summary>
+    /// <summary>The time at which fewer than a majority of the grants remain valid.</summary>
     private long MajoritysEnd(long now, long askedFrom = long.MinValue)
     {
         var alive = _grants.Values.Where(grant => grant.Until > now && grant.AskedAt >= askedFrom).ToList();
         if (alive.Count == 0)
             return HeldUntil;
-        // Whoever knows of more voters is right about them.
+        // If sentinels disagree on the number of voters, use the largest.
         var needed = alive.Max(grant => grant.Needed);
         if (needed == 0)
             return Epoch == 0 ? long.MaxValue : HeldUntil;

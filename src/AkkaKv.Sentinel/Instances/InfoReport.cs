@@ -8,7 +8,7 @@ internal sealed class InfoReport
 {
     public string? RunId { get; private set; }
 
-    /// <summary>What an AkkaKv node says about its cluster; see <see cref="Slots.ClusterIds"/>.</summary>
+    /// <summary>An AkkaKv node's cluster id; see <see cref="Slots.ClusterIds"/>.</summary>
     public string ClusterId { get; private set; } = "";
 
     public InstanceRole? Role { get; private set; }
@@ -30,13 +30,13 @@ internal sealed class InfoReport
 
     public bool IsAnnounced { get; private set; } = true;
 
-    /// <summary>An AkkaKv replica could not execute everything that its master has. Redis replicas do not say.</summary>
+    /// <summary>An AkkaKv replica could not execute all of its master's stream. Redis replicas do not report this.</summary>
     public bool MayDiffer { get; private set; }
 
-    /// <summary>What an AkkaKv node says as a member of a quorum; null: the shard has none.</summary>
+    /// <summary>An AkkaKv node's quorum member state; null if the shard has no quorum.</summary>
     public QuorumReport? Quorum { get; private set; }
 
-    /// <summary>An AkkaKv master refuses writes for want of a lease.</summary>
+    /// <summary>An AkkaKv master refuses writes because it has no lease.</summary>
     public bool HasLostLease { get; private set; }
 
     public List<HostPort> Replicas { get; } = [];

@@ -3,15 +3,8 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Sentinel;
 
-/// <summary>
-/// One RESP connection to an instance: kept open, pinged, asked for INFO, and reopened. It knows when it last heard what; whether that
-/// means down is <see cref="SubjectiveDetector"/>'s business.
-/// </summary>
-/// <remarks>
-/// A PING that stays unanswered keeps its time over reconnections, so a process that accepts connections but never answers (stopped,
-/// hung, half-open) is as silent as one that is gone. When half of down-after passed that way the connection is replaced, because it
-/// may be the connection that is broken and not the instance.
-/// </remarks>
+/// <summary>A RESP connection to an instance, which sends PING and INFO and reconnects. It records when replies arrived; <see cref="SubjectiveDetector"/> decides whether the instance is down.</summary>
+/// <remarks>An unanswered PING keeps its timestamp across reconnections, so a process that accepts connections but never answers (stopped, hung, half-open) counts as silent. After half of down-after the connection is replaced, because the connection may be broken rather than the instance.</remarks>
 internal sealed class InstanceLink
 {
     /// <summary>A node of this cluster learns the id within a second of its start; one that takes longer belongs to another, or is cut off.</summary>
@@ -50,15 +43,15 @@ internal sealed class InstanceLink
 
     public HostPort Address { get; }
 
-    /// <summary>The number the host knows the present connection by; 0 when there is none.</summary>
+    /// <summary>The host's number for the current connection; 0 when there is none.</summary>
     public int Number { get; private set; }
 
     public bool IsUp => _state == LinkState.Up;
 
-    /// <summary>The last answer to a PING was that a script runs and nobody is served.</summary>
+    /// <summary>The last PING was answered with BUSY: a script blocks the instance.</summary>
     public bool IsInScript => !IsRefusedAfterLoss && _lastError.StartsWith("BUSY", StringComparison.Ordinal);
 
-    /// <summary>The connection stands, and the instance does not know this sentinel: the password is wrong, or missing. Redis Sentinel shows such an instance as disconnected.</summary>
+    /// <summary>The instance answers NOAUTH: the password is wrong or missing. Redis Sentinel shows such an instance as disconnected.</summary>
     public bool IsShutOut => _lastError.StartsWith("NOAUTH", StringComparison.Ordinal);
 
     /// <summary>When the present connection was established; meaningful while <see cref="IsUp"/>.</summary>
@@ -66,16 +59,16 @@ internal sealed class InstanceLink
 
     public long CreatedAt { get; }
 
-    /// <summary>Its last INFO has matched the cluster id that this sentinel has now, so it takes this sentinel's orders.</summary>
+    /// <summary>The instance's last INFO matched this sentinel's current cluster id, so it accepts this sentinel's commands.</summary>
     public bool SharesClusterId => _matchedId == _monitor.Identity.ClusterId;
 
-    /// <summary>When the oldest PING without an answer was due or sent; null when the last one was answered well.</summary>
+    /// <summary>When the oldest unanswered PING was due or sent; null if the last one got a valid reply.</summary>
     public long? PingPendingSince { get; private set; }
 
-    /// <summary>Since when nothing is heard of the instance, neither an answer nor that it is at work; null when the last PING was answered well.</summary>
+    /// <summary>Since when the instance has sent neither a reply nor a busy notice; null if the last PING got a valid reply.</summary>
     public long? SilentSince => (PingPendingSince ?? (IsUp ? null : LastOkReplyAt)) is { } since ? Math.Max(since, _atWorkAt) : null;
 
-    /// <summary>Whether that silence has lasted longer than <see cref="Patience"/> bears.</summary>
+    /// <summary>Whether the instance has been silent for longer than the timeout of <see cref="Patience"/>.</summary>
     public bool IsSilent => SilentSince is { } since && _monitor.Now - since > _monitor.Patience.LimitMs;
 
     public long? LastPingSentAt { get; private set; }
@@ -86,18 +79,18 @@ internal sealed class InstanceLink
 
     public long? InfoRequestedAt { get; private set; }
 
-    /// <summary>When the INFO whose answer came last was asked for.</summary>
+    /// <summary>When the most recently answered INFO was sent.</summary>
     public long? InfoAnswerAskedAt { get; private set; }
 
     public int PendingCommands { get; private set; }
 
-    /// <summary>The link had been up, broke, and the host then refused a new one: nobody listens there any more.</summary>
+    /// <summary>The link was up, broke, and reconnecting was refused: no process listens at the address any more.</summary>
     public bool IsRefusedAfterLoss { get; private set; }
 
-    /// <summary>When the connection was begun that was refused last: who listened by then is gone. Says nothing of who has begun to listen since.</summary>
+    /// <summary>When the last refused connection attempt started. A process that listened before then is gone, but a new one may have started since.</summary>
     public long RefusedAttemptAt { get; private set; } = long.MinValue;
 
-    /// <summary>Opens, replaces, pings and asks as the time demands. <paramref name="infoPeriodMs"/>: how old INFO may become.</summary>
+    /// <summary>Connects, reconnects, and sends PING and INFO when due. <paramref name="infoPeriodMs"/> is the maximum age of INFO.</summary>
     public void Maintain(long infoPeriodMs)
     {
         var now = _monitor.Now;
@@ -152,10 +145,7 @@ internal sealed class InstanceLink
         RequestInfo();
     }
 
-    /// <summary>
-    /// The instance has said in INFO which cluster it belongs to. Returns whether the rest of that INFO is about a node of this one. While a node of another cluster has the address, the
-    /// instance that had it counts as silent, and nothing is sent that would change the other node.
-    /// </summary>
+    /// <summary>Checks the cluster id from an INFO reply, and returns whether the node belongs to this cluster. While a node of another cluster has the address, the instance counts as silent, and no command that could change that node is sent.</summary>
     public bool Identify(string clusterId)
     {
         var own = _monitor.Identity.ClusterId;
@@ -183,7 +173,7 @@ internal sealed class InstanceLink
         if (reason == LinkFailure.Refused && _wasUp)
             (IsRefusedAfterLoss, RefusedAttemptAt) = (true, _stateSince);
         Drop();
-        // A link that broke is tried again at once: the answer tells a restarting host from a dead process.
+        // Retry a broken link at once: the result distinguishes a restarting host from a dead process.
         _failedAttempts = wasUp ? 0 : _failedAttempts + 1;
         var pause = wasUp ? 0 : Math.Min(25L << Math.Min(_failedAttempts, 10), ReconnectPauseMaxMs);
         _connectAt = _monitor.Now + pause;
@@ -230,7 +220,7 @@ internal sealed class InstanceLink
         _monitor.Outbox.Add(new SendCommand(Number, tag, arguments));
     }
 
-    /// <summary>Books a reply; for PING decides whether it is a sign of life.</summary>
+    /// <summary>Records a reply; for PING, decides whether it is a sign of life.</summary>
     public void Answered(ReplyArrived reply)
     {
         PendingCommands = Math.Max(0, PendingCommands - 1);
@@ -248,7 +238,7 @@ internal sealed class InstanceLink
         IsRefusedAfterLoss = false;
     }
 
-    /// <summary>The instance has said by another way that it lives, and is at work.</summary>
+    /// <summary>Records a busy notice: the instance is alive, but too busy to answer PING.</summary>
     public void IsAtWork()
     {
         // A master that is busy most of the time answers few PINGs: these messages are all that shows how overloaded its machine is.
@@ -264,7 +254,7 @@ internal sealed class InstanceLink
         Drop();
     }
 
-    /// <summary>An instance that loads its data set, or lost its master, is alive all the same.</summary>
+    /// <summary>An instance that is loading its data, or has lost its master, is still alive.</summary>
     private static bool IsSignOfLife(ReplyArrived reply) => reply.Kind switch
     {
         ReplyKind.Status or ReplyKind.Error => reply.Text.StartsWith("PONG", StringComparison.Ordinal)
@@ -279,7 +269,7 @@ internal sealed class InstanceLink
 
     private long ReconnectPauseMaxMs => Math.Clamp(_monitor.Settings.DownAfterMs / 4, 50, _monitor.Timings.ReconnectPauseMaxMs);
 
-    // One PING at a time is enough while it is unanswered for less than a period; then again, as Redis does.
+    // As in Redis, an unanswered PING is repeated only after a full period.
     private long PingDueAt => _monitor.NextBeat(LastPingSentAt ?? _stateSince, PingPeriodMs);
 
     private long InfoDueAt(long infoPeriodMs) => _infoAsked.Count > 0 && InfoRequestedAt is { } asked
@@ -290,7 +280,7 @@ internal sealed class InstanceLink
         ? Math.Max(since, _stateSince) + Math.Max(1, _monitor.Patience.LimitMs / 2) + 1
         : long.MaxValue;
 
-    /// <summary>A sign of life has ended a silence. An instance that was gone in between was not late.</summary>
+    /// <summary>Records the length of the silence that has just ended as a delay, unless the process was gone in between.</summary>
     private void NoteLateness()
     {
         if (LastOkReplyAt is not null && !IsRefusedAfterLoss && SilentSince is { } since)

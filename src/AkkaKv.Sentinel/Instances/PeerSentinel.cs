@@ -2,10 +2,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Sentinel;
 
-/// <summary>Another sentinel that watches the same master: known by its messages, never asked in vain.</summary>
+/// <summary>Another sentinel that watches the same master. Its state is known from the messages that it sends.</summary>
 internal sealed class PeerSentinel
 {
-    /// <summary>Between two greetings of a Redis Sentinel, in milliseconds; its source has no other period for it.</summary>
+    /// <summary>The interval between a Redis Sentinel's hellos, in milliseconds. Redis has no setting for it.</summary>
     public const long RedisHelloPeriodMs = 2_000;
 
     private readonly MonitorState _monitor;
@@ -30,10 +30,10 @@ internal sealed class PeerSentinel
 
     public long HelloAt { get; set; }
 
-    /// <summary>When it said that it becomes a candidate; null when it did not, or has given up since.</summary>
+    /// <summary>When the peer announced its candidacy; null if it did not, or has given up since.</summary>
     public long? CandidacyHeardAt { get; set; }
 
-    /// <summary>What it voted last, as far as it told.</summary>
+    /// <summary>The candidate that the peer last reported voting for.</summary>
     public string Leader { get; set; } = "";
 
     public long LeaderEpoch { get; set; }
@@ -42,10 +42,10 @@ internal sealed class PeerSentinel
 
     public long DownSince { get; private set; }
 
-    /// <summary>It is Redis's and spoken to by RESP.</summary>
+    /// <summary>The peer is a Redis Sentinel and is reached over RESP.</summary>
     public bool IsRedisSentinel => _monitor.Voters.IsRedisSentinel(Id);
 
-    /// <summary>Between two of its hellos when nothing changes.</summary>
+    /// <summary>The interval between the peer's hellos when nothing changes.</summary>
     public long HelloPeriodMs => IsRedisSentinel ? RedisHelloPeriodMs : _monitor.HelloPeriodMs;
 
     public bool IsVoter => _monitor.Voters.Includes(Id);
@@ -59,7 +59,7 @@ internal sealed class PeerSentinel
         }
     }
 
-    /// <summary>Its opinion, while fresh: an opinion that is not repeated expires.</summary>
+    /// <summary>Whether the peer has recently reported the master down. The report expires unless it is repeated.</summary>
     public bool SeesMasterDown => Hello is { MasterDown: true } hello
         && hello.MasterAddress == _monitor.Master.Address
         && _monitor.Now - HelloAt <= 5 * _monitor.Timings.AskPeriodMs;

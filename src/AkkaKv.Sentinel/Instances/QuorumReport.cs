@@ -2,26 +2,26 @@ using System.Globalization;
 
 namespace AkkaKv.Sentinel;
 
-/// <summary>What a data node says about itself as a member of its shard's quorum.</summary>
-/// <param name="Name">How the members are declared: <c>host:port</c>.</param>
-/// <param name="Epoch">The epoch of the last master of which it has something.</param>
-/// <param name="IsWhole">Whether it has everything that it ever confirmed.</param>
-/// <param name="Members">Who counts.</param>
+/// <summary>A data node's report of its state as a member of its shard's quorum.</summary>
+/// <param name="Name">The node's name in the member list: <c>host:port</c>.</param>
+/// <param name="Epoch">The epoch of the last master from which the node has data.</param>
+/// <param name="IsWhole">Whether the node still has every write that it confirmed.</param>
+/// <param name="Members">The names of the quorum's members.</param>
 public sealed record QuorumReport(string Name, long Epoch, bool IsWhole, IReadOnlyList<string> Members)
 {
-    /// <summary>How many members must be heard.</summary>
+    /// <summary>The size of a majority of the members.</summary>
     public int Majority => (Members.Count / 2) + 1;
 
-    /// <summary>It has not loaded its files yet, so its epoch and offset say nothing.</summary>
+    /// <summary>The node has not loaded its files yet, so its epoch and offset are meaningless.</summary>
     public bool IsLoading { get; init; }
 
-    /// <summary>It holds keys, but no mark that says how old they are.</summary>
+    /// <summary>The node has keys, but no quorum mark that dates them.</summary>
     public bool HasUnmarkedKeys { get; init; }
 
-    /// <summary>It is a master that does not hear from a majority of the members.</summary>
+    /// <summary>The node is a master that cannot reach a majority of the members.</summary>
     public bool IsCutOff { get; init; }
 
-    /// <summary>The parts that appear only while they hold. Older versions skip them.</summary>
+    /// <summary>Flags that are written only while they are set. Older versions ignore them.</summary>
     private string Flags => (IsLoading ? "loading=1," : "") + (HasUnmarkedKeys ? "unmarked_keys=1," : "") + (IsCutOff ? "cut_off=1," : "");
 
     /// <summary>Reads INFO's field quorum_standing, <c>epoch=…,whole=…,name=…,members=… …</c>; null: there is no quorum.</summary>
@@ -48,7 +48,7 @@ public sealed record QuorumReport(string Name, long Epoch, bool IsWhole, IReadOn
         return members.Length == 0 ? null : new QuorumReport(name, epoch, isWhole, members) { IsLoading = isLoading, HasUnmarkedKeys = hasUnmarkedKeys, IsCutOff = isCutOff };
     }
 
-    /// <summary>The field.</summary>
+    /// <summary>The value of INFO's field quorum_standing.</summary>
     public override string ToString() =>
         string.Create(CultureInfo.InvariantCulture, $"epoch={Epoch},whole={(IsWhole ? 1 : 0)},{Flags}name={Name},members={string.Join(' ', Members)}");
 

@@ -20,15 +20,15 @@ internal abstract class WatchedInstance
 
     public HostPort Address => Link.Address;
 
-    /// <summary>The address that clients are told.</summary>
+    /// <summary>The address that is reported to clients.</summary>
     public HostPort ShownAddress => Monitor.Shown(Address);
 
     public string RunId { get; set; } = "";
 
-    /// <summary>What the configuration says it is.</summary>
+    /// <summary>The instance's role according to the configuration.</summary>
     public InstanceRole ExpectedRole { get; }
 
-    /// <summary>What it said last; before it said anything, what it should be.</summary>
+    /// <summary>The role that the instance last reported; until then, the expected role.</summary>
     public InstanceRole ReportedRole { get; private set; }
 
     public long RoleReportedSince { get; private set; }
@@ -36,40 +36,40 @@ internal abstract class WatchedInstance
     /// <summary>When its state was last learned, by INFO or by its own message.</summary>
     public long? RefreshedAt { get; set; }
 
-    /// <summary>When its own message came last; null from a server that only answers.</summary>
+    /// <summary>When the instance last pushed its status; null for a server that only answers INFO.</summary>
     public long? StatusAt { get; set; }
 
-    /// <summary>It is a node that tells its state by itself, and still does.</summary>
+    /// <summary>Whether the instance has recently pushed its status.</summary>
     public bool TellsItsState => StatusAt is { } at && Monitor.Now - at <= 3 * Monitor.Timings.StatusPeriodMs;
 
-    /// <summary>The newest state was asked for at this time or later; decides whether an offset is new enough to be compared.</summary>
+    /// <summary>The latest state was requested at this time or later. It decides whether an offset is fresh enough to compare.</summary>
     public long? RefreshAskedAt { get; set; }
 
-    /// <summary>What it says as a member of a quorum; null: the shard has none.</summary>
+    /// <summary>The instance's quorum member state; null if the shard has no quorum.</summary>
     public QuorumReport? Quorum { get; set; }
 
     /// <summary>The text of the last INFO, for SENTINEL INFO-CACHE.</summary>
     public string? InfoText { get; set; }
 
-    /// <summary>When that text arrived.</summary>
+    /// <summary>When <see cref="InfoText"/> arrived.</summary>
     public long InfoAt { get; set; }
 
     public bool IsDown { get; private set; }
 
     public long DownSince { get; private set; }
 
-    /// <summary>It was down, or restarted, since it last behaved as configured: what it says it is was not ordered by anyone living.</summary>
+    /// <summary>The instance was down or restarted since it last had its configured role, so no current leader has ordered the role that it reports.</summary>
     public bool CameBack { get; set; }
 
     public bool ScriptKillSent => ScriptKillSentAt is not null;
 
-    /// <summary>When its script was killed for the present silence; null when it was not.</summary>
+    /// <summary>When SCRIPT KILL was sent during the current down period; null if it was not.</summary>
     public long? ScriptKillSentAt { get; private set; }
 
     /// <summary>The details that Redis's events show for it.</summary>
     public abstract string Details { get; }
 
-    /// <summary>Whether both lead to the same process, be it by different names.</summary>
+    /// <summary>Whether both entries are the same process, possibly under different names.</summary>
     public bool IsSameProcess(WatchedInstance other) => RunId.Length > 0 && RunId == other.RunId;
 
     public void ReportRole(InstanceRole role)
@@ -102,7 +102,7 @@ internal abstract class WatchedInstance
         Monitor.Event(EventLevel.Warning, "-sdown", Details);
     }
 
-    /// <summary>A script that runs for too long makes an instance look down; once it does, the script is killed, once.</summary>
+    /// <summary>Sends SCRIPT KILL, once, to an instance that is down because of a long script.</summary>
     public void KillBusyScript()
     {
         if (!IsDown || ScriptKillSent || !Link.IsInScript)
@@ -111,7 +111,7 @@ internal abstract class WatchedInstance
         Link.Send(CommandTag.Discard, "SCRIPT", "KILL");
     }
 
-    /// <summary>Takes over what is known of the same process under its former role.</summary>
+    /// <summary>Copies the state of the same process from its entry under its former role.</summary>
     protected void Inherit(WatchedInstance former)
     {
         RunId = former.RunId;

@@ -2,7 +2,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Sentinel;
 
-/// <summary>The instance that this sentinel takes for the master.</summary>
+/// <summary>The instance that this sentinel considers the master.</summary>
 internal sealed class WatchedMaster : WatchedInstance
 {
     public WatchedMaster(MonitorState monitor, HostPort address)
@@ -18,43 +18,40 @@ internal sealed class WatchedMaster : WatchedInstance
         Offset = promoted.Offset;
     }
 
-    /// <summary>Its replication offset, as it said last.</summary>
+    /// <summary>The master's last reported replication offset.</summary>
     public long Offset { get; set; }
 
-    /// <summary>
-    /// Another sentinel named it as the master too, so it belongs to this cluster. A declaration that nobody shares may mean the master of
-    /// another one.
-    /// </summary>
+    /// <summary>Another sentinel has also named this master, so it belongs to this cluster. An address that only this sentinel has configured may be another cluster's master.</summary>
     public bool IsConfirmed { get; set; }
 
-    /// <summary>It was seen as a master: what it is now is news, and not a mistake of the declaration.</summary>
+    /// <summary>The node has been seen as a master, so a different role now is a real change and not a configuration mistake.</summary>
     public bool WasMaster { get; set; }
 
-    /// <summary>Its last INFO said that it refuses writes for want of a lease.</summary>
+    /// <summary>The master's last INFO said that it refuses writes because it has no lease.</summary>
     public bool HasLostLease { get; set; }
 
-    /// <summary>The node at its address says that it does not belong to this shard.</summary>
+    /// <summary>The node at the master's address reports that it does not belong to this shard.</summary>
     public bool IsElsewhere { get; set; }
 
-    /// <summary>It answers, but counts as down (<see cref="UnfitMaster"/>).</summary>
+    /// <summary>The master answers, but counts as down (<see cref="UnfitMaster"/>).</summary>
     public bool IsDeposed { get; set; }
 
-    /// <summary>It is deposed because it is cut off from the data nodes or the sentinels, so it cannot be its own successor.</summary>
+    /// <summary>The master is deposed because it is cut off from the data nodes or the sentinels, so it cannot be its own successor.</summary>
     public bool IsBlocked { get; set; }
 
-    /// <summary>A quorum of sentinels sees it down.</summary>
+    /// <summary>A quorum of sentinels sees the master down.</summary>
     public bool IsObjectivelyDown { get; set; }
 
     public long ObjectivelyDownSince { get; set; }
 
-    /// <summary>When it was seen to have restarted, until it serves again; only where master-reboot-down-after-period limits that time.</summary>
+    /// <summary>When a restart was detected; null once the master serves again. Set only if master-reboot-down-after-period is configured.</summary>
     public long? RestartedAt { get; set; }
 
-    /// <summary>It restarted and is not done with loading within the time that master-reboot-down-after-period grants.</summary>
+    /// <summary>The master has restarted and has not finished loading within master-reboot-down-after-period.</summary>
     public bool RestartsTooLong => RestartedAt is { } since
         && Monitor.Now - since > Monitor.Settings.DownAfterMs + Monitor.Settings.MasterRebootDownAfterMs;
 
-    /// <summary>The master it follows itself, with its link up, when it is a replica in truth; otherwise null.</summary>
+    /// <summary>If the master is actually a replica with its link up, the master that it follows; otherwise null.</summary>
     public HostPort? RefersTo { get; set; }
 
     /// <inheritdoc/>

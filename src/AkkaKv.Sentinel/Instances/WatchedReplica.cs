@@ -2,16 +2,16 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Sentinel;
 
-/// <summary>How far a replica has come in being pointed at a new master.</summary>
+/// <summary>A replica's progress in switching to a new master.</summary>
 internal enum Reconfiguration
 {
-    /// <summary>Nothing was ordered.</summary>
+    /// <summary>No command has been sent.</summary>
     None,
 
     /// <summary>REPLICAOF was sent.</summary>
     Sent,
 
-    /// <summary>It names the new master as its own.</summary>
+    /// <summary>The replica reports the new master as its master.</summary>
     InProgress,
 
     /// <summary>Its link to the new master is up, or it is no longer waited for.</summary>
@@ -26,12 +26,12 @@ internal sealed class WatchedReplica : WatchedInstance
     {
     }
 
-    /// <summary>The master that is one no longer: same process, same connection.</summary>
+    /// <summary>Turns the former master into a replica entry: same process, same connection.</summary>
     public WatchedReplica(MonitorState monitor, WatchedMaster former)
         : base(monitor, former.Link, InstanceRole.Replica)
     {
         Inherit(former);
-        // It still says that it is a master, or will when it returns, and nobody ordered that in the present configuration.
+        // The former master still reports itself as master, or will when it returns, although the current configuration did not order that.
         CameBack = true;
     }
 
@@ -51,7 +51,7 @@ internal sealed class WatchedReplica : WatchedInstance
         CameBack = former.CameBack;
     }
 
-    /// <summary>The master it says it follows; null while unknown.</summary>
+    /// <summary>The master that the replica reports following; null while unknown.</summary>
     public HostPort? MasterAddress { get; set; }
 
     public long MasterAddressSince { get; set; }
@@ -66,10 +66,10 @@ internal sealed class WatchedReplica : WatchedInstance
         }
     }
 
-    /// <summary>Its process has been seen with everything that its master had. An offset says so, too, but that of a master without writes is 0.</summary>
+    /// <summary>The replica's current process has been seen synchronised with its master. The offset cannot show this if the master has had no writes.</summary>
     public bool HasSynchronized { get; private set; }
 
-    /// <summary>Its process is a new one, and has what its files have.</summary>
+    /// <summary>The replica has restarted, and has only the data in its files.</summary>
     public void Restarted() => HasSynchronized = false;
 
     public long MasterLinkDownMs { get; set; }
@@ -79,15 +79,15 @@ internal sealed class WatchedReplica : WatchedInstance
 
     public long Offset { get; set; }
 
-    /// <summary>It lacks something that its master has, as it says itself: promoted only where no other one can be.</summary>
+    /// <summary>The replica reports that it lacks some of its master's data. It is promoted only if no other replica can be.</summary>
     public bool MayDiffer { get; set; }
 
     public bool IsAnnounced { get; set; } = true;
 
-    /// <summary>The node itself or its master calls it by this address; otherwise it was declared, or heard of from another sentinel.</summary>
+    /// <summary>The node or its master has reported this address. Otherwise the address was configured, or came from another sentinel.</summary>
     public bool IsReported { get; set; }
 
-    /// <summary>It is the master's process under another name.</summary>
+    /// <summary>This entry is the master's own process under another name.</summary>
     public bool IsMasterItself => Monitor.Master is { IsDown: false, ReportedRole: InstanceRole.Master } master && IsSameProcess(master);
 
     public bool IsPromoted { get; set; }

@@ -2,7 +2,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Sentinel;
 
-/// <summary>Addresses without an order, compared by what they contain: a message with the same ones is the same message.</summary>
+/// <summary>An unordered set of addresses with value equality, so that messages with the same addresses are equal.</summary>
 public sealed class AddressSet : IEquatable<AddressSet>
 {
     /// <summary>No address.</summary>
@@ -14,7 +14,7 @@ public sealed class AddressSet : IEquatable<AddressSet>
     public AddressSet(IEnumerable<HostPort> addresses) =>
         _addresses = [.. addresses.Distinct().OrderBy(address => address.Host, StringComparer.Ordinal).ThenBy(address => address.Port)];
 
-    /// <summary>What it contains, always in the same order.</summary>
+    /// <summary>The addresses, always in the same order.</summary>
     public IReadOnlyList<HostPort> Addresses => _addresses;
 
     /// <summary>Whether this address is one of them.</summary>

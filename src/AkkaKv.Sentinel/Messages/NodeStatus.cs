@@ -2,20 +2,17 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Sentinel;
 
-/// <summary>What an instance says it is.</summary>
+/// <summary>The role that an instance reports.</summary>
 public enum InstanceRole
 {
-    /// <summary>It takes writes.</summary>
+    /// <summary>The instance accepts writes.</summary>
     Master,
 
-    /// <summary>It follows a master.</summary>
+    /// <summary>The instance follows a master.</summary>
     Replica,
 }
 
-/// <summary>
-/// What an AkkaKv data node tells the sentinels about itself the moment it changes: the same facts as INFO replication, without the
-/// polling. Real Redis servers never send it.
-/// </summary>
+/// <summary>The status that an AkkaKv data node pushes to the sentinels whenever it changes: the facts of INFO replication, without polling. Redis servers never send it.</summary>
 /// <param name="Address">Where the node listens for clients.</param>
 /// <param name="RunId">The node's run id, 40 hexadecimal digits.</param>
 /// <param name="Role">Its role.</param>
@@ -37,9 +34,9 @@ public sealed record NodeStatus(
     /// <summary>The replica could not execute everything that its master has: its data may differ, whatever its offset says.</summary>
     public bool MayDiffer { get; init; }
 
-    /// <summary>What it says as a member of a quorum; null: the shard has none.</summary>
+    /// <summary>The node's quorum member state; null if the shard has no quorum.</summary>
     public QuorumReport? Quorum { get; init; }
 
-    /// <summary>Its <c>cluster-node-timeout</c>, which is down-after-milliseconds of its shard while it is the master; 0: nobody has set it.</summary>
+    /// <summary>The node's <c>cluster-node-timeout</c>, which is its shard's down-after-milliseconds while it is the master; 0: not set.</summary>
     public long NodeTimeoutMs { get; init; }
 }

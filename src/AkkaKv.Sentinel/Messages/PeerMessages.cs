@@ -2,19 +2,19 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Sentinel;
 
-/// <summary>What sentinels tell each other about one master. Plain values, carried by remoting; delivered at most once and in any order.</summary>
+/// <summary>A message between sentinels about one master. Sent by remoting; delivered at most once and in any order.</summary>
 public abstract record PeerMessage(string MasterName, string SenderId);
 
-/// <summary>How far the sender's own failover has come, as far as it concerns its peers.</summary>
+/// <summary>The phase of the sender's own failover, as reported to its peers.</summary>
 public enum FailoverPhase
 {
-    /// <summary>It does none.</summary>
+    /// <summary>The sender runs no failover.</summary>
     None,
 
-    /// <summary>It asks for votes.</summary>
+    /// <summary>The sender is asking for votes.</summary>
     Campaigning,
 
-    /// <summary>It was elected and is at work.</summary>
+    /// <summary>The sender was elected and is running the failover.</summary>
     Leading,
 }
 
@@ -22,14 +22,14 @@ public enum FailoverPhase
 /// The sender's whole view of the master: sent when it changes, repeated so that a lost one does not matter. Carries what Redis's
 /// <c>__sentinel__:hello</c> and SENTINEL IS-MASTER-DOWN-BY-ADDR carry together.
 /// </summary>
-/// <param name="MasterName">The master it is about.</param>
+/// <param name="MasterName">The master's name.</param>
 /// <param name="SenderId">The sender's id.</param>
 /// <param name="SenderAddress">Where clients reach the sender.</param>
 /// <param name="CurrentEpoch">The newest epoch the sender knows.</param>
-/// <param name="MasterAddress">Where the sender takes the master to be.</param>
-/// <param name="ConfigEpoch">The epoch in which that was decided.</param>
+/// <param name="MasterAddress">The master's address in the sender's configuration.</param>
+/// <param name="ConfigEpoch">The epoch of that configuration.</param>
 /// <param name="MasterDown">Whether the sender sees the master at that address subjectively down.</param>
-/// <param name="Leader">Whom the sender voted for last; empty for nobody.</param>
+/// <param name="Leader">The candidate that the sender last voted for; empty for none.</param>
 /// <param name="LeaderEpoch">The epoch of that vote.</param>
 /// <param name="Phase">The sender's own failover.</param>
 /// <param name="FailoverEpoch">The epoch of that failover; 0 for none.</param>
@@ -52,30 +52,23 @@ public sealed record SentinelHello(
     /// <summary>A master whose process is proven to have ended (see <see cref="ExitWitness"/>); empty: none.</summary>
     public string EndedRunId { get; init; } = "";
 
-    /// <summary>
-    /// The replicas of that master which the sender is connected to. A sentinel without its memory learns of them here, when the master itself is gone or names others.
-    /// </summary>
+    /// <summary>The replicas that the sender is connected to. A sentinel that lost its state learns of them here if the master is gone or lists others.</summary>
     public AddressSet Replicas { get; init; } = AddressSet.Empty;
 
-    /// <summary>Which master had the last epoch of a quorum: a sentinel that has lost its memory must not give that epoch again.</summary>
+    /// <summary>The last master epoch of the quorum, so that a sentinel that lost its state does not grant it again.</summary>
     public MasterEpoch MasterEpoch { get; init; } = MasterEpoch.None;
 }
 
-/// <summary>
-/// The sender is about to become a candidate and writes its own vote to its disk first. Binds nobody; it only keeps the others from becoming candidates
-/// meanwhile, which would split the vote.
-/// </summary>
+/// <summary>The sender is about to become a candidate, and is persisting its own vote. The notice is not binding; it only keeps others from becoming candidates meanwhile, which would split the vote.</summary>
 public sealed record CandidacyNotice(string MasterName, string SenderId) : PeerMessage(MasterName, SenderId);
 
-/// <summary>The sender forgot a dead replica because a user said so; whoever finds it dead too forgets it as well.</summary>
+/// <summary>The sender has removed a dead replica on SENTINEL FORGET. Receivers that also see it down remove it too.</summary>
 public sealed record ReplicaForgotten(string MasterName, string SenderId, HostPort Address) : PeerMessage(MasterName, SenderId);
 
 /// <summary>The sender is a candidate in this epoch and knows the configuration of that config epoch.</summary>
 public sealed record VoteRequest(string MasterName, string SenderId, long Epoch, long ConfigEpoch) : PeerMessage(MasterName, SenderId)
 {
-    /// <summary>
-    /// The voter need not wait for the end of its lease: a user wants the failover, or the master says itself that it follows another one, which may have the lease and may keep it.
-    /// </summary>
+    /// <summary>The voter need not wait for its lease grant to expire: a user requested the failover, or the master reports following another node, which may hold the lease and may keep it.</summary>
     public bool SparesLease { get; init; }
 }
 

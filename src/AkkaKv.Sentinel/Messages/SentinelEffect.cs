@@ -11,7 +11,7 @@ public sealed record OpenLink(int Link, HostPort Address) : SentinelEffect;
 /// <summary>Drop the link without a further input for it.</summary>
 public sealed record CloseLink(int Link) : SentinelEffect;
 
-/// <summary>What a command was sent for; comes back with its reply.</summary>
+/// <summary>The purpose of a command, which is passed back with its reply.</summary>
 public enum CommandTag
 {
     /// <summary>Its reply is of no interest.</summary>
@@ -39,10 +39,7 @@ public enum CommandTag
 /// <summary>Send a command on a link; replies come in order.</summary>
 public sealed record SendCommand(int Link, CommandTag Tag, IReadOnlyList<string> Arguments) : SentinelEffect;
 
-/// <summary>
-/// Write this down. Nothing after it in this outbox, or in a later one, may leave before it is durable: a vote that is forgotten can be
-/// given twice.
-/// </summary>
+/// <summary>Persist this state. No later effect may be performed before it is durable, because a forgotten vote can be cast twice.</summary>
 public sealed record Persist(MasterState State) : SentinelEffect;
 
 /// <summary>Send to one peer, by its id.</summary>
@@ -51,16 +48,16 @@ public sealed record TellPeer(string PeerId, PeerMessage Message) : SentinelEffe
 /// <summary>Send to every sentinel the host knows, whether the monitor has met it or not.</summary>
 public sealed record TellPeers(PeerMessage Message) : SentinelEffect;
 
-/// <summary>Send to the node at that address, which has asked for it.</summary>
+/// <summary>Send a lease grant to the node that requested it.</summary>
 public sealed record GrantLease(HostPort Address, LeaseGrant Grant) : SentinelEffect;
 
-/// <summary>How loud an event is: Redis's log marks <c>*</c> and <c>#</c>.</summary>
+/// <summary>The severity of an event, as in Redis's log.</summary>
 public enum EventLevel
 {
     /// <summary>Log mark <c>.</c>; not published.</summary>
     Debug,
 
-    /// <summary>Log mark <c>-</c>; published like the louder ones.</summary>
+    /// <summary>Log mark <c>-</c>; published like the higher levels.</summary>
     Verbose,
 
     /// <summary>Log mark <c>*</c>.</summary>
@@ -76,28 +73,19 @@ public sealed record PublishEvent(EventLevel Level, string Channel, string Messa
 /// <summary>A line for the log alone.</summary>
 public sealed record WriteLog(EventLevel Level, string Line) : SentinelEffect;
 
-/// <summary>
-/// The master is elsewhere from now on: for routers, gateways and data nodes, as soon as it is decided and earlier than the
-/// +switch-master event of the sentinel that leads the failover.
-/// </summary>
+/// <summary>Announce a new master to routers and data nodes. This happens as soon as it is decided, before the leader's +switch-master event.</summary>
 public sealed record AnnounceMaster(string MasterName, HostPort Address, long ConfigEpoch) : SentinelEffect;
 
-/// <summary>
-/// The master is about to give its role away: routers keep from now on what they have not sent yet, until they hear of the new one, so that a moment later nothing is under way
-/// that it would have to refuse.
-/// </summary>
+/// <summary>Announce that the master is about to hand over. Routers hold new requests until they learn the new master, so that none is in flight for the old master to refuse.</summary>
 public sealed record AnnounceHandover(string MasterName) : SentinelEffect;
 
-/// <summary>What INFO sentinel and SENTINEL GET-MASTER-ADDR-BY-NAME show changed.</summary>
+/// <summary>The data shown by INFO sentinel and SENTINEL GET-MASTER-ADDR-BY-NAME has changed.</summary>
 public sealed record SummaryChanged(MasterSummary Summary) : SentinelEffect;
 
-/// <summary>A failover ended, well or not.</summary>
+/// <summary>Record the timeline of a failover that has succeeded or failed.</summary>
 public sealed record RecordTimeline(FailoverTimeline Timeline) : SentinelEffect;
 
-/// <summary>
-/// Run a user's script: the notification-script with the event's name and text, or the client-reconfig-script. First its path, then its
-/// arguments. Where and when it runs is <see cref="ScriptQueue"/>'s business.
-/// </summary>
+/// <summary>Run a user's notification-script or client-reconfig-script. The first argument is its path. <see cref="ScriptQueue"/> decides when it runs.</summary>
 public sealed record RunScript(IReadOnlyList<string> Arguments) : SentinelEffect;
 
 /// <summary>End this process at once, with exit code 99: the user asked for it by SENTINEL SIMULATE-FAILURE.</summary>
@@ -106,7 +94,7 @@ public sealed record CrashProcess : SentinelEffect;
 /// <summary>One line of INFO sentinel.</summary>
 /// <param name="Name">The master's name.</param>
 /// <param name="Status"><c>ok</c>, <c>sdown</c> or <c>odown</c>.</param>
-/// <param name="Address">Where clients are sent.</param>
+/// <param name="Address">The master address that clients are given.</param>
 /// <param name="Replicas">Known replicas.</param>
 /// <param name="Sentinels">Known sentinels, this one included.</param>
 /// <param name="ConfigEpoch">The epoch in which the address was decided.</param>
@@ -114,12 +102,12 @@ public sealed record CrashProcess : SentinelEffect;
 public sealed record MasterSummary(
     string Name, string Status, HostPort Address, int Replicas, int Sentinels, long ConfigEpoch, bool InTilt)
 {
-    /// <summary>The master's address as nodes know it, which may be a name where clients are told an address.</summary>
+    /// <summary>The master's address as nodes know it. It may be a host name even if clients are given an IP address.</summary>
     public HostPort NodeAddress { get; init; } = Address;
 
     /// <summary>The replicas that have announced themselves.</summary>
     public AddressSet ReplicaAddresses { get; init; } = AddressSet.Empty;
 
-    /// <summary>Those of them that are down.</summary>
+    /// <summary>The announced replicas that are down.</summary>
     public AddressSet DownReplicas { get; init; } = AddressSet.Empty;
 }

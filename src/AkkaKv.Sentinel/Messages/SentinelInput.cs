@@ -2,17 +2,17 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Sentinel;
 
-/// <summary>Everything that can happen to a <see cref="MasterMonitor"/>. One door: <see cref="MasterMonitor.Step"/>.</summary>
+/// <summary>An input to a <see cref="MasterMonitor"/>. All inputs go through <see cref="MasterMonitor.Step"/>.</summary>
 public abstract record SentinelInput;
 
-/// <summary>Nothing but time: <see cref="MasterMonitor.NextDeadline"/> was reached.</summary>
+/// <summary>A timer input: <see cref="MasterMonitor.NextDeadline"/> was reached.</summary>
 public sealed record TimePassed : SentinelInput
 {
-    /// <summary>The only value of it.</summary>
+    /// <summary>The only instance.</summary>
     public static TimePassed Instance { get; } = new();
 }
 
-/// <summary>The connection asked for by <see cref="OpenLink"/> stands.</summary>
+/// <summary>The connection requested by <see cref="OpenLink"/> is established.</summary>
 public sealed record LinkOpened(int Link) : SentinelInput
 {
     /// <summary>The address of this side; empty when it does not matter.</summary>
@@ -22,13 +22,13 @@ public sealed record LinkOpened(int Link) : SentinelInput
 /// <summary>An instance was reached at this address by its host name.</summary>
 public sealed record HostReached(string Name, string Address) : SentinelInput;
 
-/// <summary>Why a link is not there.</summary>
+/// <summary>Why a link was lost or could not be opened.</summary>
 public enum LinkFailure
 {
-    /// <summary>The host answered that nobody listens.</summary>
+    /// <summary>The connection was refused.</summary>
     Refused,
 
-    /// <summary>The other side ended the connection, politely or not.</summary>
+    /// <summary>The other side closed or reset the connection.</summary>
     Reset,
 
     /// <summary>No answer, no route, no such host, or a reply that is not RESP.</summary>
@@ -38,7 +38,7 @@ public enum LinkFailure
 /// <summary>The link ended, or the attempt to open it failed.</summary>
 public sealed record LinkLost(int Link, LinkFailure Reason) : SentinelInput;
 
-/// <summary>The kind of a reply, as far as sentinels look.</summary>
+/// <summary>The reply types that sentinels distinguish.</summary>
 public enum ReplyKind
 {
     /// <summary>A status line.</summary>
@@ -69,7 +69,7 @@ public sealed record HelloHeard(string Payload) : SentinelInput;
 /// <summary>The reply to the oldest unanswered <see cref="CommandTag.Opinion"/> of that link.</summary>
 /// <param name="Link">The link.</param>
 /// <param name="IsDown">Whether the other sentinel sees the master down.</param>
-/// <param name="Leader">Whom it voted for last; empty for nobody.</param>
+/// <param name="Leader">The candidate that it last voted for; empty for none.</param>
 /// <param name="LeaderEpoch">The epoch of that vote.</param>
 public sealed record OpinionArrived(int Link, bool IsDown, string Leader, long LeaderEpoch) : SentinelInput;
 
@@ -79,9 +79,9 @@ public sealed record LossAccepted : SentinelInput
     public static readonly LossAccepted Instance = new();
 }
 
-/// <summary>A replica is this master's no longer: SENTINEL FORGET named it, or it says that it belongs to another shard.</summary>
+/// <summary>A replica no longer belongs to this master: SENTINEL FORGET named it, or it reports that it belongs to another shard.</summary>
 /// <param name="Address">The replica.</param>
-/// <param name="IsElsewhere">It has said so itself, and may be alive.</param>
+/// <param name="IsElsewhere">The replica itself has reported another shard, and may be alive.</param>
 public sealed record ReplicaDismissed(HostPort Address, bool IsElsewhere = false) : SentinelInput;
 
 /// <summary>The node at the master's address says which shard it belongs to.</summary>
@@ -92,19 +92,17 @@ public sealed record MasterPlaceHeard(HostPort Address, bool IsElsewhere) : Sent
 /// <summary>Cluster gossip knows a sentinel that watches this master too.</summary>
 public sealed record PeerFound(string Id, HostPort Address) : SentinelInput;
 
-/// <summary>A data node told its state.</summary>
+/// <summary>A data node has pushed its status.</summary>
 public sealed record NodeStatusArrived(NodeStatus Status) : SentinelInput;
 
-/// <summary>
-/// A data node says, from a thread that does not wait for its keyspace, that it lives and why it does not answer: a long command, a large value, a load.
-/// </summary>
+/// <summary>A busy notice: a data node reports from another thread that it is alive, while its keyspace is occupied by a long command, a large value or loading.</summary>
 /// <param name="Address">Where the node listens for clients.</param>
 /// <param name="RunId">The node's process.</param>
-/// <param name="ForMs">How long it has been at that.</param>
+/// <param name="ForMs">How long the keyspace has been occupied.</param>
 public sealed record NodeAtWork(HostPort Address, string RunId, long ForMs) : SentinelInput;
 
 /// <summary>A data node or router remembers a later failover than this sentinel does.</summary>
-/// <param name="Master">The master that it chose.</param>
+/// <param name="Master">The master that the failover chose.</param>
 /// <param name="ConfigEpoch">The epoch in which that was decided.</param>
 public sealed record ConfigurationRecalled(HostPort Master, long ConfigEpoch) : SentinelInput;
 
@@ -112,13 +110,13 @@ public sealed record ConfigurationRecalled(HostPort Master, long ConfigEpoch) : 
 public sealed record LeaseMessageArrived(LeaseMessage Message) : SentinelInput;
 
 /// <summary>SENTINEL FAILOVER was accepted.</summary>
-/// <param name="IsCoordinated">The master itself gives its role away, when the replica has everything.</param>
+/// <param name="IsCoordinated">The master hands over its role itself, once the replica has caught up.</param>
 public sealed record FailoverRequested(bool IsCoordinated = false) : SentinelInput;
 
 /// <summary>SENTINEL RESET matched this master.</summary>
 public sealed record ResetRequested : SentinelInput;
 
-/// <summary>An operator is looking: instances are asked for INFO, unless that has just happened.</summary>
+/// <summary>An operator has requested the status: send INFO to the instances, unless that has just been done.</summary>
 public sealed record InfoWanted : SentinelInput;
 
 /// <summary>SENTINEL SET changed the settings; the option and the value are what the +set event shows.</summary>
@@ -133,5 +131,5 @@ public sealed record IdentityChanged(SentinelIdentity Identity) : SentinelInput;
 /// <summary>SENTINEL SIMULATE-FAILURE: 1 crash after being elected, 2 crash after the promotion, 3 both.</summary>
 public sealed record FailuresSimulated(int Flags) : SentinelInput;
 
-/// <summary>SENTINEL REMOVE, or the host ends: links are closed, nothing follows but a last event when a user removed the master.</summary>
+/// <summary>Monitoring ends, by SENTINEL REMOVE or because the host stops. The links are closed, and a last event is published if a user removed the master.</summary>
 public sealed record WatchEnded(bool IsRemoved) : SentinelInput;

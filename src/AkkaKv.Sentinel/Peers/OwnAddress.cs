@@ -2,10 +2,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Sentinel;
 
-/// <summary>
-/// Where Redis Sentinels are told that this one is. Who listens on all addresses and announces none tells the one from which it connects to the others, as Redis's do; loopback only as
-/// long as there is no other.
-/// </summary>
+/// <summary>The address that this sentinel announces to Redis Sentinels. If it listens on all interfaces and has no announce address, it uses the local address of its outgoing connections, as Redis does; loopback only if there is no other.</summary>
 internal sealed class OwnAddress(MonitorState monitor)
 {
     private readonly HashSet<HostPort> _told = [];
@@ -18,7 +15,7 @@ internal sealed class OwnAddress(MonitorState monitor)
             _localHost = host;
     }
 
-    /// <summary>The address to tell now.</summary>
+    /// <summary>The address to announce now.</summary>
     public HostPort Tell()
     {
         var address = monitor.Identity.Address;
@@ -28,7 +25,7 @@ internal sealed class OwnAddress(MonitorState monitor)
         return address;
     }
 
-    /// <summary>Whether a greeting from there may be an own one.</summary>
+    /// <summary>Whether this sentinel has announced that address, so that a hello from it may be its own.</summary>
     public bool WasTold(HostPort address) => _told.Contains(address);
 
     private static bool IsLoopback(string host) => host == "::1" || host.StartsWith("127.", StringComparison.Ordinal);

@@ -2,14 +2,11 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Sentinel;
 
-/// <summary>
-/// The other sentinels: meets them, takes in their hellos (presence, epoch, configuration, opinion), and sends its own when it changes
-/// and now and then when it does not.
-/// </summary>
+/// <summary>Tracks the other sentinels: discovers them, processes their hellos (presence, epoch, configuration, down report), and sends its own hello on every change and periodically.</summary>
 internal sealed class PeerBook(
     MonitorState monitor, VoteBook votes, FailoverMachine failover, ElectionSchedule schedule, ConfigurationSwitch configuration, LeaseBook leases)
 {
-    /// <summary>Between two hellos of an elected leader, in milliseconds: its peers hold back as long as they hear it.</summary>
+    /// <summary>The interval between an elected leader's hellos, in milliseconds. Its peers start no election while they receive them.</summary>
     public const long LeadingHelloPeriodMs = 100;
 
     private SentinelHello? _lastSent;
@@ -24,7 +21,7 @@ internal sealed class PeerBook(
         ? Math.Min(LeadingHelloPeriodMs, monitor.HelloPeriodMs)
         : Math.Min(monitor.PingPeriodMs, monitor.HelloPeriodMs);
 
-    /// <summary>A sentinel was found by gossip or spoke for the first time.</summary>
+    /// <summary>Registers a sentinel that was found by gossip or has sent a hello.</summary>
     public PeerSentinel? Meet(string id, HostPort address)
     {
         if (id == monitor.Identity.Id)
@@ -48,7 +45,7 @@ internal sealed class PeerBook(
         monitor.Peers.Add(peer);
         monitor.Event(EventLevel.Notice, "+sentinel", peer.Details);
         monitor.Persist();
-        // The new one shall not wait a period for our view.
+        // Send the new peer our view at once.
         monitor.Outbox.Add(new TellPeer(id, Hello()));
         return peer;
     }
@@ -83,10 +80,7 @@ internal sealed class PeerBook(
         YieldTo(hello);
     }
 
-    /// <summary>
-    /// A node repeats what a sentinel once told it, which counts like that sentinel's hello: the sentinels may all have lost their state since.
-    /// A master that is not watched here is not adopted, because the shard may have begun anew on other nodes.
-    /// </summary>
+    /// <summary>Adopts a configuration that a node remembers, as if it came in a hello: all sentinels may have lost their state since. An unwatched master is not adopted, because the shard may have been recreated on other nodes.</summary>
     public void OnRecalled(ConfigurationRecalled recalled)
     {
         if (recalled.ConfigEpoch <= monitor.ConfigEpoch || failover.IsRunning || schedule.LeaderAtWork() is not null)
@@ -148,7 +142,7 @@ internal sealed class PeerBook(
         EndedRunId = leases.EndedRunId,
     };
 
-    /// <summary>Made anew only when it changes: hellos are compared after every step.</summary>
+    /// <summary>The set is rebuilt only when it changes, because hellos are compared after every step.</summary>
     private AddressSet ConnectedReplicas()
     {
         var count = 0;
@@ -191,21 +185,18 @@ internal sealed class PeerBook(
             monitor.MeetReplica(address);
     }
 
-    /// <summary>The master that this sentinel watches is known to another one: no mistake of its own declaration.</summary>
+    /// <summary>Marks the master as confirmed if another sentinel names it too, which rules out a local configuration mistake.</summary>
     private void Confirm(SentinelHello hello)
     {
         if (monitor.Master.IsConfirmed || hello.SenderId == monitor.Identity.Id || hello.MasterAddress != monitor.Master.Address)
             return;
         monitor.Master.IsConfirmed = true;
-        // A sentinel that is met now is written down with it, and an elected master is written down as confirmed.
+        // Otherwise the flag is persisted anyway: together with a newly discovered peer, or implicitly for an elected master.
         if (monitor.ConfigEpoch == 0 && monitor.FindPeer(hello.SenderId) is not null)
             monitor.Persist();
     }
 
-    /// <summary>
-    /// Two configurations of the same epoch: only different declarations can cause that. Redis's sentinels stay silent about it for
-    /// ever; here it is said, until a failover or the truth of the roles ends it.
-    /// </summary>
+    /// <summary>Logs two configurations with the same epoch, which only differing configured addresses can cause. Redis stays silent; here the warning repeats until a failover or the reported roles resolve it.</summary>
     private void Dispute(SentinelHello hello, PeerSentinel peer)
     {
         if (monitor.Now - _disputeLoggedAt < 10_000)
@@ -217,7 +208,7 @@ internal sealed class PeerBook(
             + $"{monitor.CurrentAddress}, both in config epoch {hello.ConfigEpoch}: compare the declared addresses."));
     }
 
-    /// <summary>A leader of a newer epoch is at work: an older one that promoted nobody yet steps back.</summary>
+    /// <summary>Aborts this sentinel's failover if a leader of a newer epoch is active and no replica has been promoted here yet.</summary>
     private void YieldTo(SentinelHello hello)
     {
         if (hello.Phase == FailoverPhase.Leading
@@ -229,10 +220,7 @@ internal sealed class PeerBook(
         }
     }
 
-    /// <summary>
-    /// Where ids are not declared, who greets from an address takes the place of the one before, as in Redis: that one will never be missed, because its PINGs are answered at the same
-    /// address.
-    /// </summary>
+    /// <summary>With discovered voters, a new sentinel replaces the previous one at its address, as in Redis. The old one would never be marked down, because the new one answers its PINGs.</summary>
     private void ForgetFormer(HostPort address)
     {
         while (monitor.Peers.Find(peer => peer.Address == address) is { } former)
@@ -253,7 +241,7 @@ internal sealed class PeerBook(
         }
     }
 
-    /// <summary>The same for one that came back before it was missed: otherwise it would be listed as down for ever.</summary>
+    /// <summary>Removes the old entry of a sentinel that came back under a new id before it was marked down. Otherwise it would be listed as down for ever.</summary>
     private void ForgetReplaced()
     {
         if (monitor.Peers.Find(peer => !peer.IsDown && monitor.Peers.Exists(gone => gone.IsDown && gone.Address == peer.Address)) is not { } present)

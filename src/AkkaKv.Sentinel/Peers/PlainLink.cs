@@ -2,10 +2,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Sentinel;
 
-/// <summary>
-/// A RESP connection that is kept open and nothing more: to a Redis Sentinel, or for listening at an instance. Who owns it decides what is
-/// sent and how long it may be silent.
-/// </summary>
+/// <summary>A bare, reconnecting RESP connection, to a Redis Sentinel or for subscribing at an instance. Its owner decides what to send and when it times out.</summary>
 internal sealed class PlainLink(MonitorState monitor, HostPort address)
 {
     private const long ReconnectPauseMs = 1_000;
@@ -16,12 +13,12 @@ internal sealed class PlainLink(MonitorState monitor, HostPort address)
 
     public HostPort Address { get; } = address;
 
-    /// <summary>The number the host knows the present connection by; 0 when there is none.</summary>
+    /// <summary>The host's number for the current connection; 0 when there is none.</summary>
     public int Number { get; private set; }
 
     public bool IsUp => Number != 0 && !_isConnecting;
 
-    /// <summary>When something came last, or the connection was established.</summary>
+    /// <summary>When data last arrived, or the connection was established.</summary>
     public long HeardAt { get; private set; }
 
     /// <summary>When <see cref="Maintain"/> has something to do next.</summary>

@@ -2,10 +2,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Sentinel;
 
-/// <summary>The conversation with one Redis Sentinel: it is pinged, greeted, and asked for its opinion and its vote.</summary>
+/// <summary>The connection to one Redis Sentinel, which carries PINGs, hellos, down queries and vote requests.</summary>
 internal sealed class RedisSentinel(MonitorState monitor, string id, HostPort address)
 {
-    /// <summary>The epochs for which votes were asked and not answered yet, in order; 0 for a question about the opinion alone.</summary>
+    /// <summary>The epochs of the unanswered vote requests, in order; 0 for a plain down query.</summary>
     private readonly Queue<long> _asked = new();
     private long _pingedAt;
     private long _askedAt;
@@ -17,12 +17,12 @@ internal sealed class RedisSentinel(MonitorState monitor, string id, HostPort ad
 
     public bool SeesMasterDown { get; private set; }
 
-    /// <summary>When it told its opinion last; null before the first time.</summary>
+    /// <summary>When it last answered a down query; null before the first answer.</summary>
     public long? OpinionAt { get; private set; }
 
     public long NextDeadline => Link.IsUp ? Math.Min(_pingedAt + PingPeriodMs, AskDueAt) : Link.NextDeadline;
 
-    /// <summary>Between two PINGs: often enough that its silence is noticed within down-after.</summary>
+    /// <summary>The interval between PINGs: short enough that silence is noticed within down-after.</summary>
     private long PingPeriodMs => Math.Clamp(monitor.Settings.DownAfterMs / 4, 20, monitor.Timings.PingPeriodMs);
 
     private long AskDueAt => monitor.Master.IsDown || _askedEpoch != 0 ? _askedAt + AskPeriodMs : long.MaxValue;
@@ -39,7 +39,7 @@ internal sealed class RedisSentinel(MonitorState monitor, string id, HostPort ad
         Ping();
     }
 
-    /// <summary>Pings and asks as the time demands. <paramref name="candidacy"/>: the epoch in which this sentinel asks for votes; 0 for none.</summary>
+    /// <summary>Sends the PINGs and queries that are due. <paramref name="candidacy"/> is the epoch in which this sentinel asks for votes; 0 for none.</summary>
     public void Maintain(long candidacy)
     {
         Link.Maintain();
@@ -59,7 +59,7 @@ internal sealed class RedisSentinel(MonitorState monitor, string id, HostPort ad
             Ask();
     }
 
-    /// <summary>Its answer. Returns the epoch for which its vote was asked; 0 when only its opinion was.</summary>
+    /// <summary>Records an answer. Returns the epoch of the vote request; 0 for a plain down query.</summary>
     public long Answered(OpinionArrived opinion)
     {
         Link.Heard();

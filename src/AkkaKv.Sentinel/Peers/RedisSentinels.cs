@@ -2,11 +2,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Sentinel;
 
-/// <summary>
-/// The Redis Sentinels among the voters, and all voters where nobody declared them: met on the channel <c>__sentinel__:hello</c> of the instances, greeted there and
-/// directly, asked by SENTINEL IS-MASTER-DOWN-BY-ADDR. What they say becomes a hello, an opinion or a vote like any peer's. Without such
-/// a voter nothing of this exists, not even a connection.
-/// </summary>
+/// <summary>Talks to the voters that are Redis Sentinels, and to all voters if none are configured. They are discovered on the instances' <c>__sentinel__:hello</c> channel, get hellos there and directly, and are queried by SENTINEL IS-MASTER-DOWN-BY-ADDR. Their messages are translated into ordinary peer messages. Without such voters, no connection is opened.</summary>
 internal sealed class RedisSentinels(MonitorState monitor, PeerBook peers, FailoverMachine failover)
 {
     private readonly Dictionary<string, RedisSentinel> _sentinels = new(StringComparer.Ordinal);
@@ -31,7 +27,7 @@ internal sealed class RedisSentinels(MonitorState monitor, PeerBook peers, Failo
         }
     }
 
-    /// <summary>Keeps the connections, greets and asks. To be called at the end of every step.</summary>
+    /// <summary>Maintains the connections, and sends hellos and queries. Call at the end of every step.</summary>
     public void Maintain()
     {
         if (!monitor.Voters.HasRedisSentinels)
@@ -53,7 +49,7 @@ internal sealed class RedisSentinels(MonitorState monitor, PeerBook peers, Failo
         }
         if (Find(number) is not { } sentinel)
         {
-            // An instance: it shall not wait a period for the first greeting.
+            // The link is to an instance: publish a hello there at once.
             _lastGreeting = "";
             return false;
         }
@@ -68,7 +64,7 @@ internal sealed class RedisSentinels(MonitorState monitor, PeerBook peers, Failo
         Find(number)?.Link.Failed();
     }
 
-    /// <summary>Any reply on a link of these; a PONG is a sign of life. False when the link is another's.</summary>
+    /// <summary>Handles a reply on one of this class's links; a PONG is a sign of life. Returns false for any other link.</summary>
     public bool Answered(ReplyArrived reply)
     {
         if (Find(reply.Link) is not { } sentinel)
@@ -82,7 +78,7 @@ internal sealed class RedisSentinels(MonitorState monitor, PeerBook peers, Failo
         return true;
     }
 
-    /// <summary>A greeting was heard, on whatever way it came. The own ones come back too, and prove that the listening works.</summary>
+    /// <summary>Handles a hello from any source. This sentinel's own hellos come back too, and prove that the subscription works.</summary>
     public void OnGreeting(string payload)
     {
         if (SentinelGreeting.Parse(payload) is not { } greeting || greeting.MasterName != monitor.Settings.Name)
@@ -154,7 +150,7 @@ internal sealed class RedisSentinels(MonitorState monitor, PeerBook peers, Failo
                 _listening.Remove(address);
                 continue;
             }
-            // The own greeting comes back every two seconds: a silent connection is a broken one.
+            // This sentinel's own hello comes back every two seconds, so a silent connection is broken.
             if (link.IsUp && monitor.Now - link.HeardAt > 3 * PeerSentinel.RedisHelloPeriodMs)
                 link.Close();
             link.Maintain();
@@ -211,7 +207,7 @@ internal sealed class RedisSentinels(MonitorState monitor, PeerBook peers, Failo
         link.Send(CommandTag.Discard, settings.CommandNames.Of("SUBSCRIBE"), SentinelGreeting.Channel);
     }
 
-    /// <summary>Somebody else watches this master and has no vote: with two kinds of majorities there could be two masters.</summary>
+    /// <summary>Warns of a sentinel that watches this master but is not a voter: two separate majorities could promote two masters.</summary>
     private void Notice(SentinelGreeting greeting)
     {
         if (monitor.Voters.Includes(greeting.SenderId) || !_strangers.Add(greeting.SenderId))
@@ -221,7 +217,7 @@ internal sealed class RedisSentinels(MonitorState monitor, PeerBook peers, Failo
             $"Sentinel {greeting.SenderId} at {greeting.SenderAddress} watches '{greeting.MasterName}' too and is no declared voter: it can fail over by itself."));
     }
 
-    /// <summary>A data directory or a configuration was copied with the id in it: neither of the two would ever meet the other.</summary>
+    /// <summary>Warns of another sentinel with this id, from a copied data directory or configuration. The two would never discover each other.</summary>
     private void NoticeTwin(SentinelGreeting greeting)
     {
         if (_ownAddress.WasTold(greeting.SenderAddress) || !_strangers.Add($"{greeting.SenderAddress}"))

@@ -3,10 +3,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Sentinel;
 
-/// <summary>
-/// What Redis's sentinels publish on <see cref="Channel"/> of every instance, and on each other's ports: who they are and where they take
-/// the master to be. Eight fields by comma: <c>ip,port,runid,current_epoch,master_name,master_ip,master_port,master_config_epoch</c>.
-/// </summary>
+/// <summary>The hello that Redis Sentinels publish on <see cref="Channel"/> of every instance and of each other: the sender's identity and its master configuration. It has eight comma-separated fields: <c>ip,port,runid,current_epoch,master_name,master_ip,master_port,master_config_epoch</c>.</summary>
 public sealed record SentinelGreeting(
     string SenderId, HostPort SenderAddress, long CurrentEpoch, string MasterName, HostPort MasterAddress, long ConfigEpoch)
 {
@@ -15,7 +12,7 @@ public sealed record SentinelGreeting(
 
     private const int FieldCount = 8;
 
-    /// <summary>Reads a greeting; null when it is none.</summary>
+    /// <summary>Parses a hello; null if it is malformed.</summary>
     public static SentinelGreeting? Parse(string payload)
     {
         var fields = payload.Split(',', FieldCount + 1);

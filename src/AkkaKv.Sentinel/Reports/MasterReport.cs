@@ -2,12 +2,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Sentinel;
 
-/// <summary>
-/// What a sentinel knows of one master at one moment: what SENTINEL MASTER, REPLICAS, SENTINELS, CKQUORUM and TIMELINE say, for programs instead of clients.
-/// </summary>
+/// <summary>A snapshot of a sentinel's view of one master: the data of SENTINEL MASTER, REPLICAS, SENTINELS, CKQUORUM and TIMELINE, as records.</summary>
 /// <param name="Name">The master's name.</param>
 /// <param name="Status"><c>ok</c>, <c>sdown</c>, <c>odown</c> or <c>failover</c>.</param>
-/// <param name="Address">Where clients are sent.</param>
+/// <param name="Address">The master address that clients are given.</param>
 /// <param name="ConfigEpoch">The epoch in which that was decided.</param>
 /// <param name="Quorum">How many sentinels must find it down.</param>
 /// <param name="DownAfterMs">Silence after which it counts as down.</param>
@@ -31,10 +29,10 @@ public sealed record MasterReport(
     IReadOnlyList<PeerReport> Sentinels,
     IReadOnlyList<FailoverReport> Failovers)
 {
-    /// <summary>Of so many data nodes a majority confirms each write; 0: the master answers alone.</summary>
+    /// <summary>The number of quorum members, of which a majority confirms each write; 0 without a quorum.</summary>
     public int DataNodesCounting { get; init; }
 
-    /// <summary>Whether its quorum may have acknowledged writes whose loss nobody has accepted.</summary>
+    /// <summary>Whether the quorum may have acknowledged writes that no accepted loss covers.</summary>
     public bool HasPast { get; init; }
 
     /// <summary>Describes the master of a monitor.</summary>
@@ -67,15 +65,15 @@ public sealed record MasterReport(
 
 /// <summary>A watched data node.</summary>
 /// <param name="Address">Its address.</param>
-/// <param name="IsMaster">What the configuration says it is.</param>
+/// <param name="IsMaster">Whether the configuration names it as the master.</param>
 /// <param name="IsDown">This sentinel finds it down.</param>
 /// <param name="IsInStep">It serves: as a master, or as a replica whose link to its master is up.</param>
 /// <param name="Offset">Its replication offset, as it said last.</param>
 /// <param name="Priority">Which replica is promoted first: the smallest; 0 never. 0 for the master.</param>
-/// <param name="SilentMs">Since its last valid reply.</param>
+/// <param name="SilentMs">Time since its last valid reply.</param>
 public sealed record InstanceReport(HostPort Address, bool IsMaster, bool IsDown, bool IsInStep, long Offset, int Priority, long SilentMs)
 {
-    /// <summary>What the sentinel hears from it.</summary>
+    /// <summary>The node's last INFO and connection state.</summary>
     public InstanceContact Contact { get; init; } = new("", 0, false, false, false);
 
     /// <summary>Whether a failover without a quorum could choose it.</summary>
@@ -104,23 +102,23 @@ public sealed record InstanceContact(string Info, long InfoAgeMs, bool IsConnect
 /// <summary>A sentinel that watches the same master.</summary>
 /// <param name="Id">Its id.</param>
 /// <param name="Address">Its RESP port.</param>
-/// <param name="IsDown">Nothing was heard of it for too long.</param>
+/// <param name="IsDown">It has been silent for too long.</param>
 /// <param name="SeesMasterDown">Its opinion of the master.</param>
 public sealed record PeerReport(string Id, HostPort Address, bool IsDown, bool SeesMasterDown)
 {
-    /// <summary>Since its last message.</summary>
+    /// <summary>Time since the peer's last message.</summary>
     public long SilentMs { get; init; }
 
     internal static PeerReport Of(PeerSentinel peer) => new(peer.Id, peer.Address, peer.IsDown, peer.SeesMasterDown);
 }
 
-/// <summary>A failover, with times that mean something outside of the monitor.</summary>
+/// <summary>A failover, with relative times that are meaningful outside the monitor.</summary>
 /// <param name="Epoch">Its epoch.</param>
 /// <param name="From">The old master.</param>
 /// <param name="To">The promoted replica; null when none was chosen.</param>
 /// <param name="Manual">Whether a user asked for it.</param>
 /// <param name="Outcome"><c>switched</c>, or the name of the event that ended it.</param>
-/// <param name="BeganMsAgo">Since its beginning: the old master's last reply or, asked for by hand, the request.</param>
+/// <param name="BeganMsAgo">Time since it started: at the old master's last reply or, for a manual failover, at the request.</param>
 /// <param name="Steps">The steps that were reached, in order, in milliseconds from the beginning.</param>
 public sealed record FailoverReport(
     long Epoch, HostPort From, HostPort? To, bool Manual, string Outcome, long BeganMsAgo, IReadOnlyList<(string Name, long Ms)> Steps)

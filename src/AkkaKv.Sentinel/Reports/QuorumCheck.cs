@@ -3,7 +3,7 @@ namespace AkkaKv.Sentinel;
 /// <summary>Whether the living sentinels could agree that a master is down and elect a leader: SENTINEL CKQUORUM.</summary>
 internal static class QuorumCheck
 {
-    /// <summary>How many sentinels are there, and what stands against a failover, in Redis's words; nothing when it could be.</summary>
+    /// <summary>The number of usable sentinels, and the obstacles to a failover in Redis's wording; none if a failover is possible.</summary>
     public static (int Usable, IReadOnlyList<string> Problems) Of(MonitorState state)
     {
         var voting = (state.Voters.Includes(state.Identity.Id) ? 1 : 0) + state.LiveVotingPeers;

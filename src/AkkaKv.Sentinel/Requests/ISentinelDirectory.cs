@@ -1,6 +1,6 @@
 namespace AkkaKv.Sentinel;
 
-/// <summary>What the commands that concern the whole sentinel need of it; implemented by the host of the monitors.</summary>
+/// <summary>The operations that sentinel-wide commands need; implemented by the host of the monitors.</summary>
 public interface ISentinelDirectory
 {
     /// <summary>This sentinel's id.</summary>
@@ -21,7 +21,7 @@ public interface ISentinelDirectory
     /// <summary>Users' scripts that run or wait.</summary>
     IReadOnlyList<ScriptJob> Scripts { get; }
 
-    /// <summary>What is about to happen to slots and data nodes, a line each.</summary>
+    /// <summary>The planned slot moves and shard assignments, one per line.</summary>
     IReadOnlyList<string> Plan => [];
 
     /// <summary>SIMULATE-FAILURE's flags: 1 crash after election, 2 crash after promotion.</summary>
@@ -45,7 +45,7 @@ public interface ISentinelDirectory
     /// <summary>Sets SIMULATE-FAILURE's flags everywhere.</summary>
     void SimulateFailures(int flags);
 
-    /// <summary>Writes the state to disk now. Null when it is written, or what went wrong.</summary>
+    /// <summary>Writes the state to disk now. Returns null on success, or the error.</summary>
     string? Flush();
 
     /// <summary>Whether there is such a file and this process may execute it.</summary>

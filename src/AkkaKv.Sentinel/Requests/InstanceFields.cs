@@ -64,7 +64,7 @@ internal static class InstanceFields
         if (peer.IsDown)
             flags.Add("s_down");
         flags.Add("sentinel");
-        // There is no connection of its own to a peer: silence is the only sign that it cannot be reached.
+        // There is no dedicated connection to a peer, so silence is the only sign that it is unreachable.
         if (peer.IsDown)
             flags.Add("disconnected");
         if (peer.SeesMasterDown)

@@ -102,7 +102,7 @@ public static class MasterCommands
         }
         else if (!monitor.MayVote)
         {
-            // Redis has no such case: this sentinel may have voted in the coming epoch before it lost its memory.
+            // Redis has no such case: this sentinel may have voted in the next epoch before it lost its state.
             reply.Error("TRYAGAIN This Sentinel has lost its memory and has not heard from all the others yet");
         }
         else
@@ -129,7 +129,7 @@ public static class MasterCommands
         }
     }
 
-    /// <summary>The form in which Redis's sentinels, and some tools, ask for an opinion and for a vote.</summary>
+    /// <summary>IS-MASTER-DOWN-BY-ADDR, with which Redis Sentinels and some tools ask whether the master is down, and request a vote.</summary>
     private static void IsMasterDown(
         MasterMonitor monitor, long now, SentinelArguments request, ReplyWriter reply, SentinelOutbox outbox)
     {
@@ -151,7 +151,7 @@ public static class MasterCommands
         WriteOpinion(reply, isDown, leader, leaderEpoch);
     }
 
-    /// <summary>Down or not; the vote that stands, <c>*</c> for none; its epoch.</summary>
+    /// <summary>Writes the reply to IS-MASTER-DOWN-BY-ADDR: the down flag, the current vote (<c>*</c> for none), and its epoch.</summary>
     internal static void WriteOpinion(ReplyWriter reply, bool isDown, string leader, long leaderEpoch)
     {
         reply.Array(3);

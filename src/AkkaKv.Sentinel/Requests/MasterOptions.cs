@@ -2,8 +2,8 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Sentinel;
 
-/// <summary>SENTINEL SET: options of one master, one after the other; those before a wrong one stay set, as in Redis.</summary>
-/// <remarks>Whether scripts may be set at all, and whether a file can be executed, was looked at before: see <see cref="ScriptOptions"/>.</remarks>
+/// <summary>SENTINEL SET: applies a master's options in order. As in Redis, options before an invalid one stay set.</summary>
+/// <remarks>Script options have been checked already; see <see cref="ScriptOptions"/>.</remarks>
 internal static class MasterOptions
 {
     public static void Set(MasterMonitor monitor, long now, SentinelArguments request, ReplyWriter reply, SentinelOutbox outbox)

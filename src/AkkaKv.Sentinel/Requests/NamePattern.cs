@@ -23,7 +23,7 @@ public static class NamePattern
             }
             else if (starPattern >= 0)
             {
-                // The last star takes one character more; what follows it is tried again.
+                // Backtrack: the last star consumes one more character, and the rest of the pattern is retried.
                 p = starPattern;
                 t = ++starText;
             }

@@ -2,10 +2,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Sentinel;
 
-/// <summary>
-/// What SENTINEL SET may do with scripts. A script that a client can name is a program that a client can run, so it is denied unless
-/// deny-scripts-reconfig is off; and what is named must be there and executable.
-/// </summary>
+/// <summary>Checks script options in SENTINEL SET. Setting a script lets a client run a program, so it is denied unless deny-scripts-reconfig is off. The file must exist and be executable.</summary>
 internal static class ScriptOptions
 {
     private const string Denied =

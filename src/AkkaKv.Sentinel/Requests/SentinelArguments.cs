@@ -17,13 +17,13 @@ public sealed class SentinelArguments
             _items[index] = Encoding.UTF8.GetString(request[index]);
     }
 
-    /// <summary>A request by its words.</summary>
+    /// <summary>Creates a request from its arguments.</summary>
     public SentinelArguments(params string[] items) => _items = items;
 
     /// <summary>An argument counted from the end.</summary>
     public string this[Index index] => _items[index];
 
-    /// <summary>How many, the command's name included.</summary>
+    /// <summary>The number of arguments, including the command's name.</summary>
     public int Count => _items.Length;
 
     /// <summary>An argument; 0 is the command's name.</summary>
@@ -32,7 +32,7 @@ public sealed class SentinelArguments
     /// <summary>The arguments from this index on.</summary>
     public ReadOnlySpan<string> From(int index) => _items.AsSpan(index);
 
-    /// <summary>The request as bytes again, for what data nodes and sentinels share.</summary>
+    /// <summary>The request as bytes, for the command handlers shared with data nodes.</summary>
     public Arguments ToBytes()
     {
         var items = new byte[_items.Length][];

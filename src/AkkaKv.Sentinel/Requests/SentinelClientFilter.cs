@@ -74,7 +74,7 @@ public static class SentinelClientFilter
     private static string? OfType(string type, out Func<SentinelSession, bool> matches)
     {
         var lowered = type.ToLowerInvariant();
-        // Nobody replicates from a sentinel.
+        // A sentinel has no replica or master clients.
         matches = session => lowered == (session.IsSubscribed ? "pubsub" : "normal");
         return lowered is "normal" or "pubsub" or "master" or "slave" or "replica" ? null : $"ERR Unknown client type '{type}'";
     }

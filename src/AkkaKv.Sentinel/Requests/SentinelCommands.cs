@@ -2,15 +2,12 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Sentinel;
 
-/// <summary>The subcommands of SENTINEL that the sentinel answers itself, and the way to the monitor that answers another one.</summary>
+/// <summary>Executes the SENTINEL subcommands that the sentinel answers itself, and routes the others to the monitors.</summary>
 public static class SentinelCommands
 {
     private const string NoSuchMaster = "ERR No such master with that name";
 
-    /// <summary>
-    /// Finds who answers. When the request is wrong, or is answered here, the reply is written and null returned; otherwise the row of
-    /// the subcommand and the names of the masters whose monitors answer with <see cref="MasterCommands"/>.
-    /// </summary>
+    /// <summary>Executes or routes a subcommand. If the request is invalid or answered here, writes the reply and returns null. Otherwise returns the subcommand and the masters whose monitors answer it with <see cref="MasterCommands"/>.</summary>
     public static SentinelRoute? ExecuteOrRoute(ISentinelDirectory directory, SentinelArguments request, ReplyWriter reply)
     {
         if (request.Count < 2)
@@ -154,7 +151,7 @@ public static class SentinelCommands
         }
     }
 
-    /// <summary>What was changed holds, as in Redis; who changed it hears whether it outlives this process.</summary>
+    /// <summary>As in Redis, the change stays in effect even if saving fails. The reply tells the client whether it was saved.</summary>
     internal static void AnswerWhenSaved(ISentinelDirectory directory, ReplyWriter reply)
     {
         if (directory.Flush() is { } problem)
@@ -163,7 +160,7 @@ public static class SentinelCommands
             reply.Ok();
     }
 
-    /// <summary>The error for a change that could not be written down.</summary>
+    /// <summary>The error for a change that could not be saved.</summary>
     public static string NotSaved(string problem) => $"ERR Failed to save config file: {problem}";
 
     private static void Remove(ISentinelDirectory directory, string name, ReplyWriter reply)

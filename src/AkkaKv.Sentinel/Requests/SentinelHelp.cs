@@ -22,6 +22,6 @@ internal static class SentinelHelp
             reply.SimpleString(Encoding.UTF8.GetBytes(line));
     }
 
-    // CONFIG and FAILOVER have two forms in one row; the second one's syntax stands among its lines.
+    // CONFIG and FAILOVER have two forms in one row; the second form's syntax is among the summary lines.
     private static bool IsSyntax(string line) => line.StartsWith("CONFIG GET", StringComparison.Ordinal) || line.StartsWith("FAILOVER ", StringComparison.Ordinal);
 }

@@ -4,7 +4,7 @@ using AkkaKv.Commands;
 
 namespace AkkaKv.Sentinel;
 
-/// <summary>What a sentinel's process can say about itself for INFO.</summary>
+/// <summary>The process statistics that a sentinel shows in INFO.</summary>
 /// <param name="RunId">40 hexadecimal digits, new at every start.</param>
 /// <param name="ProcessId">The process id.</param>
 /// <param name="Port">The RESP port.</param>
@@ -41,16 +41,16 @@ public sealed record SentinelFacts(
     int RunningScripts,
     int QueuedScripts)
 {
-    /// <summary>What the sentinel says about its cluster; see <see cref="Slots.ClusterIds"/>.</summary>
+    /// <summary>The sentinel's cluster id; see <see cref="Slots.ClusterIds"/>.</summary>
     public string ClusterId { get; init; } = "";
 
     /// <summary>The release of this program.</summary>
     public string ProductVersion { get; init; } = "";
 
-    /// <summary>The version that it reports.</summary>
+    /// <summary>The Redis version that the sentinel reports.</summary>
     public RedisVersion RedisVersion { get; init; }
 
-    /// <summary>The zone that it names; empty: none.</summary>
+    /// <summary>The sentinel's availability zone; empty: none.</summary>
     public string Zone { get; init; } = "";
 }
 

@@ -1,9 +1,9 @@
 namespace AkkaKv.Sentinel;
 
-/// <summary>What SENTINEL CONFIG GET and SET know, for all masters.</summary>
+/// <summary>The sentinel-wide options of SENTINEL CONFIG GET and SET.</summary>
 public sealed record SentinelOptions
 {
-    /// <summary>Whether host names may stand where addresses stand.</summary>
+    /// <summary>Whether host names are accepted instead of IP addresses.</summary>
     public bool ResolveHostnames { get; init; }
 
     /// <summary>Whether host names are shown instead of addresses.</summary>
@@ -24,13 +24,13 @@ public sealed record SentinelOptions
     /// <summary>Whether slots move so that the load of the shards gets even; null: there are no shards.</summary>
     public bool? Balance { get; init; }
 
-    /// <summary>Shards that keep what they have and get nothing, with blanks between their names.</summary>
+    /// <summary>Space-separated names of the shards that are excluded from balancing.</summary>
     public string BalanceExcept { get; init; } = "";
 
     /// <summary>See <see cref="SentinelState.AwaitsRestore"/>. It can only be turned off.</summary>
     public bool AwaitsRestore { get; init; }
 
-    /// <summary>Whether SENTINEL SET may not change scripts; only the configuration says so, never a client.</summary>
+    /// <summary>Whether SENTINEL SET may not change scripts. Only the configuration can set this, never a client.</summary>
     public bool DenyScriptsReconfig { get; init; } = true;
 
     /// <summary>The options by name, in the order in which CONFIG GET shows them.</summary>
@@ -52,7 +52,7 @@ public sealed record SentinelOptions
     /// <summary>Whether there is such an option.</summary>
     public bool Has(string name) => List().Any(option => option.Name == name);
 
-    /// <summary>The options with one changed; null when the value is not one of it.</summary>
+    /// <summary>A copy with one option changed; null if the value is invalid.</summary>
     public SentinelOptions? With(string name, string value) => name switch
     {
         "resolve-hostnames" => YesOrNo(value) is { } flag ? this with { ResolveHostnames = flag } : null,
@@ -69,7 +69,7 @@ public sealed record SentinelOptions
         _ => null,
     };
 
-    /// <summary>Without the password: what is shown in logs.</summary>
+    /// <summary>The form for logs, without the password.</summary>
     public override string ToString() => $"announce {AnnounceIp}:{AnnouncePort}";
 
     private static bool? YesOrNo(string value) => value.ToLowerInvariant() switch

@@ -3,9 +3,7 @@ using AkkaKv.Commands.Table;
 
 namespace AkkaKv.Sentinel;
 
-/// <summary>
-/// The commands of a sentinel's port with their subcommands, as the rules of its users name them: rows of a data node's table, and SENTINEL.
-/// </summary>
+/// <summary>The command table of a sentinel's port, to which ACL rules refer: some of a data node's commands, and SENTINEL.</summary>
 public static class SentinelPortTable
 {
     private static readonly FrozenSet<string> Shared = FrozenSet.Create(
@@ -29,9 +27,9 @@ public static class SentinelPortTable
 
     private static CommandRow Row(SentinelSubcommand subcommand)
     {
-        // A word that may follow is one more argument than Redis's arity has.
+        // An optional last word makes Redis's arity a minimum.
         var arity = subcommand.LastWord is null ? subcommand.Arity : -subcommand.Arity;
-        // What Redis does not have counts as later than all that it has.
+        // Subcommands that Redis lacks get a version later than any Redis release.
         var since = subcommand.Since == "AkkaKv" ? "99.0.0" : subcommand.Since;
         var flags = subcommand.Name == "help" ? CommandFlags.Loading | CommandFlags.Stale : CommandFlags.Admin;
         return new CommandRow(subcommand.Name, arity, since, flags, NotOfAnEngine) { Summary = string.Join(' ', subcommand.Summary) };

@@ -6,7 +6,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Sentinel;
 
-/// <summary>What is to be done after a request.</summary>
+/// <summary>The caller's next step after a request.</summary>
 public enum SessionResult
 {
     /// <summary>The reply is written.</summary>
@@ -15,11 +15,11 @@ public enum SessionResult
     /// <summary>The reply is written; then the connection is closed.</summary>
     Close,
 
-    /// <summary>Not a matter of the connection alone: SENTINEL, INFO, ROLE, SHUTDOWN, PUBLISH, CLIENT LIST, CLIENT KILL. Nothing is written yet.</summary>
+    /// <summary>The sentinel must handle the request: SENTINEL, INFO, ROLE, SHUTDOWN, PUBLISH, CLIENT LIST, CLIENT KILL. No reply is written yet.</summary>
     Forward,
 }
 
-/// <summary>One client of the sentinel's RESP port: its protocol, its name, its user, what it listens to.</summary>
+/// <summary>One client of the sentinel's RESP port: its protocol version, name, user and subscriptions.</summary>
 public sealed class SentinelSession
 {
     private readonly PortAccess _access;
@@ -49,7 +49,7 @@ public sealed class SentinelSession
     /// <summary>The connection's number.</summary>
     public long Id { get; }
 
-    /// <summary>The number by which the system knows its socket.</summary>
+    /// <summary>The socket's file descriptor.</summary>
     public long SocketNumber { get; init; }
 
     /// <summary>The client's address.</summary>
@@ -58,10 +58,10 @@ public sealed class SentinelSession
     /// <summary>The address that the client connected to.</summary>
     public string LocalAddress { get; }
 
-    /// <summary>Monotonic milliseconds.</summary>
+    /// <summary>When the client connected, in monotonic milliseconds.</summary>
     public long ConnectedAt { get; }
 
-    /// <summary>Monotonic milliseconds.</summary>
+    /// <summary>When the last request arrived, in monotonic milliseconds.</summary>
     public long LastRequestAt { get; private set; }
 
     /// <summary>The last command, in COMMAND's form.</summary>
@@ -79,11 +79,11 @@ public sealed class SentinelSession
     /// <inheritdoc cref="PortAccess.LogInByCertificate"/>
     public void LogInByCertificate(IReadOnlyList<string> names, long now) => _access.LogInByCertificate(_login, names, Describe(now), now);
 
-    /// <summary>Executes what concerns the connection; says what else is to be done.</summary>
+    /// <summary>Executes a request that concerns only this connection, or returns that it must be forwarded.</summary>
     public SessionResult Execute(SentinelArguments request, long now)
     {
         LastRequestAt = now;
-        // As in Redis 7.0 no command of the table: it needs no login and is allowed to listeners.
+        // As in Redis 7.0, QUIT is not in the command table: it needs no login and is allowed while subscribed.
         if (request.Is(0, "quit"))
         {
             Reply.Ok();
@@ -113,7 +113,7 @@ public sealed class SentinelSession
             Reply.Error(refusal);
             return SessionResult.Replied;
         }
-        // In RESP2 messages and replies could not be told apart, so a listener may only listen.
+        // RESP2 cannot distinguish messages from replies, so a subscribed client may only manage subscriptions and PING.
         if (IsSubscribed && Reply.RespVersion == 2
             && row.Name is not ("subscribe" or "psubscribe" or "unsubscribe" or "punsubscribe" or "ping"))
         {
@@ -124,10 +124,10 @@ public sealed class SentinelSession
         return Execute(row, request, now);
     }
 
-    /// <summary>An event happened. True when something was written.</summary>
+    /// <summary>Sends an event to the client if it is subscribed to it. Returns whether anything was written.</summary>
     public bool Publish(string channel, string message) => _subscriptions.Publish(channel, message);
 
-    /// <summary>Whether it may live on after users were changed.</summary>
+    /// <summary>Whether the connection may stay open after an ACL change.</summary>
     public bool MayStay => _access.MayStay(_login, _subscriptions.Channels, _subscriptions.Patterns);
 
     /// <summary>The line of CLIENT LIST and CLIENT INFO.</summary>
@@ -136,7 +136,7 @@ public sealed class SentinelSession
         + $"flags={(IsSubscribed ? "P" : "N")} db=0 sub={_subscriptions.ChannelCount} psub={_subscriptions.PatternCount} ssub=0 multi=-1 "
         + $"cmd={LastCommand} user={User} redir=-1 resp={Reply.RespVersion}";
 
-    /// <summary>The name of the user for whom it acts.</summary>
+    /// <summary>The name of the logged-in user.</summary>
     public string User => _login.Name;
 
     private SessionResult Execute(CommandRow row, SentinelArguments request, long now)
@@ -167,7 +167,7 @@ public sealed class SentinelSession
                 _subscriptions.Unsubscribe(request.From(1), row.Name == "punsubscribe");
                 break;
             case "publish":
-                // Redis's sentinels greet each other this way.
+                // Redis Sentinels send each other hellos this way.
                 if (request[1] == SentinelGreeting.Channel)
                     return SessionResult.Forward;
                 Reply.Error("ERR Only HELLO messages are accepted by Sentinel instances.");
@@ -229,7 +229,7 @@ public sealed class SentinelSession
     private bool TryLogin(SentinelArguments request, string user, string password, long now) =>
         _access.TryLogIn(_login, request[0], user, password, Describe(now), now);
 
-    /// <summary>HELLO [version [AUTH user password] [SETNAME name]]; nothing changes unless all of it is right.</summary>
+    /// <summary>HELLO [version [AUTH user password] [SETNAME name]]; the protocol and name change only if all options are valid.</summary>
     private void SayHello(SentinelArguments request, long now)
     {
         var version = Reply.RespVersion;
@@ -316,14 +316,14 @@ public sealed class SentinelSession
                     Reply.Ok();
                 break;
             case "setinfo":
-                // Redis 7.2's; current client libraries send it to everybody, and nothing here shows it.
+                // From Redis 7.2. Current client libraries always send it; the values are ignored.
                 Reply.Ok();
                 break;
             case "info":
                 Reply.Bulk(Describe(now) + "\n");
                 break;
             case "no-evict" when request.Is(2, "on") || request.Is(2, "off"):
-                // A sentinel evicts nobody.
+                // A sentinel never evicts clients.
                 Reply.Ok();
                 break;
             case "no-evict":
@@ -363,7 +363,7 @@ public sealed class SentinelSession
         return true;
     }
 
-    /// <summary>Redis's words, with as much of the arguments as it shows.</summary>
+    /// <summary>Redis's error text, with the arguments truncated as in Redis.</summary>
     private static string UnknownCommand(SentinelArguments request)
     {
         const int ShownMax = 128;

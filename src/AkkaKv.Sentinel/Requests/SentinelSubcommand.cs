@@ -1,6 +1,6 @@
 namespace AkkaKv.Sentinel;
 
-/// <summary>Who answers a subcommand of SENTINEL.</summary>
+/// <summary>The component that answers a subcommand of SENTINEL.</summary>
 public enum SentinelCommandTarget
 {
     /// <summary>The sentinel itself, from what it knows of all its masters.</summary>
@@ -19,7 +19,7 @@ public enum SentinelCommandTarget
 /// <summary>One row of the table of SENTINEL's subcommands.</summary>
 /// <param name="Name">Lower case.</param>
 /// <param name="Arity">Number of arguments with SENTINEL and the name itself; negative for at least that many, as in COMMAND.</param>
-/// <param name="Target">Who answers.</param>
+/// <param name="Target">The component that answers it.</param>
 /// <param name="Since">The version of Redis or Valkey that introduced it; <c>AkkaKv</c> for what Redis does not have.</param>
 /// <param name="Syntax">As HELP shows it.</param>
 /// <param name="Summary">As HELP explains it, line by line.</param>
@@ -113,7 +113,7 @@ public sealed record SentinelSubcommand(
     /// <summary>The row of a subcommand, whatever its case; null when there is none.</summary>
     public static SentinelSubcommand? Find(string name) => ByName.GetValueOrDefault(name);
 
-    /// <summary>A word that may stand behind the arguments; Redis does not know it, so the arity does not count it.</summary>
+    /// <summary>An optional last argument. Redis does not know it, so the arity does not count it.</summary>
     public string? LastWord { get; private init; }
 
     /// <summary>Whether a request has as many arguments (SENTINEL included) as it needs.</summary>

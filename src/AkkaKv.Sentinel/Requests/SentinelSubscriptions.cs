@@ -2,7 +2,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Sentinel;
 
-/// <summary>What one client of the sentinel's port listens to, and the messages that it gets.</summary>
+/// <summary>The subscriptions of one client of the sentinel's port. Also writes the client's messages.</summary>
 internal sealed class SentinelSubscriptions(ReplyWriter reply)
 {
     private readonly List<string> _channels = [];
@@ -29,7 +29,7 @@ internal sealed class SentinelSubscriptions(ReplyWriter reply)
         }
     }
 
-    /// <summary>Without names: everything, and one confirmation even if there is nothing.</summary>
+    /// <summary>Without names, unsubscribes from everything, and sends one confirmation even if there was no subscription.</summary>
     public void Unsubscribe(ReadOnlySpan<string> names, bool patterns)
     {
         var kind = patterns ? "punsubscribe" : "unsubscribe";

@@ -2,18 +2,12 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Sentinel;
 
-/// <summary>
-/// Puts another address in the master's place: at the end of an own failover, or because a newer configuration was heard of. Links and
-/// what they know are carried over, so the switch opens no blind window.
-/// </summary>
+/// <summary>Switches to a new master address, at the end of this sentinel's failover or on learning of a newer configuration. Links and their state are kept, so monitoring has no gap.</summary>
 internal sealed class ConfigurationSwitch(MonitorState monitor)
 {
-    /// <summary>Another address is the master.</summary>
-    /// <param name="address">The new master's.</param>
-    /// <param name="keepsFormer">
-    /// False for a former master that was only declared here and that no other sentinel ever named: it and its replicas may be another
-    /// cluster's, and are let go. To make them replicas of this cluster's master would destroy their data.
-    /// </param>
+    /// <summary>Makes another address the master.</summary>
+    /// <param name="address">The new master's address.</param>
+    /// <param name="keepsFormer">False if no other sentinel ever named the former master. It and its replicas may then belong to another cluster and are dropped, because making them replicas of this cluster's master would destroy their data.</param>
     public void SwitchTo(HostPort address, bool keepsFormer = true)
     {
         var former = monitor.Master;
@@ -41,7 +35,7 @@ internal sealed class ConfigurationSwitch(MonitorState monitor)
         monitor.Announce(address);
         foreach (var instance in monitor.Instances)
         {
-            // Clients wait for these nodes right now, and INFO would only repeat their own reports.
+            // Delay INFO: clients are waiting for these nodes right now, and it would only repeat their status reports.
             if (former.IsDown && instance.TellsItsState)
                 instance.Link.RequestInfoBy(monitor.Now + monitor.Timings.UrgentInfoPeriodMs);
             else

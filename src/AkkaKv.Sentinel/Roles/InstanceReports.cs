@@ -2,7 +2,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Sentinel;
 
-/// <summary>Takes in what an instance says about itself, by INFO or by its own message.</summary>
+/// <summary>Processes an instance's reports about itself: INFO replies and pushed status messages.</summary>
 internal sealed class InstanceReports(MonitorState monitor, FailoverMachine failover)
 {
     private const long RefreshPeriodMs = 500;
@@ -53,21 +53,18 @@ internal sealed class InstanceReports(MonitorState monitor, FailoverMachine fail
     /// <summary>A sentinel that lost its state knows only the declared master, which may be gone. The other members name it, whichever node they follow.</summary>
     private bool IsOfForgottenShard(NodeStatus status) => monitor is { ConfigEpoch: 0, MasterEpoch.Number: 0 } && status.Quorum is { Epoch: > 0 } && SharesQuorumWithMaster(status);
 
-    /// <summary>
-    /// A replica that was not known at the time of a failover still tries to reach a former master, and nobody would tell it of the new one. It belongs here if its quorum
-    /// includes the master, or if it follows a node that is watched here.
-    /// </summary>
+    /// <summary>A replica that was unknown during a failover still tries to reach a former master, and would never be pointed at the new one. It belongs here if its quorum includes the master, or if it follows a watched node.</summary>
     private bool HasMissedFailover(NodeStatus status) => status is { Role: InstanceRole.Replica, MasterLinkUp: false, MasterAddress: { } followed }
         && (SharesQuorumWithMaster(status) || (!monitor.Master.IsDown && monitor.FindReplica(followed) is not null));
 
-    /// <summary>A member that was the master when the sentinels lost their state follows nobody, so no master lists it.</summary>
+    /// <summary>A member that was the master when the sentinels lost their state follows no node, so no master lists it as a replica.</summary>
     private bool IsFormerMaster(NodeStatus status) =>
         status is { Role: InstanceRole.Master, Quorum: { } report } && SharesQuorumWithMaster(status) && monitor.Master.Quorum?.Members.Contains(report.Name) == true;
 
     private bool SharesQuorumWithMaster(NodeStatus status) =>
         status.Quorum is { } report && report.Members.Contains(report.Name) && report.Members.Contains(monitor.Master.Address.ToString());
 
-    /// <summary>A node that works is as good as one that answers, until it has been at one thing for so long that it must be stuck.</summary>
+    /// <summary>A busy notice counts as a sign of life, until one operation has taken so long that the node must be stuck.</summary>
     public void OnAtWork(NodeAtWork atWork)
     {
         foreach (var instance in monitor.Instances)
@@ -78,7 +75,7 @@ internal sealed class InstanceReports(MonitorState monitor, FailoverMachine fail
         }
     }
 
-    /// <summary>Only when it has changed, so that SENTINEL SET holds until then. It is not written down: the master says it every second.</summary>
+    /// <summary>Applies the master's node timeout only when it changes, so that SENTINEL SET holds until then. It is not persisted, because the master reports it every second.</summary>
     private void TakeNodeTimeout(long timeoutMs)
     {
         if (timeoutMs <= 0 || timeoutMs == _nodeTimeoutMs)
@@ -107,7 +104,7 @@ internal sealed class InstanceReports(MonitorState monitor, FailoverMachine fail
             instance.ReportRole(role);
         switch (instance)
         {
-            // Its quorum, its master and its replicas are another shard's, and must not decide who leads this one.
+            // The node's quorum, master and replicas belong to another shard, and must not influence this shard's failover.
             case WatchedMaster { IsElsewhere: true } former:
                 (former.Quorum, former.RefersTo) = (null, null);
                 break;

@@ -2,23 +2,15 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Sentinel;
 
-/// <summary>
-/// Corrects instances that are not what the configuration says: a former master that returns as a master (+convert-to-slave), a replica
-/// of somebody else (+fix-slave-config), and a declared master that is a replica in truth.
-/// </summary>
-/// <remarks>
-/// The danger is a correction out of an old configuration: it would undo a promotion by somebody else. So nothing is corrected without
-/// fresh word from a majority of the voters that none of them knows better and none fails over. Redis waits eight seconds for such word
-/// (or failover-timeout); here the word is counted. Only an instance that was down or restarted, which nobody can have promoted since,
-/// is corrected at once: it must not take writes.
-/// </remarks>
+/// <summary>Corrects instances whose role differs from the configuration: a former master that returns as a master (+convert-to-slave), a replica of the wrong master (+fix-slave-config), and a configured master that is actually a replica.</summary>
+/// <remarks>A correction based on an old configuration would undo another sentinel's promotion. So it needs recent hellos from a majority of the voters, none of which has a newer configuration or leads a failover. Redis instead waits eight seconds (or failover-timeout). Only an instance that was down or restarted, and so cannot have been promoted since, is corrected without further delay: it must not accept writes.</remarks>
 internal sealed class RoleCorrection(MonitorState monitor, FailoverMachine failover, ConfigurationSwitch configuration)
 {
     private const long RepeatMs = 1_000;
     private readonly Dictionary<HostPort, long> _orderedAt = [];
     private readonly SecondEntries _secondEntries = new(monitor);
 
-    /// <summary>How long an instance that was never lost from sight may differ before it is corrected.</summary>
+    /// <summary>How long an instance that was never down may have the wrong role before it is corrected.</summary>
     private long PatienceMs => Math.Max(1_000, 4 * monitor.HelloPeriodMs);
 
     public void Check()
@@ -50,7 +42,7 @@ internal sealed class RoleCorrection(MonitorState monitor, FailoverMachine failo
         var isAtOnce = replica.CameBack && monitor.CurrentEpoch == monitor.ConfigEpoch;
         if (!isAtOnce && (monitor.Now - since <= PatienceMs || (!isMaster && IsLeadersTurn(replica))))
             return;
-        // The master may have given its role to this very replica, and its word of it be lost: it must have said since then that it is the master.
+        // The master may have handed over to this replica, and its report may have been lost. Wait until the master has confirmed its role since then.
         if (isMaster && !isAtOnce && monitor.Master.RefreshedAt <= since)
         {
             monitor.Master.Link.RequestInfoSoon();
@@ -63,26 +55,20 @@ internal sealed class RoleCorrection(MonitorState monitor, FailoverMachine failo
         monitor.Event(EventLevel.Notice, isMaster ? "+convert-to-slave" : "+fix-slave-config", replica.Details);
     }
 
-    /// <summary>
-    /// Where sentinels find each other the leader is not heard at work, and points one replica after the other at the new master (parallel-syncs): as in Redis it has failover-timeout for
-    /// that.
-    /// </summary>
+    /// <summary>With discovered voters the leader reports no progress while it reconfigures the replicas one by one (parallel-syncs). As in Redis, it has failover-timeout for that.</summary>
     private bool IsLeadersTurn(WatchedReplica replica) =>
         monitor.Voters.AreFound && monitor.Now - replica.RoleReportedSince <= monitor.Settings.FailoverTimeoutMs;
 
-    /// <summary>
-    /// No failover was ever decided, yet the declared master follows another one: the declaration is older than the truth (all sentinels
-    /// lost their memory, or were declared differently). Who the declared master follows is the master.
-    /// </summary>
+    /// <summary>If the configured master follows another node although there has been no failover, the configuration is out of date: all sentinels lost their state, or were configured differently. The node that it follows becomes the master.</summary>
     private void FollowDeclaredMaster()
     {
         var master = monitor.Master;
-        // One that was a master has given its role away since. That takes an election: sentinels that learn of it one after the other would contradict each other.
+        // A node that was seen as master has handed over since. That needs an election, because sentinels that learn of it at different times would contradict each other.
         if (monitor.ConfigEpoch != 0 || master.WasMaster || master.RefersTo is not { } truth || truth == master.Address)
             return;
         if (monitor.Now - master.RoleReportedSince <= PatienceMs)
             return;
-        // Two replicas of each other are nobody's master: that takes a failover, which all follow.
+        // If two nodes replicate from each other, neither is a master. That needs a failover, which all sentinels follow.
         if (monitor.FindReplica(truth) is { ReportedRole: InstanceRole.Replica, RefreshedAt: not null })
             return;
         configuration.SwitchTo(truth);

@@ -1,16 +1,12 @@
 namespace AkkaKv.Sentinel;
 
-/// <summary>
-/// Runs notification-script and client-reconfig-script with Redis's rules: 16 at a time and 256 waiting, the oldest waiting one gives way;
-/// one that ends with code 1 or by a signal is run again after a delay that doubles, ten times in all; one that takes too long is killed.
-/// Decides only; the host has the processes.
-/// </summary>
+/// <summary>Schedules notification-script and client-reconfig-script by Redis's rules: at most 16 running and 256 queued, dropping the oldest waiting one on overflow. A script that exits with code 1 or by a signal is retried with a doubling delay, ten times in all; one that runs too long is killed. The host runs the processes.</summary>
 public sealed class ScriptQueue
 {
-    /// <summary>Processes at the same time.</summary>
+    /// <summary>The maximum number of scripts running at once.</summary>
     public const int RunningMax = 16;
 
-    /// <summary>Scripts that run or wait.</summary>
+    /// <summary>The maximum number of running and waiting scripts.</summary>
     public const int QueueMax = 256;
 
     /// <summary>How often one script is started at most.</summary>
@@ -25,13 +21,13 @@ public sealed class ScriptQueue
     /// <summary>Longest run in milliseconds, and the delay before the first repetition: SENTINEL DEBUG's SCRIPT-MAX-RUNTIME and SCRIPT-RETRY-DELAY.</summary>
     public SentinelTimings Timings { get; set; } = new();
 
-    /// <summary>Those that run or wait, oldest first.</summary>
+    /// <summary>The running and waiting scripts, oldest first.</summary>
     public IReadOnlyList<ScriptJob> Jobs => _jobs;
 
     /// <summary>How many processes run now.</summary>
     public int RunningCount => _jobs.Count(job => job.IsRunning);
 
-    /// <summary>When <see cref="Advance"/> has something to do by time alone; <see cref="long.MaxValue"/> for never.</summary>
+    /// <summary>When <see cref="Advance"/> must be called next; <see cref="long.MaxValue"/> for never.</summary>
     public long NextDeadline => _jobs.Count == 0 ? long.MaxValue : _jobs.Min(DeadlineOf);
 
     /// <summary>A script is to be run as soon as there is room.</summary>
@@ -43,14 +39,14 @@ public sealed class ScriptQueue
         Advance(now, outbox);
     }
 
-    /// <summary>Starts what is due and kills what takes too long.</summary>
+    /// <summary>Starts the scripts that are due, and kills those that have run too long.</summary>
     public void Advance(long now, List<ScriptEffect> outbox)
     {
         foreach (var job in _jobs.Where(job => job.IsRunning && now - job.StartAt > Timings.ScriptMaxRuntimeMs))
         {
             outbox.Add(new ScriptEvent(EventLevel.Warning, "-script-timeout", $"{job.Path} {job.ProcessId}"));
             outbox.Add(new KillScript(job));
-            // Killed once; should the process survive even that, it is tried again after as long.
+            // Restart the timer, so that a process that survives the kill is killed again after the same time.
             job.StartAt = now;
         }
         var running = RunningCount;
@@ -77,7 +73,7 @@ public sealed class ScriptQueue
         outbox.Add(new ScriptEvent(EventLevel.Debug, "+script-child", $"{processId}"));
     }
 
-    /// <summary>A script could not be started. It is not tried again: what cannot be executed now cannot be later.</summary>
+    /// <summary>A script could not be started. It is not retried, because it would fail again.</summary>
     public void Failed(long now, long number, List<ScriptEffect> outbox)
     {
         if (Find(number) is not { } job)

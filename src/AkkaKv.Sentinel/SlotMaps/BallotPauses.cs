@@ -1,13 +1,13 @@
 namespace AkkaKv.Sentinel;
 
-/// <summary>Random pauses between a sentinel's ballots. Each ballot costs every voter an fsync, so slow sentinels that retry quickly would overtake each other for ever.</summary>
-/// <param name="seed">Decides the pauses.</param>
+/// <summary>Random back-off between a sentinel's ballots. Each ballot costs every voter an fsync, so slow sentinels that retry quickly would pre-empt each other for ever.</summary>
+/// <param name="seed">The random seed.</param>
 internal sealed class BallotPauses(ulong seed)
 {
     /// <summary>The longest pause without contention.</summary>
     public const long ShortMaxMs = 100;
 
-    /// <summary>Sentinels that start together collide a few times, however fast they are.</summary>
+    /// <summary>Failed ballots before the back-off starts. Sentinels that start together collide a few times, however fast they are.</summary>
     private const int FreeSetbacks = 3;
     private const int DoublingsMax = 5;
 
@@ -22,13 +22,13 @@ internal sealed class BallotPauses(ulong seed)
             (_lastSetback, _setbacks) = (ballot, Math.Min(_setbacks + 1, FreeSetbacks + DoublingsMax));
     }
 
-    /// <summary>The sentinels have agreed.</summary>
+    /// <summary>Clears the back-off after a ballot has succeeded.</summary>
     public void Reset() => _setbacks = 0;
 
-    /// <summary>What to wait in addition before the next attempt: nothing at first, then up to 3.2 s.</summary>
+    /// <summary>The extra wait before the next ballot: none at first, then up to 3.2 s.</summary>
     public long DrawBackOff() => _setbacks <= FreeSetbacks ? 0 : DrawShort() << (_setbacks - FreeSetbacks);
 
-    /// <summary>From 1 to <see cref="ShortMaxMs"/>.</summary>
+    /// <summary>A random pause from 1 to <see cref="ShortMaxMs"/> ms.</summary>
     public long DrawShort()
     {
         _random += 0x9E3779B97F4A7C15;

@@ -2,36 +2,33 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Sentinel;
 
-/// <summary>What a data node says about the past of its cluster.</summary>
+/// <summary>A data node's evidence about whether its cluster has existed before.</summary>
 /// <param name="ShardName">Its shard; empty where it has none.</param>
 /// <param name="ShardSize">How many nodes that shard is configured to have.</param>
 /// <param name="HasQuorum">Whether the shard needs a majority of them to serve.</param>
 /// <param name="MapVersion">The version of the newest slot map that it has seen; 0: none.</param>
 public sealed record DataWitness(string ShardName, int ShardSize, bool HasQuorum, long MapVersion)
 {
-    /// <summary>So many nodes include one of every majority of the shard.</summary>
+    /// <summary>The smallest number of nodes that overlaps every majority of the shard.</summary>
     internal int Half => (ShardSize + 1) / 2;
 }
 
-/// <summary>
-/// The data nodes that a sentinel hears, as evidence of the cluster's past. Sentinels without state cannot tell a new cluster from one whose sentinels lost their
-/// disks; the data nodes can.
-/// </summary>
+/// <summary>The data nodes' evidence about the cluster's history. Sentinels without state cannot distinguish a new cluster from one whose sentinels lost their disks; the data nodes can.</summary>
 /// <remarks>Time is monotonic milliseconds.</remarks>
 public sealed class DataWitnesses
 {
-    /// <summary>Nodes speak every second.</summary>
+    /// <summary>A node is forgotten after this much silence. Nodes announce themselves every second.</summary>
     private const long SilenceMaxMs = 5_000;
 
     private const long ExpireEveryMs = 500;
 
-    /// <summary>How long the other declared shards get to speak before the first one founds the cluster without them.</summary>
+    /// <summary>How long to wait for the other configured shards before the cluster is bootstrapped without hearing from them.</summary>
     private const long OtherShardsMs = 5_000;
 
     private readonly Dictionary<ShardNode, (DataWitness Witness, long FirstAt, long LastAt)> _nodes = [];
     private long _expireAt = long.MinValue;
 
-    /// <summary>The newest slot map that a data node has handed in; null: none has.</summary>
+    /// <summary>The newest slot map that a data node has sent; null: none.</summary>
     public SlotMap? Newest { get; private set; }
 
     /// <summary>A data node has announced itself.</summary>
@@ -41,14 +38,14 @@ public sealed class DataWitnesses
         _nodes[node] = (witness, _nodes.TryGetValue(node, out var known) ? known.FirstAt : now, now);
     }
 
-    /// <summary>A data node hands in its slot map. Nodes are told only maps that were agreed on.</summary>
+    /// <summary>Records a data node's slot map. Nodes only ever receive maps that were agreed on.</summary>
     public void Hear(SlotMap map)
     {
         if (map.Version > (Newest?.Version ?? 0))
             Newest = map;
     }
 
-    /// <summary>Forgets the nodes that have fallen silent. The questions below are answered as of the last call.</summary>
+    /// <summary>Forgets the nodes that have fallen silent. The other members of this class reflect the last call.</summary>
     public void Expire(long now)
     {
         if (now < _expireAt)
@@ -64,10 +61,10 @@ public sealed class DataWitnesses
     /// <summary>Whether some data node has seen a slot map.</summary>
     public bool HasPast => Newest is not null || _nodes.Values.Any(node => node.Witness.MapVersion > 0);
 
-    /// <summary>Whether enough nodes of some shard are there for it to serve.</summary>
+    /// <summary>Whether some shard has enough live nodes to serve.</summary>
     public bool HasWorkingShard => _nodes.Values.Select(node => node.Witness.ShardName).Distinct().Any(CanServe);
 
-    /// <summary>What the sentinels wait for before they make the first map of these shards; null: nothing.</summary>
+    /// <summary>Why the first slot map for these shards cannot be created yet; null if it can.</summary>
     public string? ObstacleToFounding(IReadOnlyList<string> shards, long now)
     {
         if (HasPast)
@@ -77,10 +74,7 @@ public sealed class DataWitnesses
         return missing.Count == 0 || hasWaited ? null : $"too few data nodes of {string.Join(", ", missing)} have said whether the cluster is new";
     }
 
-    /// <summary>
-    /// What the sentinels wait for before they take a map for the newest one; null: nothing. Slots leave a shard only with its help, so if a newer map gave slots
-    /// to another shard, a shard that has slots in this map has seen it.
-    /// </summary>
+    /// <summary>Why this map cannot be accepted as the newest yet; null if it can. Slots leave a shard only with its cooperation, so any newer map that moved slots is known to a shard that has slots in this map.</summary>
     public string? ObstacleToRestoring(SlotMap map)
     {
         if (_nodes.Values.Any(node => node.Witness.MapVersion > map.Version))

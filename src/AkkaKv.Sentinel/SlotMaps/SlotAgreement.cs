@@ -2,29 +2,17 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Sentinel;
 
-/// <summary>
-/// One sentinel's part in agreeing on the slot map. A map is the cluster's when a majority of the voters has accepted it, and each replaces exactly the one of the version before: so there
-/// is one map for each version, whoever proposes what, and whatever is lost, late or restarted.
-/// </summary>
-/// <remarks>
-/// <para>The protocol is Paxos for one value that changes (Denis Rystsov, "CASPaxos", 2018): whoever wants something opens a ballot, learns from a majority which map was accepted last, and
-/// has the majority accept the next one, or, if there is nothing to change, the same one again, which is how a sentinel that has started learns the map. There is no leader and no log. Whoever accepts a map promises itself
-/// to the proposer's next ballot as well: so the second of two changes by the same sentinel takes one round.</para>
-/// <para>A sentinel that has never accepted a map is a newcomer: perhaps its disk was lost, and with it what it had promised. Its word counts only when all voters have given theirs, as they
-/// do when a cluster starts for the first time.</para>
-/// <para>If the newcomers are a majority, all that had accepted the newest map may be among them. Then the map comes from the data nodes (<see cref="Witnesses"/>), and nothing is agreed
-/// until enough of those have spoken.</para>
-/// <para>Time is monotonic milliseconds.</para>
-/// </remarks>
+/// <summary>One sentinel's part in the consensus on the slot map. A map is chosen when a majority of the voters has accepted it, and each map replaces exactly the previous version. So there is one map per version, despite concurrent proposals, lost or late messages, and restarts.</summary>
+/// <remarks><para>The protocol is Paxos for one changing value (Denis Rystsov, "CASPaxos", 2018). A proposer opens a ballot, learns the last accepted map from a majority, and has the majority accept the next map. With nothing to change it proposes the same map again, which is how a restarted sentinel learns it. There is no leader and no log. A voter that accepts a map also promises the proposer's next ballot, so consecutive changes by one sentinel take one round.</para> <para>A sentinel that has never accepted a map is a newcomer: it may have lost its disk, and with it its promises. Its answer counts only when all voters have answered, as they do at a cluster's first start.</para> <para>If the newcomers are a majority, they may include all voters that had accepted the newest map. The map then comes from the data nodes (<see cref="Witnesses"/>), and nothing is chosen until enough of them have reported.</para> <para>Time is monotonic milliseconds.</para></remarks>
 public sealed class SlotAgreement
 {
-    /// <summary>A ballot that has not won after so long has met a larger one, or too few sentinels.</summary>
+    /// <summary>The ballot timeout. A ballot that takes longer has met a higher ballot, or too few sentinels.</summary>
     private const long BallotMaxMs = 500;
 
-    /// <summary>After so long every ballot is over that a sentinel may have taken part in before it was started.</summary>
+    /// <summary>After this time, every ballot that a sentinel may have joined before its restart has ended.</summary>
     private const long ForgottenMs = 2 * (BallotMaxMs + BallotPauses.ShortMaxMs);
 
-    /// <summary>How often the others are told the map, in case they have missed it.</summary>
+    /// <summary>The interval at which the chosen map is sent again, for sentinels that missed it.</summary>
     private const long RepeatMs = 5_000;
 
     private readonly string _myId;
@@ -37,7 +25,7 @@ public sealed class SlotAgreement
     private readonly HashSet<string> _accepted = new(StringComparer.Ordinal);
     private readonly HashSet<string> _promisedNext = new(StringComparer.Ordinal);
 
-    /// <summary>A majority has promised itself to this ballot, and has accepted the map of this version last.</summary>
+    /// <summary>A ballot that a majority has already promised, and the map version that this majority accepted last.</summary>
     private (Ballot Ballot, long Version)? _ready;
     private SlotMemory _memory;
     private List<SlotEffect> _outbox = [];
@@ -54,13 +42,13 @@ public sealed class SlotAgreement
     private long _tryAt;
     private long _repeatAt = long.MaxValue;
 
-    /// <summary>Begins; the first <see cref="Step"/> opens the first ballot soon.</summary>
-    /// <param name="myId">This sentinel.</param>
-    /// <param name="voters">Who takes part.</param>
-    /// <param name="memory">What was written down.</param>
-    /// <param name="shards">The declared shards, of which the very first map is made; empty: there will be none until somebody proposes one.</param>
+    /// <summary>Creates the agreement; the first <see cref="Step"/> opens the first ballot soon.</summary>
+    /// <param name="myId">This sentinel's id.</param>
+    /// <param name="voters">The configured voters.</param>
+    /// <param name="memory">The persisted state.</param>
+    /// <param name="shards">The configured shards, from which the first map is made; empty: there is no map until one is proposed.</param>
     /// <param name="now">The time.</param>
-    /// <param name="seed">Decides the pauses.</param>
+    /// <param name="seed">The random seed for the pauses.</param>
     public SlotAgreement(string myId, DeclaredVoters voters, SlotMemory memory, IReadOnlyList<string> shards, long now, ulong seed)
     {
         _myId = myId;
@@ -73,16 +61,16 @@ public sealed class SlotAgreement
         _tryAt = voters.Includes(myId) ? now + _pauses.DrawShort() : long.MaxValue;
     }
 
-    /// <summary>The cluster's map, as far as this sentinel has heard; null: it has not yet.</summary>
+    /// <summary>The newest chosen map that this sentinel knows; null: none yet.</summary>
     public SlotMap? Chosen { get; private set; }
 
     /// <summary>The version of the map that this sentinel has accepted last: a newer one than <see cref="Chosen"/> may be the cluster's already.</summary>
     public long AcceptedVersion => _memory.Accepted?.Version ?? 0;
 
-    /// <summary>All voters have said that there has never been a map: shards that nobody declares may be the first ones.</summary>
+    /// <summary>All voters have reported that there has never been a map, so the cluster may be bootstrapped with automatically assigned shards.</summary>
     public bool HasNone => _hasNone && Witnesses?.HasPast != true;
 
-    /// <summary>What the data nodes remember; <see cref="WitnessesChanged"/> is to be called when they have spoken. Null: there are none to ask.</summary>
+    /// <summary>The data nodes' evidence; call <see cref="WitnessesChanged"/> after it changes. Null: there are no data nodes to ask.</summary>
     public DataWitnesses? Witnesses { get; init; }
 
     /// <summary>Why this voter has no map, in words for an operator; null: it has one, or there is none.</summary>
@@ -101,7 +89,7 @@ public sealed class SlotAgreement
     /// <summary>When <see cref="Step"/> has to be called again at the latest.</summary>
     public long NextDeadline => Math.Min(_tryAt, _repeatAt);
 
-    /// <summary>Proposes the map that replaces the one of the version before. Whether it became the cluster's is seen by <see cref="Chosen"/> when <see cref="IsProposing"/> has ended.</summary>
+    /// <summary>Proposes the next version of the map. Once <see cref="IsProposing"/> is false, <see cref="Chosen"/> shows whether it was chosen.</summary>
     public void Propose(SlotMap next)
     {
         if (!MayPropose)
@@ -110,7 +98,7 @@ public sealed class SlotAgreement
         _tryAt = _now;
     }
 
-    /// <summary>Data nodes have spoken: opens a ballot soon if that can achieve something now.</summary>
+    /// <summary>Data nodes have reported. Opens a ballot soon if it can now make progress.</summary>
     public void WitnessesChanged(long now)
     {
         _now = Math.Max(now, _now);
@@ -123,18 +111,18 @@ public sealed class SlotAgreement
         }
         else if (IsBehindDataNodes && RestoredOver(_memory.Accepted) is not null)
         {
-            // Usually the news is only late, and ends this before it begins.
+            // Usually the notice of the chosen map is only late, and cancels this ballot before it opens.
             _tryAt = Math.Min(_tryAt, _now + (2 * BallotMaxMs) + _pauses.DrawShort());
         }
     }
 
-    /// <summary>Takes in a message, or lets time pass, and appends what is to be done.</summary>
+    /// <summary>Handles a message, or a timer if it is null, and appends the effects.</summary>
     public void Step(long now, SlotMessage? message, List<SlotEffect> outbox)
     {
         _now = Math.Max(now, _now);
         _outbox = outbox;
 
-        // Before the message: an answer that comes after the end of its ballot is no answer any more.
+        // Expire the ballot first, so that a late answer is ignored.
         if (_now >= _ballotEndsAt)
             (_ballot, _proposed) = (Ballot.None, null);
         if (_now >= _tryAt)
@@ -187,7 +175,7 @@ public sealed class SlotAgreement
     {
         if (proposed.Ballot < _memory.Promised)
         {
-            // It may come twice.
+            // The proposal may be a duplicate.
             Answer(proposed.SenderId, proposed.Ballot == _memory.AcceptedIn
                 ? new SlotMapAccepted(_myId, proposed.Ballot) { PromisesNext = _memory.Promised == proposed.Ballot.Following() }
                 : new SlotBallotRefused(_myId, proposed.Ballot, _memory.Promised));
@@ -196,7 +184,7 @@ public sealed class SlotAgreement
 
         Remember(new SlotMemory(proposed.Ballot.Following(), proposed.Ballot, proposed.Map));
 
-        // Should the other one not bring it to its end, somebody has to: leases name this version from now on.
+        // If the proposer does not finish, this sentinel must: its lease grants name this version from now on.
         if (proposed.Map.Version > (Chosen?.Version ?? 0))
             _tryAt = Math.Min(_tryAt, _now + (2 * BallotMaxMs) + _pauses.DrawShort());
         Answer(proposed.SenderId, new SlotMapAccepted(_myId, proposed.Ballot) { PromisesNext = true });
@@ -218,7 +206,7 @@ public sealed class SlotAgreement
         Join(opened);
     }
 
-    /// <summary>The next map, without asking first which one was accepted last: a majority has accepted the last one of this sentinel, and has promised itself to its next ballot.</summary>
+    /// <summary>Proposes the next map without a prepare round, if a majority has accepted this sentinel's last map and promised its next ballot.</summary>
     private bool TryGoOn()
     {
         var (ready, wanted) = (_ready, _wanted);
@@ -269,7 +257,7 @@ public sealed class SlotAgreement
         if (_missingWitnesses is not null)
             return;
 
-        // What was accepted last may have been accepted by too few: it is brought to its end before anything else.
+        // The last accepted map may have reached only a minority. It is proposed again unless the wanted map directly follows it.
         var next = _wanted ?? _first;
         _proposed = next?.Version == (newest?.Version ?? 0) + 1 ? next : newest;
         if (_proposed is null)
@@ -293,7 +281,7 @@ public sealed class SlotAgreement
     {
         Witnesses?.Expire(_now);
 
-        // A first map that only some have accepted is still being founded.
+        // A first map that only some voters have accepted is still part of the bootstrap.
         return newest is null || (newest.Version == 1 && Witnesses?.HasPast == false)
             ? Witnesses?.ObstacleToFounding(_first?.Shards ?? [], _now)
             : Witnesses?.ObstacleToRestoring(newest);
@@ -333,11 +321,11 @@ public sealed class SlotAgreement
             _pauses.NoteSetback(answered);
     }
 
-    /// <summary>A majority of those who cannot have forgotten anything, or everybody.</summary>
+    /// <summary>Whether these are all voters, or a majority of voters that cannot have lost their state.</summary>
     private bool IsEnough(HashSet<string> sentinels) =>
         sentinels.Count == _voters.Count || sentinels.Count(id => !_newcomers.Contains(id)) >= _voters.Majority;
 
-    /// <summary>The ballot is over. There is another one if something is left to be done.</summary>
+    /// <summary>Ends the ballot, and schedules another if a proposal is still pending.</summary>
     private void End()
     {
         _ballot = Ballot.None;
@@ -348,11 +336,11 @@ public sealed class SlotAgreement
 
     private void Learn(Ballot ballot, SlotMap map)
     {
-        // What replaces a map that is replaced already comes too late.
+        // Drop a proposal whose version has already been chosen.
         if (_wanted?.Version <= map.Version)
             _wanted = null;
 
-        // Also when it is repeated: a newcomer that first heard it too soon after its start would stay one.
+        // Also for a repeated map: a newcomer that first received it too soon after its start would otherwise stay a newcomer.
         if (!(ballot < _chosenIn) && (_memory.Accepted is not null || _now - _startedAt >= ForgottenMs) && ballot > _memory.AcceptedIn && _voters.Includes(_myId))
             Remember(new SlotMemory(ballot > _memory.Promised ? ballot : _memory.Promised, ballot, map));
         if (ballot > _chosenIn)
@@ -384,7 +372,7 @@ public sealed class SlotAgreement
         _outbox.Add(new RememberSlots(memory));
     }
 
-    /// <summary>To itself a sentinel speaks at once: what it has promised counts for nobody else before it is written down, because nothing leaves before that.</summary>
+    /// <summary>A sentinel handles its own answer at once. That is safe, because no message is sent before the promise is persisted.</summary>
     private void Answer(string sentinelId, SlotMessage answer)
     {
         if (sentinelId == _myId)

@@ -8,10 +8,10 @@ namespace AkkaKv.Sentinel;
 /// processes start or are upgraded, and none as long as a voter runs a version without ids. Time is monotonic milliseconds.
 /// </remarks>
 /// <param name="myId">This sentinel.</param>
-/// <param name="voters">The ids of the declared voters, without Redis Sentinels; empty: none are declared, and the sentinels that are heard stand for them.</param>
+/// <param name="voters">The ids of the configured voters, without Redis Sentinels; empty: none are configured, and the sentinels that have announced themselves count instead.</param>
 public sealed class ClusterIdChoice(string myId, IReadOnlyList<string> voters)
 {
-    /// <summary>Processes speak every second: in this time all that are there have spoken.</summary>
+    /// <summary>Processes announce themselves every second, so all live ones have done so within this time.</summary>
     private const long SettleMs = 2_000;
 
     private const long SilenceMaxMs = 3_000;
@@ -35,12 +35,12 @@ public sealed class ClusterIdChoice(string myId, IReadOnlyList<string> voters)
         _recordedSince ??= now;
     }
 
-    /// <summary>The id that most data nodes have; null: none yet. A single node may have another cluster's disk, so the others get time to speak.</summary>
+    /// <summary>The id that most data nodes have; null: none yet. A single node may have another cluster's disk, so the others get time to report.</summary>
     public string? Recall(long now) => now - _recordedSince >= SettleMs
         ? _recorded.Values.CountBy(id => id).OrderByDescending(id => id.Value).ThenBy(id => id.Key, StringComparer.Ordinal).First().Key
         : null;
 
-    /// <summary>Whether this sentinel is to create the id now. To be asked every second.</summary>
+    /// <summary>Whether this sentinel should create the id now. Call every second.</summary>
     public bool MayCreate(long now)
     {
         _witnesses.Expire(now);

@@ -2,21 +2,18 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Sentinel;
 
-/// <summary>A sentinel that was met: its id and where clients reach it.</summary>
+/// <summary>A known sentinel: its id and its client address.</summary>
 public sealed record KnownSentinel(string Id, HostPort Address);
 
-/// <summary>
-/// What must outlive a sentinel's process for one master: the epochs and the vote, which must never be taken back, and what was learned
-/// and would take time to learn again. Declared configuration is not in here, except what was changed at run time.
-/// </summary>
+/// <summary>A sentinel's persistent state for one master: the epochs and the vote, which must never go back, and the discovered nodes, which would take time to rediscover. Settings are included only if they were changed at run time.</summary>
 /// <param name="Name">The master's name.</param>
 /// <param name="Address">Where the master is since <paramref name="ConfigEpoch"/>.</param>
 /// <param name="ConfigEpoch">The epoch of that configuration; 0 for the declared one.</param>
 /// <param name="CurrentEpoch">The newest epoch seen.</param>
-/// <param name="Leader">Whom this sentinel voted for; empty for nobody yet.</param>
+/// <param name="Leader">The candidate that this sentinel voted for; empty for none.</param>
 /// <param name="LeaderEpoch">The epoch of that vote.</param>
-/// <param name="Replicas">Known replicas, in the order they were met.</param>
-/// <param name="Sentinels">Known other sentinels, in the order they were met.</param>
+/// <param name="Replicas">Known replicas, in order of discovery.</param>
+/// <param name="Sentinels">Known other sentinels, in order of discovery.</param>
 /// <param name="RunTimeSettings">The settings when SENTINEL MONITOR or SENTINEL SET made them; null when they are as declared.</param>
 public sealed record MasterState(
     string Name,
@@ -29,18 +26,15 @@ public sealed record MasterState(
     IReadOnlyList<KnownSentinel> Sentinels,
     MasterSettings? RunTimeSettings)
 {
-    /// <summary>
-    /// Written by a sentinel that began without a memory and has not made sure yet in which epochs it may have voted before: a restart
-    /// does not make it any wiser.
-    /// </summary>
+    /// <summary>The sentinel started without state and does not know yet in which epochs it may have voted. Persisted, so that a restart does not clear it.</summary>
     public bool MayHaveForgotten { get; init; }
 
-    /// <summary>Another sentinel named the same master, or a failover decided it: it is no mistake of the declaration.</summary>
+    /// <summary>Another sentinel named the same master, or a failover chose it, so it is not a configuration mistake.</summary>
     public bool IsConfirmed { get; init; }
 
     /// <summary>Which master had the last epoch of a quorum; see <see cref="MasterEpoch"/>.</summary>
     public MasterEpoch MasterEpoch { get; init; } = MasterEpoch.None;
 
-    /// <summary>When this was written another node than the master had a lease that was not over.</summary>
+    /// <summary>When this state was written, a node other than the master had an unexpired lease.</summary>
     public bool HasPromisedElsewhere { get; init; }
 }

@@ -3,16 +3,16 @@ namespace AkkaKv.Sentinel;
 /// <summary>Everything a sentinel keeps on disk: its id and one entry per watched master.</summary>
 /// <param name="MyId">The sentinel's id, 40 hexadecimal digits.</param>
 /// <param name="Masters">The masters by name.</param>
-/// <param name="Removed">Declared masters that SENTINEL REMOVE took away; they stay away.</param>
+/// <param name="Removed">Configured masters that SENTINEL REMOVE has removed. They stay removed after a restart.</param>
 public sealed record SentinelState(string MyId, IReadOnlyList<MasterState> Masters, IReadOnlyList<string> Removed)
 {
-    /// <summary>What SENTINEL CONFIG SET changed last; null when everything is as declared.</summary>
+    /// <summary>The options after the last SENTINEL CONFIG SET; null if they are as configured.</summary>
     public SentinelOptions? Options { get; init; }
 
-    /// <summary>Stands for the peer password that was configured when <see cref="Options"/> were written; null: unknown.</summary>
+    /// <summary>A fingerprint of the peer password that was configured when <see cref="Options"/> were written; null: unknown.</summary>
     public string? PeerPasswordMark { get; init; }
 
-    /// <summary>Its part in the agreement on the slot map; null where there are no shards.</summary>
+    /// <summary>The sentinel's state in the consensus on the slot map; null without shards.</summary>
     public SlotMemory? Slots { get; init; }
 
     /// <summary>Whether the cluster was created for a restore that has not ended. Start scripts need it, because a cluster that was emptied looks like a new one.</summary>
@@ -21,14 +21,14 @@ public sealed record SentinelState(string MyId, IReadOnlyList<MasterState> Maste
     /// <summary>The state of a sentinel that starts for the first time.</summary>
     public static SentinelState New(string myId) => new(myId, [], []);
 
-    /// <summary>The same with this master's entry replaced or added.</summary>
+    /// <summary>A copy with this master's entry replaced or added.</summary>
     public SentinelState With(MasterState master)
     {
         var masters = Masters.Where(known => known.Name != master.Name).Append(master).OrderBy(known => known.Name, StringComparer.Ordinal);
         return this with { Masters = [.. masters], Removed = [.. Removed.Where(name => name != master.Name)] };
     }
 
-    /// <summary>The same without this master.</summary>
+    /// <summary>A copy without this master.</summary>
     public SentinelState Without(string masterName) => this with
     {
         Masters = [.. Masters.Where(known => known.Name != masterName)],

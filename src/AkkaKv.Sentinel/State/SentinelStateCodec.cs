@@ -173,11 +173,11 @@ public static class SentinelStateCodec
         MasterRebootDownAfterMs = settings.GetProperty("master-reboot-down-after-period").GetInt64(),
         TrustHardEvidence = settings.GetProperty("trust-hard-evidence").GetBoolean(),
         CommandNames = ReadCommandNames(settings),
-        // Files of versions that knew no such limit have none.
+        // Files from earlier versions lack this limit.
         StuckAfterMs = settings.TryGetProperty("stuck-after", out var stuckAfter) ? stuckAfter.GetInt64() : MasterSettings.StuckAfterDefaultMs,
     };
 
-    /// <summary>Files of versions that knew no renamed commands have none.</summary>
+    /// <summary>Files from earlier versions lack renamed commands.</summary>
     private static CommandNames ReadCommandNames(JsonElement settings)
     {
         var names = CommandNames.Usual;
@@ -197,7 +197,7 @@ public static class SentinelStateCodec
         json.WriteEndObject();
     }
 
-    /// <summary>deny-scripts-reconfig is not among them: the host adds what is declared.</summary>
+    /// <summary>deny-scripts-reconfig is not stored; the host adds the configured value.</summary>
     private static SentinelOptions ReadOptions(JsonElement options)
     {
         var read = new SentinelOptions();

@@ -6,7 +6,7 @@ namespace AkkaKv.Sentinel;
 /// <summary>The form of a <see cref="SlotMemory"/> in the sentinel's file.</summary>
 internal static class SlotMemoryCodec
 {
-    /// <summary>The member that has it.</summary>
+    /// <summary>The name of the JSON property.</summary>
     public const string Name = "slots";
 
     public static void Write(Utf8JsonWriter json, SlotMemory memory)
@@ -40,14 +40,14 @@ internal static class SlotMemoryCodec
             WriteMoves(json, map.Moves);
     }
 
-    /// <exception cref="FormatException">That is no map.</exception>
+    /// <exception cref="FormatException">The JSON is not a valid slot map.</exception>
     public static SlotMemory Read(JsonElement slots)
     {
         var promised = ReadBallot(slots.GetProperty("promised"));
         return slots.TryGetProperty("version", out _) ? new SlotMemory(promised, ReadBallot(slots.GetProperty("accepted-in")), ReadMap(slots)) : new SlotMemory(promised, Ballot.None, null);
     }
 
-    /// <exception cref="FormatException">That is no map.</exception>
+    /// <exception cref="FormatException">The JSON is not a valid slot map.</exception>
     public static SlotMap ReadMap(JsonElement slots)
     {
         var shards = slots.GetProperty("shards").EnumerateArray()
