@@ -36,22 +36,22 @@ public sealed record MasterSettings
     /// <summary>Password for AUTH on the instances; null when they need none.</summary>
     public string? AuthPassword { get; init; }
 
-    /// <summary>Password for instances that refuse <see cref="AuthPassword"/>; empty for none. It is never written down.</summary>
+    /// <summary>Password for instances that refuse <see cref="AuthPassword"/>; empty for none. It is never persisted.</summary>
     public string FallbackPassword { get; init; } = "";
 
-    /// <summary>Whether <see cref="AuthPassword"/> comes from a file, and so is not written down.</summary>
+    /// <summary>Whether <see cref="AuthPassword"/> comes from a file, and so is not persisted.</summary>
     public bool IsPasswordFromFile { get; init; }
 
-    /// <summary>Stands for the password that was configured when these settings were made; null: unknown. See <see cref="ConfiguredLogin"/>.</summary>
+    /// <summary>A fingerprint of the password that was configured when these settings were made; null: unknown. See <see cref="ConfiguredLogin"/>.</summary>
     public string? ConfiguredPasswordMark { get; init; }
 
     /// <summary>The login at the instances.</summary>
     public Credentials Credentials => new(AuthUser ?? "", new SecretPair(AuthPassword ?? "", FallbackPassword));
 
-    /// <summary>Script told of warning events; null for none.</summary>
+    /// <summary>The script to run for warning events; null for none.</summary>
     public string? NotificationScript { get; init; }
 
-    /// <summary>Script told of a switched master; null for none.</summary>
+    /// <summary>The script to run when the master has changed; null for none.</summary>
     public string? ClientReconfigScript { get; init; }
 
     /// <summary>
@@ -60,18 +60,12 @@ public sealed record MasterSettings
     /// </summary>
     public long MasterRebootDownAfterMs { get; init; }
 
-    /// <summary>
-    /// How long, in milliseconds, a node may be at work on one thing and answer nobody, while it says so from another thread; after that it is stuck, and its silence counts. Redis servers
-    /// say nothing of the kind.
-    /// </summary>
+    /// <summary>How long, in milliseconds, a node may send busy notices for one operation instead of answering PING. After that it counts as stuck, and its silence counts. Redis servers send no such notices.</summary>
     public long StuckAfterMs { get; init; } = StuckAfterDefaultMs;
 
-    /// <summary>What the instances call their commands.</summary>
+    /// <summary>The names of renamed commands at the instances.</summary>
     public CommandNames CommandNames { get; init; } = CommandNames.Usual;
 
-    /// <summary>
-    /// Whether a link that broke and whose reconnection is refused proves the instance down at once, before <see cref="DownAfterMs"/>
-    /// passed: the process is gone, waiting would only cost writes.
-    /// </summary>
+    /// <summary>Whether a broken link with a refused reconnection marks the instance down at once, without waiting for <see cref="DownAfterMs"/>. The process is gone, so waiting would only prolong the outage.</summary>
     public bool TrustHardEvidence { get; init; } = true;
 }

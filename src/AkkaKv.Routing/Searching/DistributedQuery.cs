@@ -12,7 +12,7 @@ namespace AkkaKv.Routing.Searching;
 /// BEGIN at all ──► SCORE at all ──► MERGE at one ──► the reply
 ///      └─────── without scores ───────┘
 /// </code>
-/// Each master says which slots it has searched, so the router's own slot map may be out of date. If they do not add up, the query begins again.
+/// Each master reports the slots that it has searched, so a stale slot map at the router does no harm. Unless they cover each slot once, the query restarts.
 /// </remarks>
 internal sealed class DistributedQuery(RoutedClient client, Request request) : Rounds(client, request)
 {

@@ -1,7 +1,7 @@
 namespace AkkaKv.Sentinel;
 
 /// <summary>
-/// The states of a failover, in the order they are walked; every one but the last two can also end in None by an abort.
+/// The states of a failover, in order; every one but the last two can also end in None by an abort.
 /// <code>
 /// None → WaitStart → SelectReplica → SendReplicaOfNoOne → WaitPromotion → ReconfigureReplicas → UpdateConfiguration → None
 ///        (votes)     (offsets)       (order it)           (seen master)   (parallel-syncs)      (+switch-master)
