@@ -228,8 +228,8 @@ public sealed class MasterMonitor
                 if (!Failover.IsRunning && _leases.IsHolder(handover) && MayVote && (handover.LacksData || ReplicaSelection.IsAnyEligible(State)))
                 {
                     State.Outbox.Add(new WriteLog(EventLevel.Warning, handover.LacksData
-                        ? $"The master '{Name}' gives its role away: it has less than another data node, or cannot write quorum.json"
-                        : $"The master '{Name}' is about to end and gives its role away"));
+                        ? $"The master '{Name}' steps down: it has less data than another data node, or cannot write quorum.json"
+                        : $"The master '{Name}' is shutting down and hands over to a replica"));
                     Failover.Start(manual: true, coordinated: !handover.LacksData, askedByMaster: true);
                 }
                 break;
@@ -261,7 +261,7 @@ public sealed class MasterMonitor
                 foreach (var line in LossPlan.Describe(State))
                     State.Outbox.Add(new WriteLog(EventLevel.Warning, $"ACCEPT-DATA-LOSS {Name}: {line}"));
                 State.MasterEpoch = LossPlan.Accept(State);
-                State.Outbox.Add(new WriteLog(EventLevel.Warning, $"A user accepts that '{Name}' loses acknowledged writes: the next master need not have them all"));
+                State.Outbox.Add(new WriteLog(EventLevel.Warning, $"A user accepts that '{Name}' may lose acknowledged writes: the next master need not have them all"));
                 State.Persist();
                 break;
             case SettingsChanged changed:

@@ -247,7 +247,7 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
             },
             SettingsManifest => new SettingsTold(ReadRequests(reader)),
             MapAskedManifest => new SlotMapAsked(),
-            MapRecalledManifest => new SlotMapRecalled(SlotMapLayout.Read(reader) ?? throw new InvalidDataException("A data node has handed in no slot map.")),
+            MapRecalledManifest => new SlotMapRecalled(SlotMapLayout.Read(reader) ?? throw new InvalidDataException("A data node's slot map response has no map.")),
             ShardsManifest => ReadShardsTold(reader),
             PublishedManifest => new MessagePublished(ReadBytes(reader), ReadBytes(reader), reader.ReadString(), reader.ReadBoolean()),
             StatusManifest => new DataNodeStatus(
@@ -430,7 +430,7 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
         var length = reader.ReadInt32();
         return length <= reader.BaseStream.Length - reader.BaseStream.Position && length >= 0
             ? reader.ReadBytes(length)
-            : throw new InvalidDataException($"A part of a message is said to have {length} bytes, which are not there.");
+            : throw new InvalidDataException($"A message field declares {length} bytes, which the message does not contain.");
     }
 
     private static ImmutableArray<string> ReadRoles(BinaryReader reader)

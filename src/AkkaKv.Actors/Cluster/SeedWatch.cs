@@ -103,7 +103,7 @@ internal sealed class SeedWatch : HandlerActor, IWithTimers
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             if (!_isNotingFailing)
-                _log.Warning("The members of the cluster cannot be noted: {0}. This is tried again until the disk works.", e.Message);
+                _log.Warning("Cannot save the list of cluster members: {0}. Retrying until the disk works.", e.Message);
             _isNotingFailing = true;
         }
     }
@@ -148,7 +148,7 @@ internal sealed class SeedWatch : HandlerActor, IWithTimers
         }
         else if (RejoinPolicy.GivesWay(answers, own, other))
         {
-            Rejoin(node, $"Node {node} is in another cluster, of {other.MemberCount}, and this node in one of {own.MemberCount}: it gives that up and joins the other");
+            Rejoin(node, $"Node {node} is in another cluster (size {other.MemberCount}): this node leaves its own (size {own.MemberCount}) and joins the other");
         }
         else if (answers == AnswersToTell)
         {
@@ -164,7 +164,7 @@ internal sealed class SeedWatch : HandlerActor, IWithTimers
             return;
         }
 
-        _log.Info("Node {0} went on without most of the sentinels: it is removed from the membership, and joins again", node);
+        _log.Info("Node {0} has split off with a minority of the sentinels: it is removed from the membership, and joins again", node);
         _answers.Remove(node);
         _cluster.Down(node);
     }

@@ -238,7 +238,7 @@ public sealed class NodeActor : HandlerActor, IWithTimers
     }
 
     private void WarnOfDrops(HostPort node, long count) => _log.Warning(
-        "Node {0} takes published messages more slowly than they come: {1} were dropped, and its subscribers miss them. Publish less, or use SPUBLISH", _links.AddressOf(node), count);
+        "Node {0} cannot keep up with the published messages: {1} were dropped, and its subscribers miss them. Publish less, or use SPUBLISH", _links.AddressOf(node), count);
 
     private void OnStatus(DataNodeStatus status)
     {

@@ -74,7 +74,7 @@ internal sealed class HyperionGuard : ITypeFilter
             throw Refusal("it is nested too deeply");
         var shape = TakeType(ref rest, seen) ?? throw Refusal("it has a type that is not listed");
         if (declared is not null && shape.Type != declared)
-            throw Refusal($"it has a {shape.Type} in the place of a {declared}");
+            throw Refusal($"it has a {shape.Type} instead of a {declared}");
         if (shape.Type.GetElementType() is { } element)
         {
             for (var left = TakeLength(ref rest); left > 0; left--)

@@ -119,7 +119,7 @@ public sealed class NodeTransport : Transport
         NodeRefusedException or InvalidDataException => e.Message,
         AuthenticationException => $"it is no process of this cluster: {e.Message}",
         OperationCanceledException => $"no answer within {_handshakeTimeout.TotalSeconds:0.###} s",
-        EndOfStreamException or ObjectDisposedException => "the other side closed the connection before it had said who it is",
+        EndOfStreamException or ObjectDisposedException => "the other side closed the connection during the handshake",
         _ => e.GetBaseException().Message,
     };
 

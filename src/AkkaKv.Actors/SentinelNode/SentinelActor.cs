@@ -98,7 +98,7 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
         }
         catch (Exception problem) when (problem is FormatException or IOException or UnauthorizedAccessException)
         {
-            throw new NodeStartException($"akkakv.data-dir: the sentinel's state cannot be kept: {problem.Message}", problem);
+            throw new NodeStartException($"akkakv.data-dir: the sentinel's state cannot be read or written: {problem.Message}", problem);
         }
         return Akka.Actor.Props.Create(() => new SentinelActor(settings, tls, traffic, shutdown)).WithDispatcher(ActorSystemConfiguration.SentinelDispatcher);
     }

@@ -137,6 +137,6 @@ public sealed class SentinelMessageSerializer(ExtendedActorSystem system) : Seri
     private static FailoverPhase ReadPhase(BinaryReader reader)
     {
         var phase = (FailoverPhase)reader.ReadByte();
-        return Enum.IsDefined(phase) ? phase : throw new InvalidDataException($"{(byte)phase} is no phase of a failover.");
+        return Enum.IsDefined(phase) ? phase : throw new InvalidDataException($"{(byte)phase} is not a failover phase.");
     }
 }

@@ -42,7 +42,7 @@ internal sealed class ClientLimits(RoutedClient client)
     public static void CloseLargest(RouterLoop loop)
     {
         if (loop.Clients.MaxBy(client => client.Limits._countedBytes) is { Limits._countedBytes: > 0 } largest)
-            largest.Limits.CloseFor(RouterErrorKind.MemoryLimit, "it holds the most, and all clients together hold more than akkakv.router.max-bytes");
+            largest.Limits.CloseFor(RouterErrorKind.MemoryLimit, "all clients together exceed akkakv.router.max-bytes, and it uses the most memory");
     }
 
     public bool HasRoomOnShared(Request request) => client.Lanes.InFlight + request.Count <= _window;

@@ -124,7 +124,7 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
     public void OnProofRejected()
     {
         if (!RejectsProof)
-            loop.Host.Warn($"The master {Master?.Host}:{Master?.Port} has another akkakv.cluster.secret. Clients share no connections to it");
+            loop.Host.Warn($"The master {Master?.Host}:{Master?.Port} has another akkakv.cluster.secret. Until the secrets match, each client needs its own connection to it");
         (RejectsProof, _proofRetryAtMs) = (true, loop.NowMs + ProofRetryMs);
     }
 

@@ -10,7 +10,7 @@ internal static class SearchErrors
         new(RouterErrorKind.NoMaster, "TRYAGAIN A master cannot confirm that the data which it has searched are committed; no partial result is given");
 
     public static RouterError NotUnderstood { get; } =
-        RouterErrors.Refused("ERR The shards do not read this command alike; check that all nodes have the same release and the same search settings");
+        RouterErrors.Refused("ERR The shards interpret this command differently; check that all nodes have the same release and the same search settings");
 
     public static RouterError PartsTooLarge { get; } =
         RouterErrors.Refused("ERR The shards' results together exceed 1 GB or client-query-buffer-limit; narrow the query, lower its LIMIT or ask for fewer fields");

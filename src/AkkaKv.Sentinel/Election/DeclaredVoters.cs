@@ -11,7 +11,7 @@ public sealed class DeclaredVoters : IVoters
         _redisSentinels = new HashSet<string>(redisSentinels, StringComparer.Ordinal);
         _ids = new SortedSet<string>(ids.Concat(_redisSentinels), StringComparer.Ordinal);
         if (_ids.Count == 0)
-            throw new ArgumentException("Nobody could vote.", nameof(ids));
+            throw new ArgumentException("There must be at least one voter.", nameof(ids));
     }
 
     /// <summary>Creates a set of voters from their ids.</summary>

@@ -133,7 +133,7 @@ internal sealed class FailoverMachine
     {
         if (State != FailoverState.WaitPromotion || !IsCoordinated)
             return;
-        _monitor.Outbox.Add(new WriteLog(EventLevel.Warning, $"The master '{_monitor.Settings.Name}' does not give its role away: {error}"));
+        _monitor.Outbox.Add(new WriteLog(EventLevel.Warning, $"The master '{_monitor.Settings.Name}' refuses the handover: {error}"));
         Abort("-failover-abort-handover-refused");
     }
 

@@ -50,7 +50,7 @@ internal sealed class Promotion(MonitorState monitor, FailoverMachine failover)
         {
             var best = QuorumChoice.Choose(monitor, failover.StartedAt, out var problem);
             if (best is null)
-                monitor.Outbox.Add(new WriteLog(EventLevel.Warning, $"Nobody is promoted in the place of '{monitor.Settings.Name}': {problem}"));
+                monitor.Outbox.Add(new WriteLog(EventLevel.Warning, $"No replica of '{monitor.Settings.Name}' is promoted: {problem}"));
             if (best is WatchedMaster { ReportedRole: InstanceRole.Replica } master)
                 RoleOrder.BecomeMaster(master.Link);
             chosen = best as WatchedReplica;

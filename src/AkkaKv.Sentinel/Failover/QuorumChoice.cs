@@ -37,8 +37,8 @@ internal static class QuorumChoice
         if (newest is null || heard.Count < needed)
         {
             problem = newest is null
-                ? "no data node says what it has"
-                : $"{heard.Count} of {members.Count} data nodes say that they have everything they ever confirmed, and {needed} are needed to know who has every acknowledged write. {LossPlan.Advice(monitor)}";
+                ? "no data node has reported its quorum state"
+                : $"{heard.Count} of {members.Count} data nodes say that they have everything they ever confirmed, and {needed} are needed to find a node with every acknowledged write. {LossPlan.Advice(monitor)}";
             return null;
         }
 
@@ -70,7 +70,7 @@ internal static class QuorumChoice
             return null;
         var reports = monitor.Replicas.Where(replica => !replica.IsDown && replica.Link.IsUp).Select(replica => replica.Quorum).OfType<QuorumReport>().ToList();
         if ((monitor.Master.Quorum ?? reports.MaxBy(report => report.Epoch)) is not { } newest)
-            return "no data node says what it has";
+            return "no data node has reported its quorum state";
         var whole = reports.Where(report => report.IsWhole && newest.Members.Contains(report.Name)).DistinctBy(report => report.Name).Count();
         return whole >= newest.Majority ? null
             : $"{whole} replicas of {newest.Members.Count} data nodes say that they have everything they ever confirmed, and {newest.Majority} are needed. {LossPlan.Advice(monitor)}";

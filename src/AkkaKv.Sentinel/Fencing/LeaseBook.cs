@@ -75,7 +75,7 @@ internal sealed class LeaseBook
         if (_holder is not { } holder || !_witness.HasEnded())
             return;
         Release();
-        _monitor.Outbox.Add(new WriteLog(EventLevel.Notice, $"The process of the master {holder.Address} has ended, so its lease is not waited out"));
+        _monitor.Outbox.Add(new WriteLog(EventLevel.Notice, $"The process of the master {holder.Address} has exited, so the failover need not wait for its lease to expire"));
         if (_monitor.Master.RunId == holder.RunId)
             _monitor.Master.Link.ProcessEnded();
     }

@@ -98,12 +98,12 @@ public static class MasterCommands
         }
         else if (isCoordinated && (monitor.State.Master.IsDown || !monitor.State.Master.Link.IsUp))
         {
-            reply.Error("NOMASTER The master cannot be reached, so it cannot hand over; without COORDINATED a replica is promoted all the same");
+            reply.Error("NOMASTER The master cannot be reached, so it cannot hand over; omit COORDINATED to promote a replica anyway");
         }
         else if (!monitor.MayVote)
         {
             // Redis has no such case: this sentinel may have voted in the next epoch before it lost its state.
-            reply.Error("TRYAGAIN This Sentinel has lost its memory and has not heard from all the others yet");
+            reply.Error("TRYAGAIN This Sentinel started without its state and has not heard from all the others yet");
         }
         else
         {

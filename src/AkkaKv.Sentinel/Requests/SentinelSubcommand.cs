@@ -55,7 +55,7 @@ public sealed record SentinelSubcommand(
             "Manually failover a master node without asking for agreement from other",
             "Sentinels",
             "FAILOVER <master-name> COORDINATED",
-            "Let the master hand over as soon as a replica has everything.")
+            "Let the master hand over as soon as a replica has caught up.")
         {
             LastWord = "COORDINATED",
         },
@@ -81,8 +81,8 @@ public sealed record SentinelSubcommand(
         new("pending-scripts", 2, SentinelCommandTarget.Sentinel, "2.8.4", "PENDING-SCRIPTS",
             "Get pending scripts information."),
         new("plan", 2, SentinelCommandTarget.Sentinel, "AkkaKv", "PLAN",
-            "Show which slots are about to move to other shards, and which places data nodes",
-            "are about to get. CONFIG SET balance no ends the first, and still shows it."),
+            "Show which slots are about to move to other shards, and which shard assignments",
+            "are planned. CONFIG SET balance no stops the moves, but they are still shown."),
         new("remove", 3, SentinelCommandTarget.Sentinel, "2.8.4", "REMOVE <master-name>",
             "Remove master from Sentinel's monitor list."),
         new("replicas", 3, SentinelCommandTarget.Master, "5.0.0", "REPLICAS <master-name>",

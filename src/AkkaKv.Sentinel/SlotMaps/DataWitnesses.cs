@@ -68,17 +68,17 @@ public sealed class DataWitnesses
     public string? ObstacleToFounding(IReadOnlyList<string> shards, long now)
     {
         if (HasPast)
-            return "a data node has seen a slot map and has not handed it in yet";
+            return "a data node has seen a slot map and has not sent it yet";
         var missing = shards.Where(shard => !CanServe(shard)).ToList();
         var hasWaited = missing.Count < shards.Count && _nodes.Values.Any(node => now - node.FirstAt >= OtherShardsMs);
-        return missing.Count == 0 || hasWaited ? null : $"too few data nodes of {string.Join(", ", missing)} have said whether the cluster is new";
+        return missing.Count == 0 || hasWaited ? null : $"too few data nodes of {string.Join(", ", missing)} have reported whether the cluster is new";
     }
 
     /// <summary>Why this map cannot be accepted as the newest yet; null if it can. Slots leave a shard only with its cooperation, so any newer map that moved slots is known to a shard that has slots in this map.</summary>
     public string? ObstacleToRestoring(SlotMap map)
     {
         if (_nodes.Values.Any(node => node.Witness.MapVersion > map.Version))
-            return $"a data node has seen a newer slot map than version {map.Version} and has not handed it in yet";
+            return $"a data node has seen a newer slot map than version {map.Version} and has not sent it yet";
         var missing = map.Shards.Where((shard, index) => map.HasSlots(index) && !HasTestified(shard)).ToList();
         return missing.Count == 0 ? null : $"too few data nodes of {string.Join(", ", missing)} have confirmed that version {map.Version} is the newest slot map";
     }

@@ -19,7 +19,7 @@ public sealed class SecondClusterTests : IDisposable
         using TestProcess second = Node("sentinel", 1, seeds: [1, 2]);
         using TestProcess third = Node("sentinel", 2, seeds: [1, 2]);
 
-        await alone.LineAsync("gives that up and joins the other");
+        await alone.LineAsync("and joins the other");
 
         await second.LineAsync($"Node {AddressOf(0)} with roles sentinel is in the cluster");
         await third.LineAsync($"Node {AddressOf(0)} with roles sentinel is in the cluster");
