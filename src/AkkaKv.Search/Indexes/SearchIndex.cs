@@ -16,7 +16,6 @@ public sealed class SearchIndex : IDisposable
     private const int RetiredFreedPerStep = 256;
 
     private readonly Store _store;
-    private readonly NativeHeap _heap;
     private readonly KeyHasher _hasher;
     private readonly byte[][] _prefixes;
     private readonly DocumentFilter? _filter;
@@ -41,12 +40,12 @@ public sealed class SearchIndex : IDisposable
         _reader = KeyReader.Of(definition);
         _failures = new IndexingFailures?[definition.Fields.Count];
         TextFields = new TextFields(definition);
-        _heap = store.CreateDerivedHeap();
+        Heap = store.CreateDerivedHeap();
         try
         {
-            Documents = new DocumentTable(_heap, _hasher);
-            Inverted = new InvertedIndex(definition, _heap, _hasher);
-            _vectors = [.. definition.Fields.OfType<VectorField>().Select(field => new VectorIndex(field, _heap))];
+            Documents = new DocumentTable(Heap, _hasher);
+            Inverted = new InvertedIndex(definition, Heap, _hasher);
+            _vectors = [.. definition.Fields.OfType<VectorField>().Select(field => new VectorIndex(field, Heap))];
         }
         catch (OutOfMemoryException)
         {
@@ -78,9 +77,9 @@ public sealed class SearchIndex : IDisposable
                 DocumentIdMax = Documents.IdEnd,
                 Terms = Inverted.Terms.WordCount,
                 Records = Inverted.EntryCount + _vectors.Sum(vectors => (long)vectors.Count),
-                TotalBytes = _heap.UsedBytes,
+                TotalBytes = Heap.UsedBytes,
                 InvertedBytes = Math.Max(_invertedBytes, 0),
-                DocumentBytes = Math.Max(_heap.UsedBytes - _invertedBytes - _vectorBytes, 0),
+                DocumentBytes = Math.Max(Heap.UsedBytes - _invertedBytes - _vectorBytes, 0),
                 VectorBytes = Math.Max(_vectorBytes, 0),
                 Failures = failures.Sum(ofField => ofField.Count),
                 LastError = _lastFailure?.Figures.LastError,
@@ -89,6 +88,8 @@ public sealed class SearchIndex : IDisposable
             };
         }
     }
+
+    internal NativeHeap Heap { get; }
 
     internal InvertedIndex Inverted { get; }
 
@@ -147,17 +148,17 @@ public sealed class SearchIndex : IDisposable
             return true;
         }
 
-        long usedBytes = _heap.UsedBytes;
+        long usedBytes = Heap.UsedBytes;
         bool hasWorked = Inverted.Terms.MaintainSome();
-        _invertedBytes += _heap.UsedBytes - usedBytes;
+        _invertedBytes += Heap.UsedBytes - usedBytes;
         hasWorked |= Documents.ResizeSome();
-        usedBytes = _heap.UsedBytes;
+        usedBytes = Heap.UsedBytes;
         for (int i = 0; i < _vectors.Length; i++)
         {
             _nextGraph = (_nextGraph + 1) % _vectors.Length;
             if (_vectors[_nextGraph].LinkSome())
             {
-                _vectorBytes += _heap.UsedBytes - usedBytes;
+                _vectorBytes += Heap.UsedBytes - usedBytes;
                 return true;
             }
         }
@@ -166,7 +167,7 @@ public sealed class SearchIndex : IDisposable
     }
 
     /// <summary>Frees the index, on another thread if the store has one for that.</summary>
-    public void Dispose() => _store.FreeDerivedHeap(_heap);
+    public void Dispose() => _store.FreeDerivedHeap(Heap);
 
     internal VectorIndex VectorsOf(VectorField field) => _vectors.First(vectors => vectors.Field.Number == field.Number);
 
@@ -200,7 +201,7 @@ public sealed class SearchIndex : IDisposable
         else
         {
             Documents.Set(document, Reindex(document, before, hasSameTerms, hash), expireAtMs);
-            before.Free(_heap);
+            before.Free(Heap);
         }
 
         SetVectors(document, values);
@@ -211,13 +212,13 @@ public sealed class SearchIndex : IDisposable
     {
         DocumentValues values = _reader.Checker.Values;
         DocumentRecord after = default;
-        long usedBytes = _heap.UsedBytes;
+        long usedBytes = Heap.UsedBytes;
         try
         {
             TermSummary summary = hasSameTerms ? before.Summary : _collector.Collect(values.Texts, hash);
-            after = DocumentRecord.Create(_heap, values, hasSameTerms ? before.Occurrences : _collector.Occurrences, summary);
+            after = DocumentRecord.Create(Heap, values, hasSameTerms ? before.Occurrences : _collector.Occurrences, summary);
             Inverted.Replace(document, before, after);
-            _invertedBytes += _heap.UsedBytes - usedBytes - after.Bytes;
+            _invertedBytes += Heap.UsedBytes - usedBytes - after.Bytes;
             return after;
         }
         catch (OutOfMemoryException)
@@ -228,8 +229,8 @@ public sealed class SearchIndex : IDisposable
             }
 
             Inverted.Replace(document, after, default);
-            after.Free(_heap);
-            _invertedBytes += _heap.UsedBytes - usedBytes;
+            after.Free(Heap);
+            _invertedBytes += Heap.UsedBytes - usedBytes;
             throw;
         }
     }
@@ -237,19 +238,19 @@ public sealed class SearchIndex : IDisposable
     private void Remove(int document)
     {
         DocumentRecord record = Documents.RecordOf(document);
-        long usedBytes = _heap.UsedBytes;
+        long usedBytes = Heap.UsedBytes;
         Inverted.Replace(document, record, default);
-        _invertedBytes += _heap.UsedBytes - usedBytes;
+        _invertedBytes += Heap.UsedBytes - usedBytes;
         SetVectors(document, null);
         Documents.Remove(document);
-        record.Free(_heap);
+        record.Free(Heap);
     }
 
     private void SetVectors(int document, DocumentValues? values)
     {
         foreach (VectorIndex vectors in _vectors)
         {
-            long usedBytes = _heap.UsedBytes;
+            long usedBytes = Heap.UsedBytes;
             ReadOnlySpan<byte> vector = values is null ? default : values.VectorOf(vectors.Field);
             if (vector.IsEmpty)
             {
@@ -260,7 +261,7 @@ public sealed class SearchIndex : IDisposable
                 vectors.Set(document, vector);
             }
 
-            _vectorBytes += _heap.UsedBytes - usedBytes;
+            _vectorBytes += Heap.UsedBytes - usedBytes;
         }
     }
 }

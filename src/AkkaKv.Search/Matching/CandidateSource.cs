@@ -16,7 +16,7 @@ internal sealed record CandidateSource(long Count, IEnumerable<int> Documents, b
 {
     public const int Pause = -1;
 
-    private const int BatchLength = 128;
+    private const int BatchLengthMax = 128;
 
     // A descent into a tree, in the units of a step.
     private const int SeekUnits = 16;
@@ -30,14 +30,14 @@ internal sealed record CandidateSource(long Count, IEnumerable<int> Documents, b
     /// <param name="count">The sum of their documents.</param>
     /// <param name="meter">The query's work.</param>
     public static CandidateSource OfTerms(TermIndex index, IReadOnlyList<int> terms, long count, StepMeter meter) =>
-        new(count, ReadPostings(index.Postings, terms, meter), IsDistinct: terms.Count <= 1);
+        new(count, ReadPostings(index.Postings, terms, BatchLengthFor(count), meter), IsDistinct: terms.Count <= 1);
 
     /// <summary>The documents with a number between two, both included.</summary>
     public static CandidateSource OfRange(OrderedTree<NumberEntry> tree, double min, double max, StepMeter meter)
     {
         meter.Add(2 * SeekUnits);
         long count = tree.Rank(new NumberEntry(max, int.MaxValue)) - tree.Rank(new NumberEntry(min, 0));
-        return count <= 0 ? Nothing : new(count, ReadRange(tree, min, max, (int)Math.Min(count + 1, BatchLength)));
+        return count <= 0 ? Nothing : new(count, ReadRange(tree, min, max, BatchLengthFor(count)));
     }
 
     public static CandidateSource Union(List<CandidateSource> sources)
@@ -49,6 +49,9 @@ internal sealed record CandidateSource(long Count, IEnumerable<int> Documents, b
     /// <summary>The documents that a sliced search reports.</summary>
     public static CandidateSource OfSearch(long count, Func<Action<int>, IEnumerable<Step>> search) => new(count, ReadSearch(search));
 
+    /// <summary>One entry more than expected shows where they end.</summary>
+    private static int BatchLengthFor(long count) => (int)Math.Min(count + 1, BatchLengthMax);
+
     private static IEnumerable<int> ReadAll(DocumentTable documents)
     {
         // Later ids belong to new documents. Without an end, a query could chase a writer for ever.
@@ -59,14 +62,14 @@ internal sealed record CandidateSource(long Count, IEnumerable<int> Documents, b
         }
     }
 
-    private static IEnumerable<int> ReadPostings(OrderedTree<ulong> postings, IReadOnlyList<int> terms, StepMeter meter)
+    private static IEnumerable<int> ReadPostings(OrderedTree<ulong> postings, IReadOnlyList<int> terms, int batchLength, StepMeter meter)
     {
-        ulong[] batch = new ulong[BatchLength];
+        ulong[] batch = new ulong[batchLength];
         foreach (int term in terms)
         {
             ulong end = TermIndex.Posting(term + 1, 0);
-            int count = BatchLength;
-            for (ulong from = TermIndex.Posting(term, 0); count == BatchLength && from < end; from = batch[^1] + 1)
+            int count = batchLength;
+            for (ulong from = TermIndex.Posting(term, 0); count == batchLength && from < end; from = batch[^1] + 1)
             {
                 count = postings.Read(from, batch);
                 if (meter.EndsStep(SeekUnits))

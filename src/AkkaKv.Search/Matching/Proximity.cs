@@ -11,14 +11,14 @@ internal sealed class Proximity(MatchContext context)
     private readonly List<(int Next, int End)> _runs = [];
 
     /// <summary>Whether each condition has a word such that at most <paramref name="slop"/> other words lie between them all.</summary>
-    public bool IsWithin(Condition[] conditions, int slop, bool isInOrder)
+    public bool IsWithin(List<Condition> conditions, int slop, bool isInOrder)
     {
         Gather(conditions);
         return _runs.Count < 2 || (isInOrder ? IsWithinInOrder(slop) : IsWithinInAnyOrder(slop));
     }
 
     /// <summary>What Redis divides some scores by: the root of the summed squares of the least distances in the first pair of conditions, the second, and so on.</summary>
-    public int DistanceOf(Condition[] conditions)
+    public int DistanceOf(List<Condition> conditions)
     {
         Gather(conditions);
         double squares = 0;
@@ -34,21 +34,17 @@ internal sealed class Proximity(MatchContext context)
             squares += (double)least * least;
         }
 
-        return squares > 0 ? (int)Math.Sqrt(squares) : Math.Max(conditions.Count(condition => condition.IsMatch) - 1, 1);
+        return squares > 0 ? (int)Math.Sqrt(squares) : Math.Max(conditions.Count - 1, 1);
     }
 
-    private void Gather(Condition[] conditions)
+    private void Gather(List<Condition> conditions)
     {
         _positions.Clear();
         _runs.Clear();
         foreach (Condition condition in conditions)
         {
             int start = _positions.Count;
-            if (condition.IsMatch)
-            {
-                condition.AddPositions(_positions);
-            }
-
+            condition.AddPositions(_positions);
             if (_positions.Count > start)
             {
                 context.Spend(1 + ((_positions.Count - start) / 2));
@@ -105,12 +101,17 @@ internal sealed class Proximity(MatchContext context)
             }
 
             context.Spend(_runs.Count / 4);
-            (int next, int end) = _runs[lowest];
-            if (max > _positions[next] && max - _positions[next] - (_runs.Count - 1) <= slop)
+            int min = _positions[_runs[lowest].Next];
+            if (min == max)
+            {
+                lowest = WithNearestNextWord();
+            }
+            else if (max - min - (_runs.Count - 1) <= slop)
             {
                 return true;
             }
 
+            (int next, int end) = _runs[lowest];
             if (next + 1 == end)
             {
                 return false;
@@ -118,5 +119,19 @@ internal sealed class Proximity(MatchContext context)
 
             _runs[lowest] = (next + 1, end);
         }
+    }
+
+    private int WithNearestNextWord()
+    {
+        (int run, int position) = (0, int.MaxValue);
+        for (int i = 0; i < _runs.Count; i++)
+        {
+            if (_runs[i].Next + 1 < _runs[i].End && _positions[_runs[i].Next + 1] < position)
+            {
+                (run, position) = (i, _positions[_runs[i].Next + 1]);
+            }
+        }
+
+        return run;
     }
 }

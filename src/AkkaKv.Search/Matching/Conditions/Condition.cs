@@ -18,13 +18,13 @@ internal enum Effort
 /// </summary>
 internal abstract class Condition(MatchContext context, double weight)
 {
-    /// <summary>The result of the last test.</summary>
-    public bool IsMatch { get; private set; }
-
     /// <summary>Set by <see cref="Plan"/>; null if all documents must be tested, or more than the limit.</summary>
     public CandidateSource? Candidates { get; protected set; }
 
     public virtual Effort Effort => Effort.Lookup;
+
+    /// <summary>The names of a few terms of which every match has one; null if there are none such.</summary>
+    public virtual IReadOnlyList<byte[]>? NeededTerms => null;
 
     protected MatchContext Context => context;
 
@@ -48,7 +48,7 @@ internal abstract class Condition(MatchContext context, double weight)
         _ => throw new ArgumentException($"{node.GetType().Name} cannot be matched.", nameof(node)),
     };
 
-    public bool Test() => IsMatch = Evaluate();
+    public abstract bool Test();
 
     /// <summary>Sets <see cref="Candidates"/>. It may give up if they are more than <paramref name="limit"/>, because there is a better source then.</summary>
     public virtual IEnumerable<Step> Plan(long limit) => [];
@@ -70,8 +70,6 @@ internal abstract class Condition(MatchContext context, double weight)
 
     /// <summary>Shows the ids of the terms whose rarity can count in a score.</summary>
     public virtual IEnumerable<Step> VisitScoredTerms(Action<int> visit) => [];
-
-    protected abstract bool Evaluate();
 
     /// <summary>A word with a stem is found as itself, in words that have this stem, and as the stem.</summary>
     private static Condition OfWord(WordNode node, MatchContext context)

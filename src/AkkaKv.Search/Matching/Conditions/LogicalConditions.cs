@@ -7,14 +7,18 @@ internal sealed class AllCondition(MatchContext context, double weight) : Condit
 {
     public override double Score() => Context.Scoring.OfTerm(Weight, 1, 1, Context.Record);
 
-    protected override bool Evaluate() => true;
+    public override bool Test()
+    {
+        Context.Spend(1);
+        return true;
+    }
 }
 
 internal sealed class NotCondition(MatchContext context, Condition child) : Condition(context, weight: 0)
 {
     public override Effort Effort { get; } = child.Effort;
 
-    protected override bool Evaluate() => !child.Test();
+    public override bool Test() => !child.Test();
 }
 
 /// <summary>Has the scores, words and distances of those children that match.</summary>
@@ -24,14 +28,17 @@ internal abstract class ParentCondition(MatchContext context, double weight, Con
 
     protected Condition[] Children => children;
 
+    /// <summary>The children that have matched in the last test, in the query's order.</summary>
+    protected List<Condition> Matched { get; } = [.. children];
+
     protected Proximity Proximity => field ??= new Proximity(Context);
 
     public override double Score()
     {
         double sum = 0;
-        foreach (Condition child in children)
+        foreach (Condition child in Matched)
         {
-            sum = child.IsMatch ? Add(sum, child.Score()) : sum;
+            sum = Add(sum, child.Score());
         }
 
         return Weight * sum;
@@ -39,25 +46,19 @@ internal abstract class ParentCondition(MatchContext context, double weight, Con
 
     public override void AddPositions(List<int> positions)
     {
-        foreach (Condition child in children)
+        foreach (Condition child in Matched)
         {
-            if (child.IsMatch)
-            {
-                child.AddPositions(positions);
-            }
+            child.AddPositions(positions);
         }
     }
 
-    public override int WordDistance() => Proximity.DistanceOf(children);
+    public override int WordDistance() => Proximity.DistanceOf(Matched);
 
     public override void AddDistances(string[] names, double[] distances)
     {
-        foreach (Condition child in children)
+        foreach (Condition child in Matched)
         {
-            if (child.IsMatch)
-            {
-                child.AddDistances(names, distances);
-            }
+            child.AddDistances(names, distances);
         }
     }
 
@@ -68,9 +69,14 @@ internal abstract class ParentCondition(MatchContext context, double weight, Con
 
 internal sealed class OptionalCondition(MatchContext context, double weight, Condition child) : ParentCondition(context, weight, [child])
 {
-    protected override bool Evaluate()
+    public override bool Test()
     {
-        Children[0].Test();
+        Matched.Clear();
+        if (Children[0].Test())
+        {
+            Matched.Add(Children[0]);
+        }
+
         return true;
     }
 }
@@ -78,6 +84,8 @@ internal sealed class OptionalCondition(MatchContext context, double weight, Con
 internal sealed class AndCondition(MatchContext context, AndNode node, Condition[] children) : ParentCondition(context, node.Weight, children)
 {
     private readonly Condition[] _cheapestFirst = [.. children.OrderBy(child => child.Effort)];
+
+    public override IReadOnlyList<byte[]>? NeededTerms { get; } = children.Select(child => child.NeededTerms).FirstOrDefault(terms => terms is not null);
 
     /// <summary>Only the child with the fewest candidates is read. The others are tested on those.</summary>
     public override IEnumerable<Step> Plan(long limit)
@@ -102,7 +110,7 @@ internal sealed class AndCondition(MatchContext context, AndNode node, Condition
         }
     }
 
-    protected override bool Evaluate()
+    public override bool Test()
     {
         foreach (Condition child in _cheapestFirst)
         {
@@ -112,12 +120,19 @@ internal sealed class AndCondition(MatchContext context, AndNode node, Condition
             }
         }
 
-        return (node.Slop is null && !node.IsInOrder) || Proximity.IsWithin(Children, node.Slop ?? int.MaxValue, node.IsInOrder);
+        return (node.Slop is null && !node.IsInOrder) || Proximity.IsWithin(Matched, node.Slop ?? int.MaxValue, node.IsInOrder);
     }
 }
 
 internal sealed class OrCondition(MatchContext context, double weight, Condition[] children) : ParentCondition(context, weight, children)
 {
+    private const int NeededTermsMax = 8;
+
+    private readonly AlternativeIndex? _index = children.Length >= AlternativeIndex.AlternativesMin ? new AlternativeIndex(children) : null;
+
+    public override IReadOnlyList<byte[]>? NeededTerms { get; } =
+        children.Sum(child => child.NeededTerms?.Count ?? NeededTermsMax + 1) <= NeededTermsMax ? [.. children.SelectMany(child => child.NeededTerms!)] : null;
+
     public override IEnumerable<Step> Plan(long limit)
     {
         Candidates = null;
@@ -146,15 +161,20 @@ internal sealed class OrCondition(MatchContext context, double weight, Condition
 
     protected override double Add(double sum, double score) => Context.Scoring.AddAlternative(sum, score);
 
-    /// <summary>Tests all children, because each that matches has its share in the score and the positions.</summary>
-    protected override bool Evaluate()
+    /// <summary>Goes on after a match, because each child that matches has its share in the score and the positions.</summary>
+    public override bool Test()
     {
-        bool isMatch = false;
-        foreach (Condition child in Children)
+        Matched.Clear();
+        List<int>? possible = _index?.FindPossible(Context);
+        for (int i = 0; i < (possible?.Count ?? Children.Length); i++)
         {
-            isMatch |= child.Test();
+            Condition child = Children[possible?[i] ?? i];
+            if (child.Test())
+            {
+                Matched.Add(child);
+            }
         }
 
-        return isMatch;
+        return Matched.Count > 0;
     }
 }

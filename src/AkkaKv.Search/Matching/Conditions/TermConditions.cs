@@ -12,6 +12,8 @@ internal abstract class TermCondition(MatchContext context, double weight, byte[
     private long _termsVersion = -1;
     private double? _rarity;
 
+    public override IReadOnlyList<byte[]> NeededTerms => [name];
+
     /// <summary>The id, or -1. A term can come and go during the query, and another can get its id.</summary>
     protected int Term
     {
@@ -57,7 +59,7 @@ internal sealed class WordCondition(MatchContext context, double weight, byte[] 
 
     public override void AddPositions(List<int> positions) => Context.AddPositions(fields, Occurrences, positions);
 
-    protected override bool Evaluate() => Context.IsAnyIn(fields, Occurrences);
+    public override bool Test() => Context.IsAnyIn(fields, Occurrences);
 }
 
 internal sealed class TagCondition(MatchContext context, TagField field, byte[] tag)
@@ -65,7 +67,7 @@ internal sealed class TagCondition(MatchContext context, TagField field, byte[] 
 {
     public override double Score() => Context.Scoring.OfTerm(Weight, Rarity, 1, Context.Record);
 
-    protected override bool Evaluate()
+    public override bool Test()
     {
         Context.Spend(1);
         return !Occurrences.IsEmpty && !Context.HasExpired(field.Number);
@@ -77,7 +79,7 @@ internal sealed class MissingCondition(MatchContext context, MissingNode node)
 {
     public override IEnumerable<Step> VisitScoredTerms(Action<int> visit) => [];
 
-    protected override bool Evaluate()
+    public override bool Test()
     {
         Context.Spend(1);
         return !Occurrences.IsEmpty && (Context.Record.ExpiryOf(node.Field.Number) == Database.NoExpiry || Context.HasExpired(node.Field.Number));
@@ -190,7 +192,7 @@ internal sealed class WordPatternCondition(MatchContext context, WordNode node)
         return true;
     });
 
-    protected override bool Evaluate()
+    public override bool Test()
     {
         _words.Clear();
         ReadOnlySpan<ulong> rest = Context.Record.Occurrences;
@@ -213,7 +215,7 @@ internal sealed class TagPatternCondition(MatchContext context, TagField field, 
 {
     public override double Score() => Context.Scoring.OfTerm(Weight, 1, 1, Context.Record);
 
-    protected override bool Evaluate()
+    public override bool Test()
     {
         ReadOnlySpan<ulong> rest = Context.Record.Occurrences;
         return !Context.HasExpired(field.Number) && !TakeSelected(ref rest, isInText: false).IsEmpty;

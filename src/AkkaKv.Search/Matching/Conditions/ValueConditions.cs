@@ -17,7 +17,7 @@ internal abstract class NumberCondition(MatchContext context, double weight, Fie
 
     protected abstract bool Accepts(double number);
 
-    protected override bool Evaluate()
+    public override bool Test()
     {
         ReadOnlySpan<double> numbers = field.IsNotIndexed || Context.HasExpired(field.Number) ? default : Context.Record.NumbersOf(field.Number);
         Context.Spend(1 + ((long)numbers.Length * unitsPerNumber / 8));
@@ -97,14 +97,14 @@ internal sealed class VectorRangeCondition(MatchContext context, VectorRangeNode
         }
     }
 
-    protected override bool Evaluate()
+    public override bool Test()
     {
         Context.Spend(UnitsOf(node.Field));
         return !Context.HasExpired(node.Field.Number) && (_distance = _query.DistanceTo(Context.Document)) <= _radius;
     }
 }
 
-/// <summary>INKEYS.</summary>
+/// <summary>INKEYS. It needs its plan, so it must be a part of the outermost conjunction.</summary>
 internal sealed class KeysCondition(MatchContext context, KeysNode node) : Condition(context, weight: 0)
 {
     private DocumentSet _documents = new();
@@ -131,5 +131,5 @@ internal sealed class KeysCondition(MatchContext context, KeysNode node) : Condi
         Candidates = new CandidateSource(documents.Count, documents, IsDistinct: true);
     }
 
-    protected override bool Evaluate() => _documents.Contains(Context.Document);
+    public override bool Test() => _documents.Contains(Context.Document);
 }
