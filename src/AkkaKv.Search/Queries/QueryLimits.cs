@@ -4,7 +4,10 @@ namespace AkkaKv.Search.Queries;
 internal static class QueryLimits
 {
     /// <summary>Bytes of the text, and of the parameters other than vectors each time that they are used.</summary>
-    public const int LengthMax = 1024 * 1024;
+    public const int LengthMax = 512 * 1024;
+
+    /// <summary>Bytes of all words that are searched in text fields. Stemming makes them cost more than tags.</summary>
+    public const int WordBytesMax = 64 * 1024;
 
     /// <summary>Parentheses, negations, optional parts and field names inside each other. Redis's parser ends at about the same depth.</summary>
     public const int DepthMax = 256;

@@ -11,6 +11,7 @@ internal sealed class TextClauses
     private readonly List<TextField> _fields;
     private readonly UInt128 _searched;
     private readonly UInt128 _withEmpty;
+    private int _wordBytes;
 
     public TextClauses(QueryReader reader)
     {
@@ -66,7 +67,7 @@ internal sealed class TextClauses
         }
 
         _reader.TakeValue();
-        return token.Kind == TokenKind.Quoted && !token.Text.IsEmpty ? Phrase(fields, token.Text.Span) : Word(fields, token);
+        return token.Kind == TokenKind.Quoted && !token.Text.IsEmpty ? Phrase(fields, Counted(token.Text.Span)) : Word(fields, token);
     }
 
     // In dialect 1, words in a row are one operand: "a b | c d" is a union of two pairs. A stop word ends the row.
@@ -170,7 +171,13 @@ internal sealed class TextClauses
 
     private bool IsStopWord(ReadOnlySpan<byte> word) => _stopWords?.Contains(word) ?? false;
 
-    private byte[] WordOf(in QueryToken token, bool keepsEscapes = false) => Normalize(_reader.ValueOf(token), keepsEscapes);
+    private byte[] WordOf(in QueryToken token, bool keepsEscapes = false) => Normalize(Counted(_reader.ValueOf(token)), keepsEscapes);
+
+    private ReadOnlySpan<byte> Counted(ReadOnlySpan<byte> words)
+    {
+        _wordBytes += words.Length;
+        return _wordBytes <= QueryLimits.WordBytesMax ? words : throw new SearchException($"Query has more than {QueryLimits.WordBytesMax} bytes of words");
+    }
 
     private static byte[] Normalize(ReadOnlySpan<byte> text, bool keepsEscapes = false)
     {

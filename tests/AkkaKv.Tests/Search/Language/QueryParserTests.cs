@@ -134,8 +134,9 @@ public sealed class QueryParserTests
     [InlineData("-~", 100_000, "Query is nested more than 256 levels deep at offset 257")]
     [InlineData("x ", 100_000, "Query has more than 16384 parts")]
     [InlineData(".", 100_000, "Query has more than 16384 separators at offset 16384")]
-    [InlineData("x", 1_048_577, "Query is longer than 1048576 bytes")]
-    [InlineData("$long ", 1000, "Query is longer than 1048576 bytes")]
+    [InlineData("x", 524_289, "Query is longer than 524288 bytes")]
+    [InlineData("@tag:{$long} ", 300, "Query is longer than 524288 bytes")]
+    [InlineData("$long ", 33, "Query has more than 65536 bytes of words")]
     [InlineData("@v:[VECTOR_RANGE 1 $vec] ", 65, "Query has more than 64 vector ranges")]
     [InlineData("w'$long'", 1, "Wildcard is longer than 256 bytes")]
     public void A_query_beyond_a_limit_is_refused(string piece, int times, string error) =>
