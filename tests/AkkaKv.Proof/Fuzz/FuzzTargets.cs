@@ -22,6 +22,7 @@ internal static class FuzzTargets
         (RemotingTarget.TargetName, () => new RemotingTarget()),
         (HelloTarget.TargetName, () => new HelloTarget()),
         (AccessTarget.TargetName, () => new AccessTarget()),
+        (SearchPartTarget.TargetName, () => new SearchPartTarget()),
         (JsonTextTarget.TargetName, () => new JsonTextTarget()),
         (LuaTarget.TargetName, () => new LuaTarget()),
         (JsonPathTarget.TargetName, () => new JsonPathTarget()),

@@ -23,6 +23,7 @@ public sealed class FuzzSliceTests
     [InlineData("schema", 3_000)]
     [InlineData("remoting", 5_000)]
     [InlineData("hello", 10_000)]
+    [InlineData("searchpart", 2_000)]
     [InlineData("acl", 1_000)]
     [InlineData("lua", 1_000)]
     [InlineData("jsonpath", 3_000)]

@@ -14,7 +14,7 @@ internal static class AnswerComparison
         - The order of the fields in a row, and of the items that TOLIST collects, does not count.
         - Without SORTBY, a page of FT.SEARCH that is smaller than the result may hold other rows. Redis's rows must then be in our whole result.
         - Vector distances may differ by 1e-6, relative to the distance if that is above 1. They are computed in 32 bits, in an order that depends on the processor.
-        - The number at the start of FT.AGGREGATE's reply does not count. Redis documents it as meaningless.
+        - The number at the start of FT.AGGREGATE's reply does not count. In Redis it is mostly 1, whatever the number of rows.
         An exact match has no freedom but the first.
         """;
 

@@ -87,7 +87,7 @@ public sealed class SearchCommandTests : IDisposable
     }
 
     [Fact]
-    public void A_result_that_exceeds_the_limit_of_bytes_is_an_error()
+    public void A_document_that_exceeds_the_limit_of_bytes_is_an_error()
     {
         _node.Do("HSET", "h:3", "large", new string('x', 1 << 20));
         var request = new StringBuilder("FT.SEARCH h cat RETURN 195");

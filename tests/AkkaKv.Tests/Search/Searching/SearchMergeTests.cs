@@ -98,6 +98,19 @@ public sealed class SearchMergeTests
         }
     }
 
+    [Fact]
+    public void A_merged_page_that_exceeds_the_limit_of_bytes_is_an_error()
+    {
+        using var index = new SteppedIndex(HashSchema);
+        index.Write("HSET", "a", "large", new string('x', 1 << 20));
+        IQueryRequest request = index.Parse(Split("* LIMIT 0 300"));
+        ReadOnlyMemory<byte>[] parts = [.. Enumerable.Repeat(index.PartOf(request), 300)];
+
+        var error = Assert.Throws<SearchException>(() => Finish(request.Merge(parts, index.NewScope())));
+
+        Assert.StartsWith("The result has more than 268435456 bytes", error.Message);
+    }
+
     private static string[] RandomDocument(Random random, string key, bool isJson)
     {
         (int x, int y) = (random.Next(6), random.Next(6));
