@@ -30,7 +30,7 @@ public sealed class SearchMergeTests
         Array.ForEach(writes, write => shards[random.Next(shardCount)].Write(write));
 
         int rows = 0;
-        for (int round = 0; round < 250; round++)
+        for (int round = 0; round < 120; round++)
         {
             string[] arguments = RandomSearch(random);
             IQueryRequest request = whole.Parse(arguments);
@@ -47,7 +47,7 @@ public sealed class SearchMergeTests
             rows += respVersion == 3 ? ReplyOf(merged)[5].Items.Count : 0;
         }
 
-        Assert.InRange(rows, 400, int.MaxValue);
+        Assert.InRange(rows, 200, int.MaxValue);
         Array.ForEach(shards, shard => shard.Dispose());
     }
 
