@@ -17,8 +17,8 @@ internal static class QueryCommands
 
     public static void Aggregate(CommandContext context) => Run(context, ReadAggregate);
 
-    /// <summary>The name is not the error's first word, which clients and routers take for its kind.</summary>
-    public static CatalogEntry FindIndex(CommandContext context) => context.FindIndex(1, $"No such index {ErrorText.Shown(context.Args[1])}");
+    /// <summary>LangGraph looks for Redis Stack's words, in lower case. The name is not the error's first word, which clients and routers take for its kind.</summary>
+    public static CatalogEntry FindIndex(CommandContext context) => context.FindIndex(1, $"ERR {ErrorText.Shown(context.Args[1])}: no such index");
 
     private static IQueryRequest ReadSearch(CommandContext context, in Arguments request, IndexDefinition index) =>
         SearchRequest.Parse(request, index, context.Settings.Get(Setting.SearchDefaultDialect));

@@ -70,7 +70,7 @@ public sealed class IndexCatalogTests : IDisposable
 
     [Theory]
     [InlineData("FT.CREATE i SCHEMA t TAG", "Index already exists")]
-    [InlineData("FT.SEARCH none *", "No such index none")]
+    [InlineData("FT.SEARCH none *", "ERR none: no such index")]
     [InlineData("FT.INFO none", "Unknown index name")]
     [InlineData("FT.DROPINDEX none", "Unknown Index name")]
     [InlineData("FT.DROPINDEX i ALL", "Unknown argument")]
@@ -103,7 +103,7 @@ public sealed class IndexCatalogTests : IDisposable
         _node.Line("FT.ALIASUPDATE a j");
         Assert.Equal("other", Keys("a", "*"));
         _node.Line("FT.DROPINDEX j");
-        Assert.Equal("(error) No such index a", _node.Line("FT.SEARCH a *"));
+        Assert.Equal("(error) ERR a: no such index", _node.Line("FT.SEARCH a *"));
     }
 
     [Fact]
