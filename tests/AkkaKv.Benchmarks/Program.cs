@@ -11,6 +11,7 @@ using AkkaKv.Benchmarks.Rates;
 using AkkaKv.Benchmarks.Replication;
 using AkkaKv.Benchmarks.Report;
 using AkkaKv.Benchmarks.Router;
+using AkkaKv.Benchmarks.Searches;
 using AkkaKv.Benchmarks.SideBySide;
 using AkkaKv.Benchmarks.Slots;
 using AkkaKv.Benchmarks.Vectors;
@@ -28,6 +29,7 @@ const string usage =
     {MemoryOptions.Usage}
     {DocumentOptions.Usage}
     {VectorOptions.Usage}
+    {SearchOptions.Usage}
     {FootprintOptions.Usage}
     {StartOptions.Usage}
     {CacheOptions.Usage}
@@ -59,6 +61,7 @@ try
         ["memory", .. var rest] => MemoryComparison.Execute(MemoryOptions.Parse(rest)),
         ["documents", .. var rest] => DocumentComparison.Execute(DocumentOptions.Parse(rest)),
         ["vectors", .. var rest] => VectorComparison.Execute(VectorOptions.Parse(rest)),
+        ["search", .. var rest] => SearchProbe.Execute(SearchOptions.Parse(rest)),
         ["rest", .. var rest] => RestProbe.Execute(FootprintOptions.Parse(rest)),
         ["pauses", .. var rest] => PauseProbe.Execute(FootprintOptions.Parse(rest)),
         ["report", .. var rest] => ReportRun.Execute(ReportOptions.Parse(rest)),

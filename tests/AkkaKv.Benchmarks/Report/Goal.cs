@@ -26,11 +26,17 @@ internal sealed record Goal(string What, double Limit, bool IsMinimum = false)
     public static readonly Goal LargeJsonRate = new("the same in 1 MB / in 1 KB", 0.34, IsMinimum: true);
     public static readonly Goal JsonMemory = new("resident bytes of a 1 KB document / its text", 1.3);
     public static readonly Goal BloomRate = new("rate of BF.ADD / SADD", 1, IsMinimum: true);
+    public static readonly Goal Q8Rate = new("rate of VSIM with Q8 at a recall@10 of 0.95 / Redis", 1.2, IsMinimum: true);
+    public static readonly Goal Q8Costs = new("build time and resident memory of that set / Redis", 1);
+    public static readonly Goal FloatRate = new("rate of VSIM with NOQUANT and of FT.SEARCH with FLOAT32 at that recall / Redis's VSIM", 1.2, IsMinimum: true);
+    public static readonly Goal FloatCosts = new("build time and resident memory of that set, and build time of that index / Redis's set", 1);
+    public static readonly Goal SelectiveQuery = new("time of a selective query with ten times the documents / before", 2);
+    public static readonly Goal QueryStall = new("longest PING during a long query or an index build, ms", 5);
 
     public static readonly Goal[] All =
     [
         RequestTime, RateAt16, RateAt64, RateOverGarnet, BytesPerKey, EmptyNode, LocalProcessor, LocalMemory, Sentinel, QuorumWrite, QuorumFailover, AsynchronousFailover, Pause,
-        JsonRate, LargeJsonRate, JsonMemory, BloomRate,
+        JsonRate, LargeJsonRate, JsonMemory, BloomRate, Q8Rate, Q8Costs, FloatRate, FloatCosts, SelectiveQuery, QueryStall,
     ];
 
     private string RowStart => $"| {What} | {(IsMinimum ? "at least" : "at most")} {Limit} |";

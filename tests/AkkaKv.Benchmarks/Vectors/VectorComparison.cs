@@ -1,20 +1,16 @@
-using System.Diagnostics;
-using System.Runtime.InteropServices;
 using AkkaKv.Benchmarks.Rates;
+using AkkaKv.Benchmarks.Report;
 using AkkaKv.Benchmarks.SideBySide;
 
 namespace AkkaKv.Benchmarks.Vectors;
 
 /// <summary>
-/// A vector set in AkkaKv and in Redis, with the same vectors and the default M and EF of VADD. Each server is asked at the smallest EF at which it finds 95% of what its own exact
-/// scan finds. Queries are pipelined and have NOTHREAD, which spares Redis a thread for each.
+/// The same vectors in a vector set of AkkaKv and of Redis, and without quantization also in an index of AkkaKv. Each is asked at the smallest EF at which it finds 95% of
+/// what an exact scan of its own stored vectors finds.
 /// </summary>
 internal static class VectorComparison
 {
     private const int Queries = 500;
-    private const int Neighbours = 10;
-    private const double RecallGoal = 0.95;
-    private const int EfMax = 2000;
     private const int ClusterSize = 1000;
 
     // Until .NET has optimized the commands' code.
@@ -23,92 +19,50 @@ internal static class VectorComparison
     public static int Execute(VectorOptions options)
     {
         var processors = new ProcessorSplit();
+        var isFloat = options.Quantization.Equals("NOQUANT", StringComparison.OrdinalIgnoreCase);
+        List<(string, double)> rateRatios = [], costRatios = [];
         Markdown.Header($"{options.Count:N0} vectors, {options.Quantization}", "server", "build, seconds", "resident bytes each (`used_memory`)", "EF", "recall@10", "queries a second");
         foreach (var dimensions in options.Dimensions)
         {
             var source = new ClusteredVectors(dimensions, Math.Max(1, options.Count / ClusterSize));
             var (vectors, queries) = (source.Take(options.Count), source.Take(Queries));
             processors.MoveToServers();
-            using var ours = new Contestant(ServerProcess.StartAkkaKv(options.AkkaKvProgram, "akkakv.persistence.save="), queries);
-            using var redis = new Contestant(ServerProcess.StartPeer(options.RedisProgram), queries);
+            using var redis = new SetContestant(ServerProcess.StartPeer(options.RedisProgram), queries, options.Quantization);
+            using var set = new SetContestant(StartOurs(), queries, options.Quantization);
+            using var index = isFloat ? new IndexContestant(StartOurs(), queries) : null;
             processors.MoveToGenerator();
-            Contestant[] both = [ours, redis];
-            foreach (var server in both)
+            Contestant[] ours = index is null ? [set] : [set, index];
+            Contestant[] all = [redis, .. ours];
+            foreach (var contestant in all)
+                contestant.Build(vectors);
+            redis.ChooseEf(redis.Scan());
+            var truth = set.Scan();
+            foreach (var contestant in ours)
             {
-                server.Build(vectors, options.Quantization);
-                server.ChooseEf();
+                contestant.ChooseEf(truth);
+                for (var round = 0; round < WarmUpRounds; round++)
+                    contestant.MeasureRate();
             }
 
-            for (var round = 0; round < WarmUpRounds; round++)
-                ours.MeasureRate();
-            var rates = Enumerable.Range(0, options.Rounds).Select(_ => Array.ConvertAll(both, server => server.MeasureRate())).ToList();
-            for (var index = 0; index < both.Length; index++)
-                Markdown.Row([$"{dimensions} dimensions", .. both[index].Cells, Markdown.Number(Estimate.Of(rates.Select(round => round[index])).Median)]);
-            Markdown.Row(
-                $"{dimensions} dimensions", "ratio", $"{ours.BuildSeconds / redis.BuildSeconds:F2}", $"{ours.Resident / redis.Resident:F2} ({ours.Used / redis.Used:F2})", "", "",
-                $"{Estimate.Of(rates.Select(round => round[0] / round[1]))}");
+            var rates = Enumerable.Range(0, options.Rounds).Select(_ => all.ToDictionary(contestant => contestant, contestant => contestant.MeasureRate())).ToList();
+            foreach (var contestant in all)
+                Markdown.Row([$"{dimensions} dimensions", .. contestant.Cells, Markdown.Number(Estimate.Of(rates.Select(round => round[contestant])).Median)]);
+            foreach (var contestant in ours)
+            {
+                var (build, resident) = (contestant.BuildSeconds / redis.BuildSeconds, contestant.Resident / redis.Resident);
+                var rate = Estimate.Of(rates.Select(round => round[contestant] / round[redis]));
+                Markdown.Row($"{dimensions} dimensions", $"{contestant.Command} / Redis", $"{build:F2}", $"{resident:F2} ({contestant.Used / redis.Used:F2})", "", "", $"{rate}");
+                rateRatios.Add(($"{contestant.Command}, {dimensions}", rate.Median));
+                costRatios.Add(($"time for {contestant.Command}, {dimensions}", build));
+                if (contestant == set)
+                    costRatios.Add(($"memory, {dimensions}", resident));
+            }
         }
 
+        (isFloat ? Goal.FloatRate : Goal.Q8Rate).Record(rateRatios);
+        (isFloat ? Goal.FloatCosts : Goal.Q8Costs).Record(costRatios);
         return 0;
-    }
 
-    private sealed class Contestant(ServerProcess server, float[][] queries) : IDisposable
-    {
-        private readonly RespConnection _connection = new(server.Port);
-        private int _ef;
-        private double _recall;
-
-        public double BuildSeconds { get; private set; }
-
-        public double Resident { get; private set; }
-
-        public double Used { get; private set; }
-
-        public string[] Cells => [server.Name, $"{BuildSeconds:F1}", $"{Resident:N0} ({Used:N0})", $"{_ef}", $"{_recall:F3}"];
-
-        private long UsedMemory => _connection.InfoNumber("memory", "used_memory") ?? 0;
-
-        public void Build(float[][] vectors, string quantization)
-        {
-            var (usedBefore, residentBefore) = (UsedMemory, server.ResidentBytes);
-            var clock = Stopwatch.StartNew();
-            _connection.SendMany(vectors.Length, (request, index) =>
-                request.Add("VADD"u8).Add("set"u8).Add("FP32"u8).Add(MemoryMarshal.AsBytes<float>(vectors[index])).Add($"item:{index}").Add(quantization));
-            BuildSeconds = clock.Elapsed.TotalSeconds;
-            Used = (UsedMemory - usedBefore) / (double)vectors.Length;
-            Resident = (server.ResidentBytes - residentBefore) / (double)vectors.Length;
-        }
-
-        public void ChooseEf()
-        {
-            var truth = new string[queries.Length][];
-            Ask(Neighbours, "TRUTH", (index, reply) => truth[index] = reply.Split(' '));
-            for (_ef = Neighbours; ; _ef += 1 + (_ef / 32))
-            {
-                var found = 0;
-                Ask(_ef, "NOTHREAD", (index, reply) => found += reply.Split(' ').Count(truth[index].Contains));
-                _recall = found / (double)truth.Sum(names => names.Length);
-                if (_recall >= RecallGoal || _ef >= EfMax)
-                    return;
-            }
-        }
-
-        public double MeasureRate()
-        {
-            var clock = Stopwatch.StartNew();
-            Ask(_ef, "NOTHREAD", read: null);
-            return queries.Length / clock.Elapsed.TotalSeconds;
-        }
-
-        public void Dispose()
-        {
-            _connection.Dispose();
-            server.Dispose();
-        }
-
-        private void Ask(int ef, string option, Action<int, string>? read) => _connection.SendMany(
-            queries.Length,
-            (request, index) => request.Add("VSIM"u8).Add("set"u8).Add("FP32"u8).Add(MemoryMarshal.AsBytes<float>(queries[index])).Add("EF"u8).Add($"{ef}").Add(option),
-            read);
+        ServerProcess StartOurs() => ServerProcess.StartAkkaKv(options.AkkaKvProgram, "akkakv.persistence.save=");
     }
 }

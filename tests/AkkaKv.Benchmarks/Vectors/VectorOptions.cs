@@ -7,22 +7,24 @@ internal sealed record VectorOptions(string AkkaKvProgram, string RedisProgram, 
 {
     public const string Usage =
         """
-        vectors [--akkakv PATH] [--redis PATH] [--count N] [--dimensions LIST] [--quantization NAME] [--rounds N]
+        vectors [--akkakv PATH] [--redis PATH] [--count N] [--dimensions LIST] [--quantization NAME] [--rounds N] [--quick]
           --akkakv PATH      the akkakv program; by default the one that src/AkkaKv.Server was built to
           --redis PATH       a Redis with vector sets (redis-server-8.8)
           --count N          vectors in the set (100000)
           --dimensions LIST  components of a vector (128,768)
-          --quantization NAME  Q8, NOQUANT or BIN (Q8)
+          --quantization NAME  Q8, NOQUANT or BIN (Q8); NOQUANT adds an index for FT.SEARCH
           --rounds N         turns of each server at the queries (15)
+          --quick            one round, 2,000 vectors of 32 dimensions
         """;
 
     /// <exception cref="FormatException">An argument is unknown or lacks its value.</exception>
     public static VectorOptions Parse(ReadOnlySpan<string> given)
     {
         var arguments = new ModeArguments(given, Usage);
+        var quick = arguments.Flag("--quick");
         var options = new VectorOptions(
-            arguments.Text("--akkakv", SideBySideOptions.BuiltProgram), arguments.Text("--redis", Peers.Redis), arguments.Number("--count", 100_000),
-            arguments.Numbers("--dimensions", [128, 768], max: 16_384), arguments.Text("--quantization", "Q8"), arguments.Number("--rounds", 15, max: 1000));
+            arguments.Text("--akkakv", SideBySideOptions.BuiltProgram), arguments.Text("--redis", Peers.Redis), arguments.Number("--count", quick ? 2000 : 100_000),
+            arguments.Numbers("--dimensions", quick ? [32] : [128, 768], max: 16_384), arguments.Text("--quantization", "Q8"), arguments.Number("--rounds", quick ? 1 : 15, max: 1000));
         arguments.End();
         return options;
     }

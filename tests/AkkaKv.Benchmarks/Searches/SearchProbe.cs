@@ -1,0 +1,87 @@
+using System.Diagnostics;
+using AkkaKv.Benchmarks.Rates;
+using AkkaKv.Benchmarks.Replication;
+using AkkaKv.Benchmarks.Report;
+using AkkaKv.Benchmarks.SideBySide;
+
+namespace AkkaKv.Benchmarks.Searches;
+
+/// <summary>How selective queries grow with an index, how long other clients wait during long work, and what an index costs a write.</summary>
+internal static class SearchProbe
+{
+    // Until .NET has optimized the code.
+    private const int WarmUpRounds = 20;
+
+    private static readonly (string Name, Func<int, string> Query)[] SelectiveQueries =
+    [
+        ("a tag", first => $"@tag:{{t{first / SampleIndex.Matches}}}"),
+        ("a numeric range", first => $"@number:[{first} {first + SampleIndex.Matches - 1}]"),
+    ];
+
+    private static readonly (string Name, string Request)[] LongQueries =
+    [
+        ("sorting all documents", "FT.SEARCH docs * SORTBY number DESC LIMIT 0 1000 TIMEOUT 0"),
+        ("scoring a prefix", "FT.SEARCH docs word1* WITHSCORES TIMEOUT 0"),
+        ("grouping all documents", "FT.AGGREGATE docs * TIMEOUT 0 GROUPBY 1 @tag REDUCE SUM 1 @number AS sum SORTBY 2 @sum DESC MAX 10"),
+    ];
+
+    public static int Execute(SearchOptions options)
+    {
+        var processors = new ProcessorSplit();
+        processors.MoveToServers();
+        using var small = Start(options, options.Count);
+        using var large = Start(options, 10 * options.Count);
+        using var plain = Start(options, options.Count);
+        processors.MoveToGenerator();
+        small.Build();
+        MeasureStalls(large);
+        MeasureQueries(small, large, options.Rounds);
+
+        Markdown.Header($"{small.Count:N0} documents", "without an index, µs", "with it, µs", "ratio");
+        Compare("HSET of three fields", plain.MeasureWrite, small.MeasureWrite, options.Rounds);
+        return 0;
+    }
+
+    private static SampleIndex Start(SearchOptions options, int count) => new(ServerProcess.StartAkkaKv(options.AkkaKvProgram, "akkakv.persistence.save="), count);
+
+    private static void MeasureStalls(SampleIndex index)
+    {
+        // Code is compiled when it first runs, which would count as a stall.
+        index.Call("HSET warm:0 tag a number 1 text word1");
+        index.Call("FT.CREATE warm PREFIX 1 warm: SCHEMA tag TAG number NUMERIC text TEXT");
+        foreach (var (_, request) in LongQueries)
+            index.Call(request.Replace(" docs ", " warm ", StringComparison.Ordinal));
+
+        Markdown.Header($"{index.Count:N0} documents", "ms", "longest PING meanwhile, ms");
+        List<(string, double)> stalls = [Stall("building the index", index.Build)];
+        index.Call("FT.DROPINDEX warm DD");
+        foreach (var (name, request) in LongQueries)
+            stalls.Add(Stall(name, () => index.Call(request)));
+        Goal.QueryStall.Record(stalls);
+
+        (string, double) Stall(string name, Action work)
+        {
+            using var probe = new PingProbe(index.Port);
+            var clock = Stopwatch.StartNew();
+            work();
+            var (workMs, longestMs) = (clock.Elapsed.TotalMilliseconds, probe.End());
+            Markdown.Row(name, Markdown.Number(workMs), Markdown.Number(longestMs));
+            return (name, longestMs);
+        }
+    }
+
+    private static void MeasureQueries(SampleIndex small, SampleIndex large, int rounds)
+    {
+        Markdown.Header("query", $"{small.Count:N0} documents, µs", $"{large.Count:N0} documents, µs", "ratio");
+        Goal.SelectiveQuery.Record([.. SelectiveQueries.Select(one => (one.Name, Compare(one.Name, () => small.MeasureQuery(one.Query), () => large.MeasureQuery(one.Query), rounds)))]);
+    }
+
+    /// <summary>Prints a row, and returns the median of the second's times over the first's.</summary>
+    private static double Compare(string name, Func<double> first, Func<double> second, int rounds)
+    {
+        var times = Enumerable.Range(0, WarmUpRounds + rounds).Select(_ => (First: first(), Second: second())).ToList()[WarmUpRounds..];
+        var ratio = Estimate.Of(times.Select(round => round.Second / round.First));
+        Markdown.Row(name, Markdown.Number(Estimate.Of(times.Select(round => round.First)).Median), Markdown.Number(Estimate.Of(times.Select(round => round.Second)).Median), $"{ratio}");
+        return ratio.Median;
+    }
+}
