@@ -1,8 +1,11 @@
 using System.Text;
+using AkkaKv.Commands.Cluster;
 using AkkaKv.Keyspace.Values.VectorSets;
 using AkkaKv.Keyspace.Vectors;
 using AkkaKv.Protocol;
+using AkkaKv.Slots;
 using AkkaKv.Tests.Commands.Harness;
+using AkkaKv.Tests.Commands.Imports;
 
 namespace AkkaKv.Tests.Commands.VectorSets;
 
@@ -82,6 +85,18 @@ public sealed class LongSearchTests : IDisposable
         _node.Line(change);
         Assert.Equal(expected, Finish(() => { }).ToString());
         Assert.Equal(1, _searcher.UnblockedCount);
+    }
+
+    [Fact]
+    public void A_search_whose_set_has_moved_to_another_shard_is_redirected()
+    {
+        _node.Line("RENAME k hello");
+        _node.Engine.Cluster = new ClusterState("a", new ShardNode("10.0.0.1", 7097));
+        _node.Learn(MovingSlot.First, MovingSlot.Begun);
+        Assert.Empty(_searcher.DoMany("VSIM", "hello", "ELE", "e1", "TRUTH"));
+        _node.Learn(MovingSlot.Completed);
+        _node.Store[0].Remove("hello"u8);
+        Assert.Equal("(error) MOVED 866 10.0.0.1:7098", Finish(() => { }).ToString());
     }
 
     [Fact]
