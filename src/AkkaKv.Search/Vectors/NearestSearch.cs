@@ -13,6 +13,8 @@ internal sealed class NearestSearch(VectorQuery query, NearestRequest request, F
     private StepBudget _budget = new(query.Index);
     private SearchMemory _memory = null!;
     private NearestHits _hits = null!;
+    private bool _filtersWalk;
+    private bool _hasRefused;
 
     public IEnumerable<Step> Run(Func<VectorHit, bool> accept)
     {
@@ -52,7 +54,7 @@ internal sealed class NearestSearch(VectorQuery query, NearestRequest request, F
     }
 
     public unsafe int LabelOf(GraphRoot* graph, GraphNode* node, float distance) =>
-        VectorIndex.DocumentOf(node) is >= 0 and var document && Passes(document) && _memory.Seen.Add(document) ? document : -1;
+        VectorIndex.DocumentOf(node) is >= 0 and var document && (!_filtersWalk || Passes(document)) ? document : -1;
 
     private IEnumerable<Step> Collect(int count)
     {
@@ -86,15 +88,28 @@ internal sealed class NearestSearch(VectorQuery query, NearestRequest request, F
                 yield return default;
         }
 
+        // Most filters only hide expired and foreign keys. So the first walk asks about no node, and counts if the filter accepts what it has found.
+        (_filtersWalk, _hasRefused) = (false, false);
+        foreach (var step in Walk(ef))
+            yield return step;
+        if (!_hasRefused)
+            yield break;
+        _filtersWalk = true;
+        foreach (var step in Walk(ef))
+            yield return step;
+    }
+
+    private IEnumerable<Step> Walk(int ef)
+    {
         var walk = _memory.Walk;
         foreach (var step in query.Walk(walk, ef, float.NegativeInfinity, this))
             yield return step;
         for (var position = 0; position < walk.FoundCount; position++)
         {
-            // The graph's distances have 32 bits, and the vector may have changed.
+            // The distance is computed anew: that of the graph has 32 bits, and the vector may have changed.
             var found = walk.FoundAt(position);
             if (Candidate.DistanceOf(found) <= (float)_hits.DistanceMax)
-                Offer(Candidate.IdOf(found), double.PositiveInfinity);
+                Consider(Candidate.IdOf(found));
             if (_budget.IsSpent())
                 yield return default;
         }
@@ -135,6 +150,8 @@ internal sealed class NearestSearch(VectorQuery query, NearestRequest request, F
         if (filter is null)
             return true;
         _budget.CountCalls(1);
-        return filter(document);
+        var passes = filter(document);
+        _hasRefused |= !passes;
+        return passes;
     }
 }

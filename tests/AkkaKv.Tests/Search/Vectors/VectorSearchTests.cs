@@ -53,7 +53,7 @@ public sealed class VectorSearchTests
         Assert.Equal(1, field.Recall(ef: 10, document => document % 300 == 0));
         var query = field.Query();
         Assert.Equal(10, Run(accept => query.Nearest(Request(10), _ => ++calls > 0, accept)).Count);
-        Assert.InRange(calls, 10, 200);
+        Assert.Equal(10, calls);
         Assert.Equal([17], Run(accept => query.Nearest(Request(10), document => document == 17, accept)).Select(hit => hit.Document));
         Assert.Empty(Run(accept => query.Nearest(Request(0), null, accept)));
         Assert.Equal(field.Scan(query), Run(accept => query.Nearest(Request(int.MaxValue), null, accept)));
