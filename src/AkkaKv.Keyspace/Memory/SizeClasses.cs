@@ -16,6 +16,9 @@ internal static class SizeClasses
     /// <summary>Every size is a multiple of this.</summary>
     public const int Step = 4;
 
+    // Each smaller number of blocks in a page has its class. One block more is a twentieth of the memory there, and embeddings have these sizes.
+    private const int FewBlocks = 20;
+
     private static readonly ushort[] Sizes = BuildSizes();
     private static readonly byte[] ClassOfWords = BuildClassOfWords();
 
@@ -40,7 +43,7 @@ internal static class SizeClasses
         for (var blocks = SlabPage.PayloadSize / 512; blocks >= 8; blocks--)
         {
             var size = SlabPage.PayloadSize / blocks & ~7;
-            if (size >= sizes[^1] * 1.08 || blocks == 8)
+            if (size >= sizes[^1] * 1.08 || blocks <= FewBlocks)
                 sizes.Add(size);
         }
 
