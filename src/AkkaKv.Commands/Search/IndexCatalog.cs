@@ -197,7 +197,7 @@ public sealed class IndexCatalog : IDisposable
         Cursors.ExpireIdle(nowMs);
         foreach (CatalogEntry entry in _byName.Values)
         {
-            if (!entry.IsBuilt || entry.HasGraph)
+            if (!entry.IsBuilt || entry.HasGraph || entry.Index.Documents.HasRetired)
             {
                 Updates.Schedule(entry);
             }

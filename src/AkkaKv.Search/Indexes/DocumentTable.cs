@@ -33,6 +33,9 @@ public sealed unsafe class DocumentTable
     /// <summary>Number of documents.</summary>
     public int Count { get; private set; }
 
+    /// <summary>Whether removed documents wait to be freed by <see cref="SearchIndex.MaintainSome"/>.</summary>
+    public bool HasRetired => _openBatch != None || _closedBatch != None;
+
     /// <summary>The sum of the documents' <see cref="TermSummary.Length"/>.</summary>
     internal long TotalLength { get; private set; }
 

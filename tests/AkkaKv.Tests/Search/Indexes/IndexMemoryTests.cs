@@ -101,7 +101,9 @@ public sealed class IndexMemoryTests
         Assert.Equal(("a", "b"), (store.KeyOf(0), store.KeyOf(1)));
 
         second.Dispose();
+        Assert.True(store.Index.Documents.HasRetired);
         store.Maintain();
+        Assert.False(store.Index.Documents.HasRetired);
         store.SetHash("c", "t", "x");
         Assert.Equal("c", store.KeyOf(0));
     }
