@@ -23,7 +23,7 @@ internal sealed class AggregateResult(Pipeline pipeline, RowSorter rows, long to
 
     public int Count => rows.Count;
 
-    public long Bytes => rows.Bytes;
+    public long Bytes { get; } = rows.Bytes + pipeline.Outputs.Sum(output => (output.Name?.Length ?? 0) + QueryBudget.ArrayOverheadBytes);
 
     /// <summary>Writes the rows from <paramref name="start"/> up to <paramref name="end"/> as one reply.</summary>
     public IEnumerable<Step> Write(ReplyWriter reply, int start, int end)

@@ -18,12 +18,13 @@ internal sealed class Literal(Value value) : Expression
 /// <summary><c>@name</c>.</summary>
 internal sealed class Property(string name, int column) : Expression
 {
-    private readonly string _missing = $"Could not find the value for a parameter name, consider using EXISTS if applicable for {name}";
+    private string? _missing;
 
     public int Column => column;
 
-    public override Value Evaluate(Evaluation evaluation) =>
-        evaluation.Row[column] is { Kind: not ValueKind.Missing } value ? value : evaluation.Fail(_missing);
+    public override Value Evaluate(Evaluation evaluation) => evaluation.Row[column] is { Kind: not ValueKind.Missing } value
+        ? value
+        : evaluation.Fail(_missing ??= $"Could not find the value for a parameter name, consider using EXISTS if applicable for {name}");
 }
 
 /// <summary><c>exists(operand)</c>, the only place where a property may be missing.</summary>

@@ -6,8 +6,8 @@ namespace AkkaKv.Search.Expressions;
 /// <summary>Parses the language of APPLY and FILTER. From the loosest to the tightest: <c>||</c>, <c>&amp;&amp;</c>, <c>!</c>, comparisons, <c>+ -</c>, <c>* / %</c>, <c>^</c>.</summary>
 internal sealed class ExpressionParser
 {
-    /// <summary>The length of an expression, and of all expressions of one request together.</summary>
-    public const int LengthMax = 256 * 1024;
+    /// <summary>The length of an expression, and of all expressions of one request together. They are parsed in one step.</summary>
+    public const int LengthMax = 64 * 1024;
 
     /// <summary>How deeply parentheses, calls, <c>!</c> and <c>^</c> may nest.</summary>
     public const int DepthMax = 64;
@@ -208,9 +208,10 @@ internal sealed class ExpressionParser
 
     private bool TryTakeOperator(Level level, out Operator found)
     {
+        SkipWhile(IsBlank);
         foreach ((string sign, Operator candidate) in Levels[(int)level])
         {
-            if (TryTake(sign))
+            if (Peek() == sign[0] && TryTake(sign))
             {
                 found = candidate;
                 return true;

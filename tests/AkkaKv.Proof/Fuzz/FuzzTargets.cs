@@ -12,6 +12,7 @@ internal static class FuzzTargets
         (AofTarget.TargetName, () => new AofTarget()),
         (DumpTarget.TargetName, () => new DumpTarget()),
         (SketchTarget.TargetName, () => new SketchTarget()),
+        (AggregateTarget.TargetName, () => new AggregateTarget()),
         (FilterTarget.TargetName, () => new FilterTarget()),
         (VectorSetTarget.TargetName, () => new VectorSetTarget()),
         (ArchiveTarget.TargetName, () => new ArchiveTarget()),

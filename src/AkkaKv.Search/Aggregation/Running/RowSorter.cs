@@ -86,6 +86,9 @@ internal sealed class RowSorter : RowCollector
             }
         }
 
+        // A cursor may keep this object for minutes, and only the rows are counted for it.
+        _encoded.Reset();
+        Array.Clear(_scratch);
         _best?.Clear();
         _best?.TrimExcess();
         foreach (Step step in _isSorted ? [] : SlicedSort.Sort(_rows, Compare, _budget.Meter))

@@ -60,7 +60,7 @@ public sealed class AggregateLimitTests(AggregateLimitTests.ManyDocuments many) 
         int StepsOf(string expression) => _index.Parse($"`@n:[0 199]` FILTER {expression}").Answer(_index.Index, _index.ScopeOf()).Count();
 
         Assert.InRange(StepsOf("0"), 0, 10);
-        Assert.InRange(StepsOf($"!upper('{new string('x', 70_000)}')"), 100, 1000);
+        Assert.InRange(StepsOf($"!upper('{new string('x', 60_000)}')"), 90, 1000);
     }
 
     [Fact]
@@ -73,7 +73,7 @@ public sealed class AggregateLimitTests(AggregateLimitTests.ManyDocuments many) 
 
     [Theory]
     [InlineData("FILTER 1 ", "The pipeline is limited to 8192 words and 1048576 bytes")]
-    [InlineData("FILTER 11111111111111111111111111111111111111111111111111111111111111111111111 ", "Expressions are longer than 262144 bytes")]
+    [InlineData("FILTER 11111111111111111111 ", "Expressions are longer than 65536 bytes")]
     public void A_huge_pipeline_is_refused(string clause, string error) =>
         Assert.Equal(error, Assert.Throws<SearchException>(() => _index.Parse("* " + string.Concat(Enumerable.Repeat(clause, 5000)))).Message);
 

@@ -112,7 +112,7 @@ public sealed class CursorTableTests : IDisposable
 
         Assert.StartsWith("Too many cursors", ErrorOf(() => Open()));
 
-        _index.Cursors = new CursorTable(1) { BytesLimit = 700 };
+        _index.Cursors = new CursorTable(1) { BytesLimit = 800 };
         Open();
         Assert.StartsWith("Too many cursors", ErrorOf(() => Open()));
     }

@@ -115,7 +115,7 @@ public sealed class ExpressionTests
     [InlineData("abs(")]
     [InlineData("2^")]
     public void Deep_nesting_is_refused(string opening) => Assert.EndsWith(
-        "nested more than 64 levels deep", Assert.Throws<SearchException>(() => Evaluate(string.Concat(Enumerable.Repeat(opening, 50_000)))).Message);
+        "nested more than 64 levels deep", Assert.Throws<SearchException>(() => Evaluate(string.Concat(Enumerable.Repeat(opening, 15_000)))).Message);
 
     [Fact]
     public void A_long_chain_is_not_deep() => Assert.Equal("20000", Evaluate(string.Join('+', Enumerable.Repeat("1", 20_000))));
