@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using AkkaKv.Search.Aggregation.Running;
 using AkkaKv.Search.Documents;
 using AkkaKv.Search.Execution;
@@ -53,12 +54,12 @@ internal class DistinctReducer(int column, QueryBudget budget) : Reducer(column)
     /// <summary>Gives all states to <paramref name="visit"/>: group after group, and the values of each in ascending order.</summary>
     protected IEnumerable<Step> VisitInOrder(Action<State> visit)
     {
-        budget.Take(2L * sizeof(int) * _pairs.Count);
-        var order = new List<int>(_pairs.Count);
+        budget.Take(2L * Unsafe.SizeOf<Sorted>() * _pairs.Count);
+        var order = new List<Sorted>(_pairs.Count);
         while (order.Count < _pairs.Count)
         {
-            order.Add(order.Count);
-            if (budget.Meter.EndsStep())
+            order.Add(Sorted.Of(order.Count, StateOf(order.Count)));
+            if (budget.Meter.EndsStep(2))
             {
                 yield return default;
             }
@@ -69,9 +70,9 @@ internal class DistinctReducer(int column, QueryBudget budget) : Reducer(column)
             yield return step;
         }
 
-        foreach (int pair in order)
+        foreach (Sorted sorted in order)
         {
-            visit(StateOf(pair));
+            visit(StateOf(sorted.Pair));
             if (budget.Meter.EndsStep(4))
             {
                 yield return default;
@@ -79,10 +80,35 @@ internal class DistinctReducer(int column, QueryBudget budget) : Reducer(column)
         }
     }
 
-    private int Compare(int leftPair, int rightPair)
+    private int Compare(Sorted left, Sorted right)
     {
-        State left = StateOf(leftPair), right = StateOf(rightPair);
-        budget.Meter.AddBytes(128L + Math.Min(left.First.Length, right.First.Length));
-        return left.Group != right.Group ? left.Group.CompareTo(right.Group) : Value.Compare(left.First, right.First);
+        int order = left.Group != right.Group ? left.Group.CompareTo(right.Group)
+            : left.Kind != right.Kind ? left.Kind - right.Kind
+            : left.Lead.CompareTo(right.Lead);
+        if (order != 0)
+        {
+            return order;
+        }
+
+        Value first = StateOf(left.Pair).First, second = StateOf(right.Pair).First;
+        budget.Meter.AddBytes(256L + Math.Min(first.Length, second.Length));
+        return Value.Compare(first, second);
+    }
+
+    /// <summary>A pair with what decides most comparisons, so that they need not fetch it: its number, or the first bytes of its text.</summary>
+    private readonly record struct Sorted(int Pair, int Group, ValueKind Kind, double Lead)
+    {
+        public static Sorted Of(int pair, in State state)
+        {
+            const int ExactBytes = 6;
+            Value value = state.First;
+            double lead = value.Kind == ValueKind.Number ? value.Number : 0;
+            for (int i = 0; value.Kind == ValueKind.Text && i < ExactBytes; i++)
+            {
+                lead = (lead * 256) + (i < value.Length ? value.Bytes[i] : 0);
+            }
+
+            return new Sorted(pair, state.Group, value.Kind, lead);
+        }
     }
 }

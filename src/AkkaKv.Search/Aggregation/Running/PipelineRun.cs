@@ -13,7 +13,9 @@ internal sealed class PipelineRun
 {
     // Changes with the form of the records, so that servers that write them differently refuse each other's parts.
     private const ulong PartVersion = 1;
-    private const int StepMicroseconds = 100;
+
+    // More than a step of the matcher, so that it yields after the current match.
+    private const int StepMicroseconds = 200;
 
     private readonly Pipeline _pipeline;
     private readonly QueryBudget _budget;

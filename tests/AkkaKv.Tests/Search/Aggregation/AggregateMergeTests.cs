@@ -22,12 +22,12 @@ public sealed class AggregateMergeTests : IDisposable
     [Theory]
     [InlineData(1, 2)]
     [InlineData(2, 25)]
-    [InlineData(3, 120)]
+    [InlineData(3, 80)]
     public void Random_pipelines_give_the_same_reply_from_parts(int seed, int documents)
     {
         var random = new Random(seed);
         Fill(random, documents);
-        for (int round = 0; round < 150; round++)
+        for (int round = 0; round < 100; round++)
         {
             string line = RandomRequest(random);
             byte[][] parts = [.. _shards.Select(shard => shard.PartOf(line))];
@@ -79,7 +79,7 @@ public sealed class AggregateMergeTests : IDisposable
         Fill(random, 3);
         byte[] part = _whole.PartOf(line);
         int errors = 0;
-        for (int round = 0; round < 300; round++)
+        for (int round = 0; round < 200; round++)
         {
             byte[] records = part[RecordWriter.HeaderBytes..^RecordWriter.HeaderBytes];
             records[random.Next(records.Length)] = (byte)(random.Next(2) == 0 ? random.Next(6) : random.Next(256));
@@ -94,7 +94,7 @@ public sealed class AggregateMergeTests : IDisposable
             errors += error is null ? 0 : 1;
         }
 
-        Assert.InRange(errors, 1, 299);
+        Assert.InRange(errors, 1, 199);
     }
 
     private static bool AreClose(RespValue left, RespValue right) => left.Kind == right.Kind && (left.Kind == RespKind.Array

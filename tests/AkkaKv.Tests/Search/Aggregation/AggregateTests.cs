@@ -41,6 +41,7 @@ public sealed class AggregateTests : IDisposable
     [InlineData("@kind:{tool} LOAD 1 colors APPLY split(@colors) AS c GROUPBY 1 @c REDUCE SUM 1 @price AS s", "2: c=red s=18; c=blue s=11")]
     [InlineData("@name:axe APPLY split('a,b') AS x APPLY split('1,2') AS y GROUPBY 2 @x @y", "4: x=a y=1; x=a y=2; x=b y=1; x=b y=2")]
     [InlineData("* SORTBY 2 @price DESC MAX 4 GROUPBY 0 REDUCE FIRST_VALUE 1 @price AS first REDUCE COUNT 0 AS n", "1: first=10 n=4")]
+    [InlineData("@name:axe APPLY split('prefix2,prefix10,p,prefix1') AS x GROUPBY 0 REDUCE TOLIST 1 @x AS l", "1: l=[p prefix1 prefix10 prefix2]")]
     [InlineData("@name:pear ADDSCORES SCORER DOCSCORE VERBATIM TIMEOUT 5 FORMAT STRING", "1: __score=1")]
     public void A_pipeline_gives_its_rows(string request, string expected) => Assert.Equal(expected, _shop.Ask(request));
 
@@ -60,6 +61,7 @@ public sealed class AggregateTests : IDisposable
     [InlineData("QUANTILE 2 @left 0.5", "5")]
     [InlineData("QUANTILE 3 @price 1 500", "10")]
     [InlineData("TOLIST 1 @left", "[1 5]")]
+    [InlineData("TOLIST 1 @name", "[axe gift nail pear saw]")]
     [InlineData("FIRST_VALUE 1 @price", "1.5")]
     [InlineData("FIRST_VALUE 3 @price BY @left", "8")]
     [InlineData("FIRST_VALUE 4 @price BY @left DESC", "1.5")]
