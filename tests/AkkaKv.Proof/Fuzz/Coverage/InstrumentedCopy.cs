@@ -6,7 +6,7 @@ namespace AkkaKv.Proof.Fuzz.Coverage;
 internal sealed class InstrumentedCopy : IDisposable
 {
     private static readonly string[] Instrumented =
-        ["AkkaKv.Protocol", "AkkaKv.Persistence", "AkkaKv.Replication", "AkkaKv.Sentinel", "AkkaKv.Commands", "AkkaKv.Scripting", "AkkaKv.Network", "AkkaKv.Hocon", "AkkaKv.Node", "AkkaKv.Actors", "AkkaKv.Backup"];
+        ["AkkaKv.Protocol", "AkkaKv.Persistence", "AkkaKv.Replication", "AkkaKv.Sentinel", "AkkaKv.Commands", "AkkaKv.Scripting", "AkkaKv.Network", "AkkaKv.Hocon", "AkkaKv.Node", "AkkaKv.Actors", "AkkaKv.Backup", "AkkaKv.Search"];
 
     private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("akkakv-fuzz-");
 
