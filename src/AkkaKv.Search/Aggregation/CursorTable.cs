@@ -40,7 +40,10 @@ public sealed class CursorTable(ulong randomSeed)
     /// <summary>The number of an index's open cursors.</summary>
     public int CountOf(string indexName) => _open.Values.Count(cursor => cursor.Options.IndexName == indexName);
 
-    /// <summary>FT.CURSOR READ. The steps write the reply. If they are given up after the first, the cursor is closed, so no batch is skipped in silence.</summary>
+    /// <summary>
+    /// FT.CURSOR READ. The steps write the reply. If they are given up after the first, the cursor is closed, so no batch is skipped in
+    /// silence.
+    /// </summary>
     /// <param name="arguments">The whole request. The result keeps nothing of it.</param>
     /// <param name="indexName">The name of the request's index, not an alias.</param>
     /// <param name="user">The client's user. Only the one that has opened a cursor finds it.</param>
@@ -72,7 +75,10 @@ public sealed class CursorTable(ulong randomSeed)
         Close(Find(id, indexName, user) ?? throw new SearchException("Cursor does not exist"));
     }
 
-    /// <summary>Closes the cursors that have been idle for too long. Idle time counts from the first call after a cursor's use, so call it several times a second.</summary>
+    /// <summary>
+    /// Closes the cursors that have been idle for too long. Idle time counts from the first call after a cursor's use, so call it several
+    /// times a second.
+    /// </summary>
     public void ExpireIdle(long nowMs)
     {
         foreach (Cursor cursor in _open.Values)

@@ -8,7 +8,10 @@ using AkkaKv.Search.Schema;
 
 namespace AkkaKv.Search.Expressions;
 
-/// <summary>FT.CREATE's FILTER. It runs for every write, so it copies values into a reused buffer, and not into arrays as <see cref="DocumentReader"/> does.</summary>
+/// <summary>
+/// FT.CREATE's FILTER. It runs for every write, so it copies values into a reused buffer, and not into arrays as <see
+/// cref="DocumentReader"/> does.
+/// </summary>
 internal sealed class DocumentFilter
 {
     /// <summary>How many different properties the expression may name.</summary>
@@ -43,7 +46,10 @@ internal sealed class DocumentFilter
     /// <exception cref="SearchException">The expression is wrong.</exception>
     public static DocumentFilter? Of(IndexDefinition definition) => definition.Filter is { } text ? new DocumentFilter(definition, text) : null;
 
-    /// <summary>Whether a key of the index's type is indexed. It is not if the expression fails, as it does for a missing field outside of <c>exists</c>.</summary>
+    /// <summary>
+    /// Whether a key of the index's type is indexed. It is not if the expression fails, as it does for a missing field outside of
+    /// <c>exists</c>.
+    /// </summary>
     public bool Accepts(Database database, Entry entry, long nowMs)
     {
         _evaluation.Begin(_row);

@@ -3,7 +3,10 @@ using AkkaKv.Search.Documents;
 
 namespace AkkaKv.Search.Expressions;
 
-/// <summary>Parses the language of APPLY and FILTER. From the loosest to the tightest: <c>||</c>, <c>&amp;&amp;</c>, <c>!</c>, comparisons, <c>+ -</c>, <c>* / %</c>, <c>^</c>.</summary>
+/// <summary>
+/// Parses the language of APPLY and FILTER. From the loosest to the tightest: <c>||</c>, <c>&amp;&amp;</c>, <c>!</c>, comparisons, <c>+
+/// -</c>, <c>* / %</c>, <c>^</c>.
+/// </summary>
 internal sealed class ExpressionParser
 {
     /// <summary>The length of an expression, and of all expressions of one request together. They are parsed in one step.</summary>

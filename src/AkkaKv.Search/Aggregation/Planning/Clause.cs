@@ -1,6 +1,9 @@
 namespace AkkaKv.Search.Aggregation.Planning;
 
-/// <summary>A part of the pipeline as the request has it. Names are looked up later, because the query and the parameters that they depend on may follow.</summary>
+/// <summary>
+/// A part of the pipeline as the request has it. Names are looked up later, because the query and the parameters that they depend on may
+/// follow.
+/// </summary>
 internal abstract record Clause;
 
 /// <summary>One field after LOAD.</summary>

@@ -6,7 +6,10 @@ using AkkaKv.Search.Expressions;
 
 namespace AkkaKv.Search.Aggregation.Running;
 
-/// <summary>Reads what <see cref="RecordWriter"/> has written. The checksums find accidents; records are checked all the same, since a client can send parts too.</summary>
+/// <summary>
+/// Reads what <see cref="RecordWriter"/> has written. The checksums find accidents; records are checked all the same, since a client can
+/// send parts too.
+/// </summary>
 internal static class RecordImport
 {
     private const int BlockBytesMax = 2 * AggregateLimits.RowBytesMax;
