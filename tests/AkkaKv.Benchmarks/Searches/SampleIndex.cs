@@ -11,19 +11,18 @@ internal sealed class SampleIndex : IDisposable
     private const int Vocabulary = 10_000;
     private const int RequestsPerTurn = 2000;
 
-    private readonly ServerProcess _server;
     private readonly RespConnection _connection;
     private readonly Random _random = new(1);
 
     public SampleIndex(ServerProcess server, int count)
     {
-        (_server, _connection, Count) = (server, new RespConnection(server.Port), count);
+        (Server, _connection, Count) = (server, new RespConnection(server.Port), count);
         _connection.SendMany(count, (request, index) => Write(request, index, index));
     }
 
     public int Count { get; }
 
-    public int Port => _server.Port;
+    public ServerProcess Server { get; }
 
     /// <summary>Creates the index, and returns when it has all documents.</summary>
     public void Build()
@@ -50,14 +49,14 @@ internal sealed class SampleIndex : IDisposable
     public void Dispose()
     {
         _connection.Dispose();
-        _server.Dispose();
+        Server.Dispose();
     }
 
     private double Measure(Action<RespRequest> write, Action<int, string>? read)
     {
-        var before = _server.ProcessorTime;
+        var before = Server.ProcessorTime;
         _connection.SendMany(RequestsPerTurn, (request, _) => write(request), read);
-        return (_server.ProcessorTime - before).TotalMicroseconds / RequestsPerTurn;
+        return (Server.ProcessorTime - before).TotalMicroseconds / RequestsPerTurn;
     }
 
     private void Write(RespRequest request, int document, int number) => request

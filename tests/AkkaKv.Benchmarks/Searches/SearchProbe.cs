@@ -9,9 +9,6 @@ namespace AkkaKv.Benchmarks.Searches;
 /// <summary>How selective queries grow with an index, how long other clients wait during long work, and what an index costs a write.</summary>
 internal static class SearchProbe
 {
-    // Until .NET has optimized the code.
-    private const int WarmUpRounds = 20;
-
     private static readonly (string Name, Func<int, string> Query)[] SelectiveQueries =
     [
         ("a tag", first => $"@tag:{{t{first / SampleIndex.Matches}}}"),
@@ -38,7 +35,7 @@ internal static class SearchProbe
         MeasureQueries(small, large, options.Rounds);
 
         Markdown.Header($"{small.Count:N0} documents", "without an index, µs", "with it, µs", "ratio");
-        Compare("HSET of three fields", plain.MeasureWrite, small.MeasureWrite, options.Rounds);
+        Compare("HSET of three fields", plain, small, index => index.MeasureWrite(), options.Rounds);
         return 0;
     }
 
@@ -61,7 +58,7 @@ internal static class SearchProbe
 
         (string, double) Stall(string name, Action work)
         {
-            using var probe = new PingProbe(index.Port);
+            using var probe = new PingProbe(index.Server.Port);
             var clock = Stopwatch.StartNew();
             work();
             var (workMs, longestMs) = (clock.Elapsed.TotalMilliseconds, probe.End());
@@ -73,13 +70,15 @@ internal static class SearchProbe
     private static void MeasureQueries(SampleIndex small, SampleIndex large, int rounds)
     {
         Markdown.Header("query", $"{small.Count:N0} documents, µs", $"{large.Count:N0} documents, µs", "ratio");
-        Goal.SelectiveQuery.Record([.. SelectiveQueries.Select(one => (one.Name, Compare(one.Name, () => small.MeasureQuery(one.Query), () => large.MeasureQuery(one.Query), rounds)))]);
+        Goal.SelectiveQuery.Record([.. SelectiveQueries.Select(one => (one.Name, Compare(one.Name, small, large, index => index.MeasureQuery(one.Query), rounds)))]);
     }
 
     /// <summary>Prints a row, and returns the median of the second's times over the first's.</summary>
-    private static double Compare(string name, Func<double> first, Func<double> second, int rounds)
+    private static double Compare(string name, SampleIndex first, SampleIndex second, Func<SampleIndex, double> measure, int rounds)
     {
-        var times = Enumerable.Range(0, WarmUpRounds + rounds).Select(_ => (First: first(), Second: second())).ToList()[WarmUpRounds..];
+        first.Server.WarmUp(() => measure(first));
+        second.Server.WarmUp(() => measure(second));
+        var times = Enumerable.Range(0, rounds).Select(_ => (First: measure(first), Second: measure(second))).ToList();
         var ratio = Estimate.Of(times.Select(round => round.Second / round.First));
         Markdown.Row(name, Markdown.Number(Estimate.Of(times.Select(round => round.First)).Median), Markdown.Number(Estimate.Of(times.Select(round => round.Second)).Median), $"{ratio}");
         return ratio.Median;

@@ -109,6 +109,21 @@ internal sealed class ServerProcess : IDisposable
     /// <summary>Lets the process stand still, or go on.</summary>
     public void Freeze(bool isFrozen) => Processes.Freeze(_process.Id, isFrozen);
 
+    /// <summary>Repeats some requests until .NET no longer optimizes their code.</summary>
+    public void WarmUp(Action requests)
+    {
+        const int periodsMax = 30;
+        var period = TimeSpan.FromMilliseconds(500);
+        for (var count = 0; count < periodsMax; count++)
+        {
+            var before = CompilerTime;
+            for (var clock = Stopwatch.StartNew(); clock.Elapsed < period;)
+                requests();
+            if (count > 0 && CompilerTime - before < period / 250)
+                return;
+        }
+    }
+
     public void Dispose()
     {
         AppDomain.CurrentDomain.ProcessExit -= OnExit;

@@ -57,6 +57,8 @@ internal abstract class Contestant(ServerProcess server, float[][] queries) : ID
         }
     }
 
+    public void WarmUp() => server.WarmUp(() => MeasureRate());
+
     public double MeasureRate()
     {
         var clock = Stopwatch.StartNew();

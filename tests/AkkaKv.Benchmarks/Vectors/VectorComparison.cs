@@ -13,9 +13,6 @@ internal static class VectorComparison
     private const int Queries = 500;
     private const int ClusterSize = 1000;
 
-    // Until .NET has optimized the commands' code.
-    private const int WarmUpRounds = 50;
-
     public static int Execute(VectorOptions options)
     {
         var processors = new ProcessorSplit();
@@ -40,8 +37,7 @@ internal static class VectorComparison
             foreach (var contestant in ours)
             {
                 contestant.ChooseEf(truth);
-                for (var round = 0; round < WarmUpRounds; round++)
-                    contestant.MeasureRate();
+                contestant.WarmUp();
             }
 
             var rates = Enumerable.Range(0, options.Rounds).Select(_ => all.ToDictionary(contestant => contestant, contestant => contestant.MeasureRate())).ToList();
