@@ -49,23 +49,29 @@ public sealed class IndexDefinitionTests(ITestOutputHelper output) : ScriptedTes
     [Fact]
     public void A_full_resynchronisation_replaces_them_also_by_none()
     {
-        Start(Single with { AppendFsync = "always" });
-        var (master, replica) = (Node(1), StartAnother(Single with { AppendFsync = "always" }).Hosts[0]);
-        Do(replica, "FT.CREATE stale SCHEMA f TAG");
-        Define(master);
+        Start(new() { NodesPerShard = 2, HasQuorum = false, AppendFsync = "always" });
+        var (master, replica) = (Master, Replicas[0]);
+        Do(master, "FT.CREATE stale SCHEMA f TAG");
+        Await("the index at the replica", () => Names(replica) == "stale");
 
-        Follow();
+        Stop(replica);
+        Do(master, "FT.DROPINDEX stale");
+        Define(master);
+        Resynchronize();
         AwaitDefined(replica);
 
-        Do(replica, "REPLICAOF NO ONE", "SET diverged 1");
+        Stop(replica);
         Do(master, "FT.DROPINDEX kept");
-        Follow();
+        Resynchronize();
         Assert.Equal("", Names(replica));
 
-        void Follow()
+        void Resynchronize()
         {
-            Do(replica, $"REPLICAOF {master.Address} {Topology.DataPort}");
+            var before = Info(master, "stats", "sync_full");
+            Do(master, "DEBUG CHANGE-REPL-ID");
+            Restart(replica);
             Await("the link", () => Info(replica, "replication", "master_link_status") == "up");
+            Assert.NotEqual(before, Info(master, "stats", "sync_full"));
         }
     }
 
