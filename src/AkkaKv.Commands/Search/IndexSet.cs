@@ -77,8 +77,7 @@ public sealed class IndexSet
     /// <summary>The requests that make this set out of another. They leave alone what is the same in both.</summary>
     public List<byte[][]> ChangesFrom(IndexSet before)
     {
-        HashSet<string> kept =
-            [.. _indexes.Where(index => before._indexes.TryGetValue(index.Key, out IndexDefinition? old) && (ReferenceEquals(old, index.Value) || IndexCatalog.AreEqual(old, index.Value))).Select(index => index.Key)];
+        HashSet<string> kept = [.. Definitions.Where(before.HasEqual).Select(index => index.Name)];
         return
         [
             .. before._aliases.Where(alias => kept.Contains(alias.Value) && !_aliases.Contains(alias)).Select(alias => Request("FT.ALIASDEL", alias.Key)),
@@ -94,6 +93,8 @@ public sealed class IndexSet
     private static byte[][] Request(params string[] words) => [.. words.Select(Encoding.Latin1.GetBytes)];
 
     private bool Has(string name) => _indexes.ContainsKey(name) || _aliases.ContainsKey(name);
+
+    private bool HasEqual(IndexDefinition index) => _indexes.TryGetValue(index.Name, out IndexDefinition? own) && (ReferenceEquals(own, index) || IndexCatalog.AreEqual(own, index));
 
     private IndexSet Apply(in Arguments command)
     {

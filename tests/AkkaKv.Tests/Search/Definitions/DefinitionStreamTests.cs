@@ -75,7 +75,8 @@ public sealed class DefinitionStreamTests : IDisposable
         string Draw()
         {
             var (one, other) = (random.Next(6), random.Next(6));
-            string[] lines = [$"FT.CREATE {one} PREFIX 1 p SCHEMA f{other % 2} TAG", $"FT.ALTER {one} SCHEMA ADD f{other} NUMERIC", $"FT.DROPINDEX {one}", $"FT.ALIASUPDATE {one} {other}", $"FT.ALIASDEL {one}"];
+            string[] lines =
+                [$"FT.CREATE {one} PREFIX 1 p SCHEMA f{other % 2} TAG", $"FT.ALTER {one} SCHEMA ADD f{other} NUMERIC", $"FT.DROPINDEX {one}", $"FT.ALIASUPDATE {one} {other}", $"FT.ALIASDEL {one}"];
             return lines[random.Next(lines.Length)];
         }
     }

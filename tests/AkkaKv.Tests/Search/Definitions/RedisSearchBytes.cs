@@ -16,7 +16,7 @@ internal static class RedisSearchBytes
 
     public static byte[] ModuleKey(string key, string type, params object[] fields) => [7, .. Text(key), .. Id(type, 1), .. Encode(fields), 0];
 
-    public static byte[] Indexes(int version, params object[][] indexes) => ModuleData("ft_index0", version, indexes.Length, indexes);
+    public static byte[] SavedAs(int version, params object[][] indexes) => ModuleData("ft_index0", version, indexes.Length, indexes);
 
     /// <summary>An index of all hashes, without aliases.</summary>
     public static object[] Plain(string name, int version, params object[][] schema) => [name, UsualFlags, schema.Length, schema, Rule(version), 0, 0];

@@ -35,7 +35,7 @@ public sealed class SavedIndexesTests : IDisposable
     [Fact]
     public void An_index_of_Redis_becomes_its_requests_however_the_file_is_cut()
     {
-        var file = File(Indexes(25, Shop, Plain("second", 25, Price)), LaterKey);
+        var file = File(SavedAs(25, Shop, Plain("second", 25, Price)), LaterKey);
         foreach (var size in (int[])[1, 7, file.Length])
         {
             var saved = Load(file, size);
@@ -64,7 +64,7 @@ public sealed class SavedIndexesTests : IDisposable
     [InlineData(27, new object[] { 12, 2, 1, 0, 0, 3, 0, 0, 8, 100, 20, 0.0, 1 }, "HNSW 12 TYPE FLOAT32 DIM 3 DISTANCE_METRIC L2 M 8 EF_CONSTRUCTION 100 EF_RUNTIME 20")]
     public void A_vector_field_is_read_in_each_encoding(int version, object[] saved, string expected)
     {
-        var indexes = Load(File(Indexes(version, Plain("i", version, Field("v", 16, 0, saved), Price))));
+        var indexes = Load(File(SavedAs(version, Plain("i", version, Field("v", 16, 0, saved), Price))));
         Assert.EndsWith($"SCHEMA v VECTOR {expected} price NUMERIC", Assert.Single(Lines(indexes.Requests)));
         Assert.Equal(1, IndexSet.Of(indexes).Count);
     }
@@ -74,7 +74,7 @@ public sealed class SavedIndexesTests : IDisposable
     {
         var indexes = IndexSet.Of(Load(File(
             ModuleData("scdtype00", 1),
-            Indexes(
+            SavedAs(
                 25,
                 Plain("shapes", 25, Field("area", 32, 0, 1)),
                 Plain("vamana", 25, Field("v", 16, 0, 12, 2, 3, 0, 0, 3, 0, 0, 0, 32, 200, 0, 10, 0.01)),
@@ -97,7 +97,7 @@ public sealed class SavedIndexesTests : IDisposable
     [Fact]
     public void An_encoding_that_has_changed_is_named_with_the_index_at_which_reading_ends()
     {
-        var saved = Load(File(Indexes(40, Plain("old", 40, Price), Plain("new", 40, Field("price", 2, 0, 1.5)), Plain("last", 40, Price)), LaterKey));
+        var saved = Load(File(SavedAs(40, Plain("old", 40, Price), Plain("new", 40, Field("price", 2, 0, 1.5)), Plain("last", 40, Price)), LaterKey));
         Assert.Single(saved.Requests);
         Assert.StartsWith("The search index \"new\" and 1 after it are left out", Assert.Single(saved.Losses));
         Assert.Equal(1, _store[0].Count);
@@ -106,7 +106,7 @@ public sealed class SavedIndexesTests : IDisposable
     [Fact]
     public void Damaged_definitions_of_Redis_are_left_out_or_refused_as_damage()
     {
-        var (random, intact, taken) = (new Random(1), File(Indexes(25, Shop)), 0);
+        var (random, intact, taken) = (new Random(1), File(SavedAs(25, Shop)), 0);
         for (var round = 0; round < 1_000; round++)
         {
             byte[] file = [.. intact];
@@ -120,7 +120,7 @@ public sealed class SavedIndexesTests : IDisposable
     [Fact]
     public void Our_definitions_are_one_auxiliary_field_that_a_file_without_indexes_lacks()
     {
-        var requests = IndexSet.Of(Load(File(Indexes(25, Shop)))).Requests;
+        var requests = IndexSet.Of(Load(File(SavedAs(25, Shop)))).Requests;
         var file = Save(requests);
         Assert.Equal(Lines(requests), Lines(IndexSet.Of(Load(file)).Requests));
         Assert.Contains("akkakv-search-indexes", Assert.Single(RdbSamples.Read(file).Records.Except(RdbSamples.Read(Save([])).Records)));
@@ -141,7 +141,7 @@ public sealed class SavedIndexesTests : IDisposable
         var (source, target) = (Path.Combine(folder.FullName, "source.rdb"), Path.Combine(folder.FullName, "target.rdb"));
         try
         {
-            System.IO.File.WriteAllBytes(source, Save(Load(File(Indexes(25, Shop))).Requests));
+            System.IO.File.WriteAllBytes(source, Save(Load(File(SavedAs(25, Shop))).Requests));
             Assert.Contains("\"shop\" would be lost", Convert(dropsIndexes: false));
             Assert.Null(Convert(dropsIndexes: true));
         }
