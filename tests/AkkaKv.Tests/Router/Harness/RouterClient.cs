@@ -21,17 +21,20 @@ internal sealed class RouterClient(RouterWorld world, FakeSocket socket)
     }
 
     /// <summary>The whole replies that have come since the last call.</summary>
-    public string Read()
+    public string Read() => string.Join('|', ReadValues().Select(ShortReply.Of));
+
+    /// <summary>The same, in full.</summary>
+    public List<RespValue> ReadValues()
     {
         world.Settle();
-        var (bytes, reader, replies) = (socket.FromRouter.ToArray(), new ReplyReader(), new List<string>());
+        var (bytes, reader, replies) = (socket.FromRouter.ToArray(), new ReplyReader(), new List<RespValue>());
         for (var position = 0; reader.Read(bytes, ref position, out var reply) == ParseStatus.Ok;)
         {
-            replies.Add(ShortReply.Of(reply));
+            replies.Add(reply);
             socket.FromRouter.RemoveRange(0, socket.FromRouter.Count - (bytes.Length - position));
         }
 
-        return string.Join('|', replies);
+        return replies;
     }
 
     public string Ask(string pipeline)
