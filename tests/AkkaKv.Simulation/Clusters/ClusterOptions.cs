@@ -171,7 +171,8 @@ internal sealed record ClusterOptions
         options = DrawRareEvents(options, random);
         options = PinnedSeeds.WithOlderCommands.Contains(seed) ? options : DrawNewerFeatures(options, random.Fork());
         options = PinnedSeeds.WithoutZones.Contains(seed) ? options : DrawZones(options, random.Fork());
-        return PinnedSeeds.WithoutModules.Contains(seed) ? options : DrawModules(options, random.Fork());
+        options = PinnedSeeds.WithoutModules.Contains(seed) ? options : DrawModules(options, random.Fork());
+        return PinnedSeeds.WithoutSearch.Contains(seed) ? options : DrawSearch(options, random.Fork());
     }
 
     public override string ToString() =>
@@ -206,6 +207,13 @@ internal sealed record ClusterOptions
     private static ClusterOptions DrawModules(ClusterOptions options, SimulationRandom random) => !random.Chance(1.0 / 3) ? options : options with
     {
         Workload = options.Workload with { ModuleKinds = [.. Enum.GetValues<ModuleKind>().Where(_ => random.Chance(0.6))] },
+    };
+
+    /// <summary>Queries are cut into slices by time, so most of these worlds have slow machines.</summary>
+    private static ClusterOptions DrawSearch(ClusterOptions options, SimulationRandom random) => !random.Chance(options.HasShards ? 0.4 : 0.15) ? options : options with
+    {
+        ClockReadingNs = random.Pick(options.ClockReadingNs, 20_000, 50_000, 50_000),
+        Workload = options.Workload with { HasSearch = true, Database = 0 },
     };
 
     private static string[] DrawDataTuning(SimulationRandom random) =>

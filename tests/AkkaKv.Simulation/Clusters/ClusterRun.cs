@@ -72,6 +72,8 @@ internal sealed class ClusterRun
         world.Counts["writes with an unknown outcome"] = world.Workload.Unknown;
         foreach (var (kind, count) in world.Workload.ModuleWrites)
             world.Counts[$"writes of {kind}"] = count;
+        if (world.Options.Workload.HasSearch)
+            world.Counts["compared searches"] = world.Workload.ComparedSearches;
         world.Counts["events"] = world.Queue.Count;
         world.Counts["simulated seconds"] = world.Queue.NowMs / 1000;
         return new ClusterOutcome(seed, violation, [.. world.Trace.Lines], world.Counts);

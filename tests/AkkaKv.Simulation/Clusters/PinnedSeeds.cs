@@ -21,4 +21,7 @@ internal static class PinnedSeeds
     /// <summary>These never draw JSON documents, filters or sketches.</summary>
     public static IReadOnlyList<ulong> WithoutModules { get; } =
         [.. WithoutZones, 6000242, 6000285, 8000352, 8000377, 9000615, 10000682, 10000691, 10000738, 10001299, 10001315, 12000293, 15];
+
+    /// <summary>These never draw search.</summary>
+    public static IReadOnlyList<ulong> WithoutSearch { get; } = [.. WithoutModules, 15001998];
 }

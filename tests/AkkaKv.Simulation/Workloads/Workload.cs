@@ -1,6 +1,7 @@
 using AkkaKv.Simulation.Engine;
 using AkkaKv.Simulation.Workloads.Reference;
 using AkkaKv.Simulation.Workloads.Scenarios;
+using AkkaKv.Simulation.Workloads.Search;
 
 namespace AkkaKv.Simulation.Workloads;
 
@@ -15,6 +16,7 @@ internal sealed class Workload(WorkloadOptions options, WorkloadTarget target, I
     private readonly ReferenceEngine _reference = new(target.UnixStartMs, options.RedisVersion);
     private readonly HashSet<string> _coldKeys = [];
     private readonly Dictionary<ModuleKind, long> _moduleWrites = options.ModuleKinds.ToDictionary(kind => kind, _ => 0L);
+    private readonly List<SearchedDocuments> _searched = [];
 
     /// <summary>The writes that were acknowledged.</summary>
     public long Acknowledged => _context.Acknowledged;
@@ -24,6 +26,9 @@ internal sealed class Workload(WorkloadOptions options, WorkloadTarget target, I
 
     /// <summary>The acknowledged writes that did not fail. The reference answers a wrong command with the same error, so only this shows that a type was used.</summary>
     public IReadOnlyDictionary<ModuleKind, long> ModuleWrites => _moduleWrites;
+
+    /// <summary>The queries whose results were compared with a scan. One that fails shows nothing.</summary>
+    public long ComparedSearches => _searched.Sum(documents => documents.Compared);
 
     /// <summary>The true time of the last acknowledged write.</summary>
     public long LastAcknowledgedMs => _context.LastAcknowledgedMs;
@@ -43,6 +48,8 @@ internal sealed class Workload(WorkloadOptions options, WorkloadTarget target, I
             client.Wrote += () => _moduleWrites[kind]++;
             client.Start(ModulePauseMs);
         }
+        if (options.HasSearch)
+            StartSearch(random.Fork());
     }
 
     /// <summary>Whether a key is written once, and then neither deleted nor due to expire.</summary>
@@ -121,6 +128,13 @@ internal sealed class Workload(WorkloadOptions options, WorkloadTarget target, I
                     new SequentialClient(_context, _reference, chance, kind.ToString().ToLowerInvariant(), ShapesOf(kind)).Start((long)(2 * pauseMs * (1 + options.PipelineShare)));
                 break;
         }
+    }
+
+    private void StartSearch(SimulationRandom chance)
+    {
+        _searched.AddRange([new(_context, chance, isJson: false), new(_context, chance, isJson: true)]);
+        _searched.ForEach(documents => documents.Start());
+        new IndexDeployer(_context, chance).Start();
     }
 
     private void StartColdKeys(SimulationRandom chance, bool hasSubscriber)

@@ -61,6 +61,9 @@ internal sealed record WorkloadOptions
     /// <summary>Each adds one client, whose requests come on top of <see cref="RequestsPerSecond"/>.</summary>
     public IReadOnlyList<ModuleKind> ModuleKinds { get; init; } = [];
 
+    /// <summary>Further clients write indexed documents, search them, and create and drop indexes. They need database 0.</summary>
+    public bool HasSearch { get; init; }
+
     /// <summary>Roughly, of all clients together while the cluster answers.</summary>
     public int RequestsPerSecond { get; init; } = 60;
 
@@ -91,6 +94,7 @@ internal sealed record WorkloadOptions
         .. Kinds.Select(kind => kind.ToString()),
         .. ModuleKinds.Select(kind => kind.ToString()),
         .. ModuleKinds.Count > 0 ? (string[])["modules"] : [],
+        .. HasSearch ? (string[])["search"] : [],
         HasNewerCommands ? "newer-commands" : "older-commands",
         RedisVersion.ToString(),
         .. DirectShare > 0 ? (string[])["direct-clients"] : [],
@@ -117,5 +121,5 @@ internal sealed record WorkloadOptions
 
     public override string ToString() =>
         $"{string.Join(',', Kinds)} requests/s={RequestsPerSecond} direct={DirectShare} pipelines={PipelineShare} timeout={TimeoutMaxMs}ms database={Database}{(HasNewerCommands ? $" newer-commands {RedisVersion}" : "")}"
-        + (ModuleKinds.Count > 0 ? $" modules={string.Join(',', ModuleKinds)}" : "");
+        + (ModuleKinds.Count > 0 ? $" modules={string.Join(',', ModuleKinds)}" : "") + (HasSearch ? " search" : "");
 }

@@ -1,0 +1,53 @@
+using System.Globalization;
+
+namespace AkkaKv.Simulation.Workloads.Search;
+
+/// <summary>One write to an indexed key. All fields of the document follow from its number.</summary>
+/// <param name="number">No other write has it.</param>
+/// <param name="sent">When it was sent.</param>
+internal sealed class DocumentVersion(long number, Moment sent)
+{
+    public static IReadOnlyList<string> Colors { get; } = ["red", "green", "blue"];
+
+    public static IReadOnlyList<string> Fruits { get; } = ["apple", "pear", "plum", "fig", "lime"];
+
+    /// <summary>The FLOAT32 32.0, from which a vector's distance grows with <see cref="Position"/>. Requests are strings, so all bytes of vectors are ASCII.</summary>
+    public static string Origin => "\0\0\0B";
+
+    public long Number => number;
+
+    public Moment Sent => sent;
+
+    public bool IsDeletion { get; init; }
+
+    /// <summary>Null: it does not expire.</summary>
+    public long? TtlMs { get; init; }
+
+    /// <summary>When it was known to be executed, by its reply or by a search that showed it; null until then.</summary>
+    public Moment? Confirmed { get; set; }
+
+    public bool IsRefused { get; set; }
+
+    public string Color => Colors[(int)(number % Colors.Count)];
+
+    public string Fruit => Fruits[(int)(number % Fruits.Count)];
+
+    public int Position => (int)(number * 37 % 127);
+
+    public string[] ToHash(string key) => ["HSET", key, "number", $"{number}", "color", Color, "words", $"ripe {Fruit}", "position", $"{Position}", "vector", $"\0\0{(char)Position}B"];
+
+    public string[] ToJson(string key) =>
+    [
+        "JSON.SET", key, "$",
+        string.Create(CultureInfo.InvariantCulture, $$"""{"number":{{number}},"color":"{{Color}}","words":"ripe {{Fruit}}","position":{{Position}},"vector":[{{32 + (Position / 4.0)}}]}"""),
+    ];
+
+    public override string ToString() =>
+        $"{(IsDeletion ? "deletion" : $"{number} ({Color}, {Fruit}, position {Position})")}{(TtlMs is null ? "" : $" for {TtlMs} ms")}, sent at {sent.Ms}, confirmed at {Confirmed?.Ms}";
+}
+
+/// <summary>A true time, with a number that orders the events of one millisecond.</summary>
+internal readonly record struct Moment(long Ms, long Order)
+{
+    public static Moment Now(WorkloadContext context) => new(context.Queue.NowMs, context.NextNumber());
+}

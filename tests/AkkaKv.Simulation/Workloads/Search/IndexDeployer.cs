@@ -1,0 +1,60 @@
+using AkkaKv.Simulation.Engine;
+
+namespace AkkaKv.Simulation.Workloads.Search;
+
+/// <summary>Creates an index, adds a field and an alias, and drops it, each time under a new name. It repeats a command until that is acknowledged, and then all shards must agree.</summary>
+internal sealed class IndexDeployer(WorkloadContext context, SimulationRandom random)
+{
+    private const long PauseMs = 250;
+
+    private readonly Client _client = new(context, random, "index-deployer", needsRouter: true);
+    private readonly Queue<Change> _changes = new();
+    private long _beganAtMs;
+
+    /// <summary>A command without a reply may still be executed, even after the index is dropped.</summary>
+    private bool _hasUnknownOutcome;
+
+    public void Start() => context.Repeat(random, PauseMs, Send);
+
+    private void Begin()
+    {
+        var name = $"deployed{context.NextNumber()}";
+        (_beganAtMs, _hasUnknownOutcome) = (context.Queue.NowMs, false);
+        _changes.Enqueue(new(["FT.CREATE", name, "PREFIX", "1", "none:", "SCHEMA", "first", "TAG"], "already exists", ["FT.SEARCH", name, "*"]));
+        _changes.Enqueue(new(["FT.ALTER", name, "SCHEMA", "ADD", "second", "TAG"], "duplicate field", ["FT.SEARCH", name, "@second:{a}", "DIALECT", "2"]));
+        _changes.Enqueue(new(["FT.ALIASADD", $"{name}-alias", name], "already exists", ["FT.SEARCH", $"{name}-alias", "*"]));
+        _changes.Enqueue(new(["FT.DROPINDEX", name], "index", ["FT.SEARCH", name, "*"]));
+    }
+
+    private void Send(Action next)
+    {
+        if (_changes.Count == 0)
+            Begin();
+        var change = _changes.Peek();
+        _client.Send([Request.Write(change.Command), Request.Read(change.Probe)], answers =>
+        {
+            _hasUnknownOutcome |= answers[0].Outcome == Outcome.Unknown;
+            if (answers[0].Outcome == Outcome.Executed)
+                Check(_changes.Dequeue(), answers[0], answers[1]);
+            next();
+        });
+    }
+
+    private void Check(Change change, Answer changed, Answer probed)
+    {
+        if (context.MayHaveLostSince(_beganAtMs))
+            return;
+        if (changed.Reply!.IsError && !(_hasUnknownOutcome && IndexErrors.Says(changed.Reply, change.Repetition)))
+            throw new InvariantViolation("indexes", $"{changed}");
+        if (probed.Outcome != Outcome.Executed || IndexErrors.IsTimeout(probed.Reply))
+            return;
+        if (_changes.Count > 0 ? probed.Reply!.IsError : !IndexErrors.IsUnknown(probed.Reply) && !_hasUnknownOutcome)
+            throw new InvariantViolation("indexes", $"{changed}, but then {probed}");
+    }
+
+    /// <summary>A command about an index.</summary>
+    /// <param name="Command">The command.</param>
+    /// <param name="Repetition">Words of its error when it is in effect already.</param>
+    /// <param name="Probe">A query that shows its effect.</param>
+    private sealed record Change(string[] Command, string Repetition, string[] Probe);
+}

@@ -1,0 +1,35 @@
+namespace AkkaKv.Simulation.Workloads.Search;
+
+/// <summary>What a scan of the committed data could find in one key at some time during a search.</summary>
+/// <param name="Versions">The documents that it may hold.</param>
+/// <param name="MayBeMissing">Whether it may hold none. A key that is written during the search may be left out, too.</param>
+internal sealed record KeyStates(List<DocumentVersion> Versions, bool MayBeMissing)
+{
+    /// <summary>The document that it holds throughout; null if there is none.</summary>
+    public DocumentVersion? Certain => MayBeMissing ? null : Versions[0];
+}
+
+/// <summary>The writes to one indexed key.</summary>
+internal sealed class IndexedKey(WorkloadContext context, string name)
+{
+    /// <summary>The first entry stands for the time before the key existed.</summary>
+    private readonly List<DocumentVersion> _writes = [new(0, default) { IsDeletion = true, Confirmed = default(Moment) }];
+
+    public string Name => name;
+
+    public void Add(DocumentVersion write) => _writes.Add(write);
+
+    /// <summary>For a search that ends now. A write with an unknown outcome may be executed at any later time.</summary>
+    public KeyStates StatesSince(Moment began)
+    {
+        var settled = _writes.FindLast(write => write.Confirmed?.Order < began.Order && !context.MayHaveLostSince(write.Sent.Ms));
+        var possible = _writes.FindAll(write => !write.IsRefused && !(write.Confirmed?.Order < settled?.Sent.Order));
+        var versions = possible.FindAll(write => !write.IsDeletion && !(began.Ms > write.Confirmed?.Ms + write.TtlMs + context.ClockMarginMs));
+        return new KeyStates(versions, MayBeMissing: possible.Count > 1 || versions.Count == 0 || MayVanish(versions[0]));
+    }
+
+    public override string ToString() => $"{name} with the writes {string.Join("; ", _writes.Skip(1).Where(write => !write.IsRefused).TakeLast(4))}";
+
+    private bool MayVanish(DocumentVersion write) =>
+        context.Target.MayEvict(hasExpiry: write.TtlMs is not null) || context.Queue.NowMs >= write.Sent.Ms + write.TtlMs - context.ClockMarginMs;
+}
