@@ -2,10 +2,10 @@ using System.Buffers;
 
 namespace AkkaKv.Search.Text;
 
-/// <summary>Splits a text into words as Redis does: in lower case and without escapes. Stop words are left to the caller.</summary>
+/// <summary>Splits a text into words, in lower case and without escapes. Stop words are left to the caller.</summary>
 /// <remarks>
-/// Space, tab and ASCII punctuation other than the underscore separate words, unless a backslash precedes them. Other control characters,
-/// line breaks too, are dropped and do not separate.
+/// White space and ASCII punctuation other than the underscore separate words, unless a backslash precedes them. Other control characters are dropped.
+/// Redis drops line breaks too, which joins the last word of a line to the first of the next, so that neither can be found.
 /// </remarks>
 /// <param name="text">The text. It need not be valid UTF-8.</param>
 /// <param name="buffer">At least <see cref="WordLengthMax"/> bytes, which hold the current word.</param>
@@ -14,7 +14,7 @@ internal ref struct Tokenizer(ReadOnlySpan<byte> text, Span<byte> buffer)
     /// <summary>Longer words are cut to this many bytes, in documents and in queries alike.</summary>
     public const int WordLengthMax = 1024;
 
-    private static readonly SearchValues<byte> Separators = SearchValues.Create(" \t!\"#$%&'()*+,-./:;<=>?@[]^`{|}~"u8);
+    private static readonly SearchValues<byte> Separators = SearchValues.Create(" \t\r\n\f\v!\"#$%&'()*+,-./:;<=>?@[]^`{|}~"u8);
 
     private readonly ReadOnlySpan<byte> _text = text;
     private readonly Span<byte> _word = buffer[..WordLengthMax];

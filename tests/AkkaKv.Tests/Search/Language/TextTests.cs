@@ -13,7 +13,7 @@ public sealed class TextTests
     [InlineData("Hello, WORLD!\tsnake_case--x", "hello|world|snake_case|x")]
     [InlineData(@"e\-mail a\ b c\\.d e\", @"e-mail|a b|c\|d|e")]
     [InlineData("ÉTÉ ΣΟΦΌΣ İz 中文", "été|σοφόσ|i̇z|中文")]
-    [InlineData("line\nbreak \r\n .", "linebreak")]
+    [InlineData("line\nbreak \r\n .", "line|break")]
     public void A_text_is_split_into_lower_case_words(string text, string words) =>
         Assert.Equal(words, string.Join('|', Words(Encoding.UTF8.GetBytes(text)).Select(Encoding.UTF8.GetString)));
 
