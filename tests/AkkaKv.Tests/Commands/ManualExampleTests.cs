@@ -8,6 +8,8 @@ public sealed class ManualExampleTests
 {
     [Theory]
     [InlineData("json-and-filters.md")]
+    [InlineData("search.md")]
+    [InlineData("search-aggregation.md")]
     [InlineData("vector-sets.md")]
     public void A_page_shows_real_replies(string name)
     {
