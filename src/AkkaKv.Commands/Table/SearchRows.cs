@@ -67,7 +67,6 @@ internal static class SearchRows
         },
         new("ft.cursor", -2, "1.1.0", None)
         {
-            Categories = AclCategories.Search,
             Routing = Route.AnyShard,
             Summary = "Commands on the cursors of FT.AGGREGATE.",
             Subcommands =

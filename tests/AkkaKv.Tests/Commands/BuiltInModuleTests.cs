@@ -57,7 +57,7 @@ public sealed class BuiltInModuleTests : IDisposable
     {
         Assert.Contains($"\"{category}\"", _node.Line("ACL CAT"));
         Assert.Equal(
-            CommandTable.Default.RowsAndSubcommands.Where(row => row.IsServed && row.FullName.Split('.')[0] == family).Select(row => row.FullName),
+            CommandTable.Default.RowsAndSubcommands.Where(row => row.Handler is not null && row.FullName.Split('.')[0] == family).Select(row => row.FullName),
             _node.Do("ACL", "CAT", category).Items.Select(name => name.Text));
     }
 
