@@ -9,9 +9,6 @@ namespace AkkaKv.EndToEnd.Tests.Clients;
 /// <summary>Three libraries use every command for JSON documents, filters and sketches, in both protocols. A command that one of them leaves out fails its test.</summary>
 public abstract class ModuleClientTests(ISharedServer server)
 {
-    /// <summary>A Python with a current redis-py, under the name that tests/install-peers gives it.</summary>
-    private const string Python = "python-redis-7";
-
     private static readonly string[] Families = ["json.", "bf.", "cf.", "cms.", "topk.", "tdigest."];
 
     [Theory]
@@ -30,16 +27,11 @@ public abstract class ModuleClientTests(ISharedServer server)
     public Task Node_redis_uses_every_command(int resp) =>
         AssertUsesEveryCommandAsync(() => NodeScripts.RunAsync("node-redis-modules.mjs", server.Port, $"node-redis-{resp}", resp));
 
-    [RequiresProgramTheory(Python)]
+    [RequiresProgramTheory(PythonScripts.RedisPy)]
     [InlineData(2)]
     [InlineData(3)]
-    public Task Redis_py_uses_every_command(int resp) => AssertUsesEveryCommandAsync(async () =>
-    {
-        string script = Path.Combine(AppContext.BaseDirectory, "python-clients", "redis_py_modules.py");
-        (int code, string output) = await TestProcess.RunAsync(Python, script, $"{server.Port}", $"redis-py-{resp}", $"{resp}");
-        Assert.True(code == 0, output);
-        Assert.EndsWith("done", output);
-    });
+    public Task Redis_py_uses_every_command(int resp) =>
+        AssertUsesEveryCommandAsync(() => PythonScripts.RunAsync(PythonScripts.RedisPy, "redis_py_modules.py", server.Port, $"redis-py-{resp}", resp));
 
     /// <summary>The ports of the nodes that execute the commands of clients.</summary>
     protected abstract Task<int[]> MasterPortsAsync();

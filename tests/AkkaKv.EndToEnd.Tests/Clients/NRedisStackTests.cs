@@ -7,7 +7,10 @@ using StackExchange.Redis;
 
 namespace AkkaKv.EndToEnd.Tests.Clients;
 
-/// <summary>NRedisStack: what it adds for Redis itself, and what it hears when it asks for a missing module. <see cref="ModuleClientTests"/> has the built-in ones.</summary>
+/// <summary>
+/// NRedisStack: what it adds for Redis itself, and what it hears when it asks for a missing module.
+/// <see cref="ModuleClientTests"/> and <see cref="SearchClientTests"/> have the built-in ones.
+/// </summary>
 public abstract class NRedisStackTests(ISharedServer server)
 {
     [Fact]

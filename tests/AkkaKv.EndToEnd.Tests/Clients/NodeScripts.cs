@@ -5,7 +5,11 @@ namespace AkkaKv.EndToEnd.Tests.Clients;
 /// <summary>The scripts under node-clients, run from the source tree, where npm has put the packages they need.</summary>
 public static class NodeScripts
 {
-    private static readonly string[] Packages = ["@socket.io/redis-adapter", "bullmq", "ioredis", "redis", "redlock", "socket.io", "socket.io-client"];
+    private static readonly string[] Packages =
+    [
+        "@langchain/langgraph", "@langchain/langgraph-checkpoint-redis", "@langchain/redis", "@socket.io/redis-adapter",
+        "bullmq", "ioredis", "redis", "redis-4", "redis-om", "redlock", "socket.io", "socket.io-client",
+    ];
 
     private static readonly string? Folder = FindFolder();
 

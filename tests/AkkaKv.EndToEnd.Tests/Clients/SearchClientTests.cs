@@ -1,0 +1,70 @@
+using AkkaKv.EndToEnd.Tests.Harness;
+using AkkaKv.EndToEnd.Tests.Shards;
+using Redis.OM;
+using StackExchange.Redis;
+
+namespace AkkaKv.EndToEnd.Tests.Clients;
+
+/// <summary>Libraries and frameworks use search as their users do. Each drops its indexes again, and each expects the same answers from every kind of server.</summary>
+public abstract class SearchClientTests(ISharedServer server)
+{
+    [Theory]
+    [InlineData(RedisProtocol.Resp2)]
+    [InlineData(RedisProtocol.Resp3)]
+    public async Task NRedisStack_creates_changes_and_searches_an_index(RedisProtocol protocol)
+    {
+        await using ConnectionMultiplexer connection = await ConnectAsync(protocol);
+        await new NRedisStackSearch(connection.GetDatabase(), $"nrs-search-{protocol}:").UseAllAsync();
+    }
+
+    [Fact]
+    public async Task Redis_OM_finds_and_aggregates_hashes()
+    {
+        await using ConnectionMultiplexer connection = await ConnectAsync(RedisProtocol.Resp2);
+        await new RedisOmHashes(new RedisConnectionProvider(connection)).UseAllAsync();
+    }
+
+    [Fact]
+    public async Task Redis_OM_finds_and_changes_nested_documents()
+    {
+        await using ConnectionMultiplexer connection = await ConnectAsync(RedisProtocol.Resp2);
+        await new RedisOmDocuments(new RedisConnectionProvider(connection)).UseAllAsync();
+    }
+
+    [NodeTheory]
+    [InlineData(2)]
+    [InlineData(3)]
+    public Task Node_redis_creates_changes_and_searches_an_index(int resp) => NodeScripts.RunAsync("node-redis-search.mjs", server.Port, resp);
+
+    [NodeFact]
+    public Task Redis_OM_for_Node_finds_hashes_and_documents() => NodeScripts.RunAsync("redis-om.mjs", server.Port);
+
+    [NodeFact]
+    public Task LangChain_finds_the_nearest_documents_behind_filters() => NodeScripts.RunAsync("langchain-redis.mjs", server.Port);
+
+    [NodeFact]
+    public Task LangGraph_keeps_checkpoints_and_memories() => NodeScripts.RunAsync("langgraph-redis.mjs", server.Port);
+
+    [RequiresProgramTheory(PythonScripts.RedisPy)]
+    [InlineData(2)]
+    [InlineData(3)]
+    public Task Redis_py_creates_changes_and_searches_an_index(int resp) => PythonScripts.RunAsync(PythonScripts.RedisPy, "redis_py_search.py", server.Port, resp);
+
+    [RequiresProgram(PythonScripts.RedisVl)]
+    public Task RedisVL_searches_caches_and_routes() => PythonScripts.RunAsync(PythonScripts.RedisVl, "redisvl_search.py", server.Port);
+
+    private async Task<ConnectionMultiplexer> ConnectAsync(RedisProtocol protocol)
+    {
+        ConnectionMultiplexer connection = await ConnectionMultiplexer.ConnectAsync($"127.0.0.1:{server.Port},syncTimeout=10000,connectTimeout=10000,protocol={protocol}");
+        Assert.Equal(protocol, connection.GetServers()[0].Protocol);
+        return connection;
+    }
+
+    [Collection(SharedNode.Collection)]
+    public sealed class OfDataNode(SharedNode node) : SearchClientTests(node);
+
+    public sealed class OfEmbeddedNode(EmbeddedNode node) : SearchClientTests(node), IClassFixture<EmbeddedNode>;
+
+    [Collection(SharedShards.Collection)]
+    public sealed class OfShards(SharedShards shards) : SearchClientTests(shards);
+}
