@@ -173,6 +173,17 @@ public sealed class IndexCatalogTests : IDisposable
     }
 
     [Fact]
+    public void The_rows_of_an_open_cursor_count_towards_maxmemory()
+    {
+        _node.Line($"HSET d:2 text {new string('x', 100_000)}");
+        long before = _node.Engine.MemoryLimit.CountedBytes;
+        long cursor = _node.Do("FT.AGGREGATE i * LOAD 1 text WITHCURSOR COUNT 1".Split(' ')).Items[1].Integer;
+        Assert.InRange(_node.Engine.MemoryLimit.CountedBytes - before, 100_000, 110_000);
+        _node.Line($"FT.CURSOR DEL i {cursor}");
+        Assert.InRange(_node.Engine.MemoryLimit.CountedBytes - before, -1000, 1000);
+    }
+
+    [Fact]
     public void An_indexed_write_takes_no_managed_memory()
     {
         ClientSession session = _node.Client.Session;
