@@ -70,7 +70,7 @@ public sealed class IndexCatalogTests : IDisposable
 
     [Theory]
     [InlineData("FT.CREATE i SCHEMA t TAG", "Index already exists")]
-    [InlineData("FT.SEARCH none *", "No such index none")]
+    [InlineData("FT.SEARCH none *", "ERR none: no such index")]
     [InlineData("FT.INFO none", "Unknown index name")]
     [InlineData("FT.DROPINDEX none", "Unknown Index name")]
     [InlineData("FT.DROPINDEX i ALL", "Unknown argument")]
@@ -103,7 +103,7 @@ public sealed class IndexCatalogTests : IDisposable
         _node.Line("FT.ALIASUPDATE a j");
         Assert.Equal("other", Keys("a", "*"));
         _node.Line("FT.DROPINDEX j");
-        Assert.Equal("(error) No such index a", _node.Line("FT.SEARCH a *"));
+        Assert.Equal("(error) ERR a: no such index", _node.Line("FT.SEARCH a *"));
     }
 
     [Fact]
@@ -170,6 +170,17 @@ public sealed class IndexCatalogTests : IDisposable
         long found = _node.Do("FT.SEARCH", "i", "*", "LIMIT", "0", "0").Items[0].Integer;
         Assert.InRange(found, 2500, 4999);
         Assert.Equal(_node.Store[0].Count - (_node.Store[0].Find("other"u8).Exists ? 1 : 0), found);
+    }
+
+    [Fact]
+    public void The_rows_of_an_open_cursor_count_towards_maxmemory()
+    {
+        _node.Line($"HSET d:2 text {new string('x', 100_000)}");
+        long before = _node.Engine.MemoryLimit.CountedBytes;
+        long cursor = _node.Do("FT.AGGREGATE i * LOAD 1 text WITHCURSOR COUNT 1".Split(' ')).Items[1].Integer;
+        Assert.InRange(_node.Engine.MemoryLimit.CountedBytes - before, 100_000, 110_000);
+        _node.Line($"FT.CURSOR DEL i {cursor}");
+        Assert.InRange(_node.Engine.MemoryLimit.CountedBytes - before, -1000, 1000);
     }
 
     [Fact]

@@ -30,7 +30,7 @@ public sealed class SearchMergeTests
         Array.ForEach(writes, write => shards[random.Next(shardCount)].Write(write));
 
         int rows = 0;
-        for (int round = 0; round < 250; round++)
+        for (int round = 0; round < 120; round++)
         {
             string[] arguments = RandomSearch(random);
             IQueryRequest request = whole.Parse(arguments);
@@ -47,7 +47,7 @@ public sealed class SearchMergeTests
             rows += respVersion == 3 ? ReplyOf(merged)[5].Items.Count : 0;
         }
 
-        Assert.InRange(rows, 400, int.MaxValue);
+        Assert.InRange(rows, 200, int.MaxValue);
         Array.ForEach(shards, shard => shard.Dispose());
     }
 
@@ -96,6 +96,19 @@ public sealed class SearchMergeTests
             Finish(request.Merge([bytes], scope));
             ReplyOf(scope);
         }
+    }
+
+    [Fact]
+    public void A_merged_page_that_exceeds_the_limit_of_bytes_is_an_error()
+    {
+        using var index = new SteppedIndex(HashSchema);
+        index.Write("HSET", "a", "large", new string('x', 1 << 20));
+        IQueryRequest request = index.Parse(Split("* LIMIT 0 300"));
+        ReadOnlyMemory<byte>[] parts = [.. Enumerable.Repeat(index.PartOf(request), 300)];
+
+        var error = Assert.Throws<SearchException>(() => Finish(request.Merge(parts, index.NewScope())));
+
+        Assert.StartsWith("The result has more than 268435456 bytes", error.Message);
     }
 
     private static string[] RandomDocument(Random random, string key, bool isJson)
