@@ -2,16 +2,16 @@ using System.Runtime.CompilerServices;
 
 namespace AkkaKv.Protocol;
 
-/// <summary>One argument's place, relative to the first byte of its request.</summary>
+/// <summary>An argument's offset and length, relative to the first byte of its request.</summary>
 internal readonly record struct ArgumentRange(int Offset, int Length)
 {
-    /// <summary>The offset of an argument that was received elsewhere. Its address is in the range behind those of the request.</summary>
+    /// <summary>Marks an argument that was received outside the receive buffer. Its address is in the range that follows the request's ranges.</summary>
     public const int Elsewhere = -1;
 
     /// <summary>An address in the form of a range.</summary>
     public static ArgumentRange OfAddress(nint address) => new((int)address, (int)((long)address >> 32));
 
-    /// <summary>The address that <see cref="OfAddress"/> was given.</summary>
+    /// <summary>The address that was passed to <see cref="OfAddress"/>.</summary>
     public nint Address => (nint)(((long)Length << 32) | (uint)Offset);
 }
 
@@ -37,7 +37,7 @@ public struct Arguments
         _rawLength = rawLength;
     }
 
-    /// <summary>How many there are, the command name included; never 0 for a parsed request.</summary>
+    /// <summary>The number of arguments, including the command name; never 0 for a parsed request.</summary>
     public int Count { get; private set; }
 
     /// <summary>The argument at <paramref name="index"/>; 0 is the command name.</summary>
@@ -84,7 +84,7 @@ public struct Arguments
     /// <summary>The request that begins at argument <paramref name="index"/>.</summary>
     public readonly Arguments From(int index) => new(_buffer, _ranges, _first + index, Count - index, _start, rawLength: 0);
 
-    /// <summary>An assignment for a field of an object. The requests of a batch share their arrays, so it mostly needs no write barrier of the garbage collector.</summary>
+    /// <summary>Assigns to a field of a heap object. The requests of a batch share their arrays, so this usually avoids the garbage collector's write barrier.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void Assign(in Arguments other)
     {

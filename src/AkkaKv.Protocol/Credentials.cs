@@ -11,6 +11,6 @@ public sealed record Credentials(string User, SecretPair Passwords)
     /// <remarks>They may be sent in one go, because a refused AUTH does not undo an earlier login.</remarks>
     public string[][] ToCommands() => [.. Passwords.Accepted.Select(password => (string[])(User.Length > 0 ? ["AUTH", User, password] : ["AUTH", password]))];
 
-    /// <summary>The user alone.</summary>
+    /// <summary>Returns only the user name, never a password.</summary>
     public override string ToString() => User;
 }

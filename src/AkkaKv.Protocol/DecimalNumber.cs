@@ -9,7 +9,7 @@ public static class DecimalNumber
     /// <summary>The digits and sign of the longest 64-bit number.</summary>
     public const int MaxLength = 20;
 
-    /// <summary>Reads <paramref name="text"/> as a whole; false when it is not exactly the shortest writing of a 64-bit integer.</summary>
+    /// <summary>Parses all of <paramref name="text"/>. Returns false unless it is the canonical form of a 64-bit integer.</summary>
     public static bool TryParse(ReadOnlySpan<byte> text, out long value)
     {
         value = 0;

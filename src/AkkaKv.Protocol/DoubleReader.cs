@@ -8,7 +8,7 @@ namespace AkkaKv.Protocol;
 /// </summary>
 public static class DoubleReader
 {
-    // More hexadecimal digits than this do not fit 64 bits; of the rest only matters whether they are zero.
+    // The most hexadecimal digits that fit 64 bits. Of further digits, it only matters whether they are zero.
     private const int HexDigitsMax = 16;
     private const int ExponentMax = 100_000;
 
@@ -24,9 +24,7 @@ public static class DoubleReader
             && !outOfRange && !double.IsNaN(value);
     }
 
-    /// <summary>
-    /// Reads an end of a range of scores, more loosely: blanks in front are passed over, nothing at all is 0, a zero byte ends the text, what overflows is infinite.
-    /// </summary>
+    /// <summary>Parses a bound of a score range, more leniently: leading blanks are skipped, an empty text is 0, a zero byte ends the text, and overflow gives infinity.</summary>
     public static bool TryParseLimit(ReadOnlySpan<byte> text, out double value)
     {
         int end = text.IndexOf((byte)0);
@@ -34,7 +32,7 @@ public static class DoubleReader
         return Read(text, out value, out _) == text.Length && !double.IsNaN(value);
     }
 
-    /// <summary>Reads what SORT compares: as an end of a range, but what overflows or vanishes to zero is refused.</summary>
+    /// <summary>Parses a SORT weight: like a range bound, but overflow and underflow are refused.</summary>
     public static bool TryParseWeight(ReadOnlySpan<byte> text, out double value)
     {
         int end = text.IndexOf((byte)0);
@@ -47,7 +45,7 @@ public static class DoubleReader
     /// </summary>
     public static bool IsPortable(ReadOnlySpan<byte> text) => !text.IsEmpty && !IsBlank(text[0]) && !text.ContainsAny((byte)'x', (byte)'X', (byte)0);
 
-    /// <summary>Reads as much as is a number; returns how many bytes that is, 0 if it is none.</summary>
+    /// <summary>Parses the longest prefix that is a number. Returns its length, or 0 if there is none.</summary>
     private static int Read(ReadOnlySpan<byte> text, out double value, out bool outOfRange)
     {
         value = 0;
@@ -179,7 +177,7 @@ public static class DoubleReader
             exponent += ReadExponent(text.Slice(at + 1, exponentLength - 1));
         }
 
-        // Rounded once: 64 bits are more than a double keeps, and the lowest stands for what was cut off.
+        // This rounds only once: 64 bits exceed a double's precision, and the lowest bit stands for the dropped digits.
         value = Math.ScaleB((double)(mantissa | (hasMore ? 1ul : 0)), exponent);
         outOfRange = double.IsInfinity(value) || (value == 0 && mantissa != 0);
         return at + exponentLength;

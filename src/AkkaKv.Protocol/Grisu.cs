@@ -18,7 +18,7 @@ internal static class Grisu
     private const int PowerStep = 8;
     private const int PowerCount = 87;
 
-    // A scaled value has so many bits behind the binary point: the paper's gamma and alpha, negated.
+    // The range of fractional bits in a scaled value: the paper's gamma and alpha, negated.
     private const int ScaledBitsMin = 32;
     private const int ScaledBitsMax = 60;
 
@@ -33,7 +33,7 @@ internal static class Grisu
         int biased = (int)(bits >> FractionBits);
         ulong significand = (bits & (HiddenBit - 1)) | (biased == 0 ? 0 : HiddenBit);
 
-        // The midpoints to both neighbours bound what reads back as the value. Below a power of two the neighbour is half as far away.
+        // Numbers between the midpoints to both neighbours read back as this value. Below a power of two the neighbour is half as far away.
         int shift = BitOperations.LeadingZeroCount(significand);
         int binaryExponent = Math.Max(biased, 1) - ExponentBias - shift;
         ulong exact = significand << shift;
@@ -50,7 +50,7 @@ internal static class Grisu
         return Shorten(upper, upper - lower, upper - Multiply(exact, power), ScaledBits(binaryExponent, index), ref exponent);
     }
 
-    /// <summary>Takes digits of the upper bound until the rest is within the interval. All values are fixed-point numbers with <paramref name="bits"/> binary places.</summary>
+    /// <summary>Takes digits of the upper bound until the remainder is within the interval. All values are fixed-point numbers with <paramref name="bits"/> fractional bits.</summary>
     private static ulong Shorten(ulong upper, ulong width, ulong toExact, int bits, ref int exponent)
     {
         ulong one = 1UL << bits;

@@ -31,7 +31,7 @@ public readonly record struct HostPort(string Host, int Port)
         return true;
     }
 
-    /// <summary>Reads what REPLICAOF was given, "host port" or host:port: a host that cannot be is looked for in vain, and port 0 is nobody's.</summary>
+    /// <summary>Parses REPLICAOF's target, "host port" or host:port. It also accepts an invalid host and port 0, for which connecting simply fails.</summary>
     public static bool TryParseMaster(string text, out HostPort value)
     {
         var separator = Math.Max(text.LastIndexOf(' '), text.LastIndexOf(':'));

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace AkkaKv.Protocol;
 
-/// <summary>Sizes as Redis writes them for people.</summary>
+/// <summary>Formats sizes in Redis's human-readable form.</summary>
 public static class HumanSize
 {
     /// <summary><c>1.50M</c>, as INFO's _human fields.</summary>

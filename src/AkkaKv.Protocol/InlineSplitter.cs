@@ -1,9 +1,6 @@
 namespace AkkaKv.Protocol;
 
-/// <summary>
-/// Splits an inline command as Redis does (sdssplitargs): arguments stand between blanks; in double quotes \xHH, \n, \r, \t, \b, \a and any other
-/// escaped character are understood, in single quotes only \'; a closing quote must be followed by a blank or the end.
-/// </summary>
+/// <summary>Splits an inline command at blanks, as Redis does (sdssplitargs). Double quotes allow \xHH, \n, \r, \t, \b, \a and any other escaped character; single quotes allow only \'. A closing quote must be followed by a blank or the end.</summary>
 internal static class InlineSplitter
 {
     /// <summary>

@@ -2,23 +2,19 @@ using System.Numerics;
 
 namespace AkkaKv.Protocol;
 
-/// <summary>
-/// Large arrays for requests and replies. The first touch of fresh memory is what costs most about a large value, in a virtual machine ten times as much as copying it; so arrays are kept
-/// for the next one. What nobody has needed for a second goes back to the operating system at once: the garbage collector would do it when it runs next, which is seldom, because data lie outside of
-/// its heap.
-/// </summary>
+/// <summary>A pool of large arrays for requests and replies. The first touch of fresh memory is the main cost of a large value: in a virtual machine, ten times the cost of copying it. Arrays unused for a second go back to the operating system, because garbage collections are rare while the data is outside the managed heap.</summary>
 public static class LargeArrays
 {
     /// <summary>The shortest array that <see cref="Take"/> returns.</summary>
     private const int LengthMin = 64 * 1024;
 
-    /// <summary>Longer ones are not kept.</summary>
+    /// <summary>Longer arrays are not pooled.</summary>
     private const int KeptLengthMax = 4 * 1024 * 1024;
 
-    /// <summary>So many bytes are kept at most.</summary>
+    /// <summary>The maximum size of the pool in bytes.</summary>
     private const long KeptMax = 32 * 1024 * 1024;
 
-    /// <summary>Lengths are a power of two and none to three quarters of it.</summary>
+    /// <summary>Array lengths are 1, 1.25, 1.5 or 1.75 times a power of two.</summary>
     private const int StepsPerPower = 4;
 
     private static readonly Lock Gate = new();
@@ -30,7 +26,7 @@ public static class LargeArrays
     /// <summary>An array of at least that length, with any content. Its address never changes.</summary>
     public static byte[] Take(int length) => TakeExactly(RoundUp(length));
 
-    /// <summary>Gives back an array from <see cref="Take"/>. Nobody reads or writes its content any more, which is lost. Other arrays are left to the collector.</summary>
+    /// <summary>Returns an array from <see cref="Take"/> to the pool. Its content is lost and must not be accessed again. Other arrays are left to the garbage collector.</summary>
     public static void Release(byte[] array)
     {
         if (array.Length == RoundUp(array.Length))
@@ -39,7 +35,7 @@ public static class LargeArrays
         }
     }
 
-    /// <summary>For a pool of smaller arrays of one length, when it is empty.</summary>
+    /// <summary>Takes an array of exactly this length, to refill an empty pool of smaller arrays.</summary>
     internal static byte[] TakeExactly(int length)
     {
         lock (Gate)
@@ -97,7 +93,7 @@ public static class LargeArrays
         _kept += array.Length;
     }
 
-    /// <summary>What was there all the time since it was last looked at is more than is needed.</summary>
+    /// <summary>Releases the arrays that have stayed unused since the last call.</summary>
     private static void Tidy()
     {
         var surplus = new List<byte[]>();
@@ -127,12 +123,12 @@ public static class LargeArrays
         surplus.ForEach(EmptiedArrays.Add);
     }
 
-    /// <summary>Kept arrays of one length.</summary>
+    /// <summary>The pooled arrays of one length.</summary>
     private sealed class Shelf
     {
         public readonly Stack<byte[]> Arrays = new();
 
-        /// <summary>The fewest that there were since the last tidying; a shelf that was just made has none that were there before.</summary>
+        /// <summary>The lowest count since the last cleanup; 0 for a new shelf.</summary>
         public int Least;
     }
 }

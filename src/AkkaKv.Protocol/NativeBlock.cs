@@ -16,7 +16,7 @@ public sealed unsafe class NativeBlock : MemoryManager<byte>
     /// <summary>The size of a block, in bytes.</summary>
     public const int Size = 64 * 1024;
 
-    /// <summary>32 MB.</summary>
+    /// <summary>The most blocks that are pooled: 32 MB.</summary>
     private const int KeptMax = 512;
 
     private static readonly Lock Gate = new();
@@ -24,7 +24,7 @@ public sealed unsafe class NativeBlock : MemoryManager<byte>
     private static readonly Timer Tidying = new(static _ => Tidy());
     private static readonly TimeSpan KeptFor = TimeSpan.FromSeconds(1);
 
-    /// <summary>The fewest blocks that were kept since the last tidying.</summary>
+    /// <summary>The lowest number of pooled blocks since the last cleanup.</summary>
     private static int _keptLeast;
 
     private byte* _start = (byte*)NativeMemory.Alloc(Size);
@@ -33,14 +33,14 @@ public sealed unsafe class NativeBlock : MemoryManager<byte>
     {
     }
 
-    /// <summary>Frees the blocks of a buffer that was dropped as a whole, as when a node stops in a process that goes on.</summary>
+    /// <summary>Frees a block that was never released, as when a node stops but its process continues.</summary>
     [SuppressMessage("Reliability", "CA2015", Justification = "Readers keep the block reachable.")]
     ~NativeBlock() => Dispose(disposing: false);
 
     /// <inheritdoc/>
     public override Memory<byte> Memory => CreateMemory(Size);
 
-    /// <summary>A block with any content.</summary>
+    /// <summary>Takes a block with undefined content.</summary>
     public static NativeBlock Take()
     {
         lock (Gate)
@@ -55,7 +55,7 @@ public sealed unsafe class NativeBlock : MemoryManager<byte>
         return new NativeBlock();
     }
 
-    /// <summary>Gives the block back. Nobody reads or writes it any more.</summary>
+    /// <summary>Returns the block to the pool. It must not be accessed again.</summary>
     public void Release()
     {
         lock (Gate)

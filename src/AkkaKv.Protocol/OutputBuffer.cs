@@ -4,15 +4,10 @@ using System.Runtime.InteropServices;
 
 namespace AkkaKv.Protocol;
 
-/// <summary>
-/// Bytes on their way out: a chain of pooled 16 KB segments. Writing and consuming allocate nothing in steady state, and the whole content moves to
-/// another buffer in constant time. The bytes never move, so their addresses may be given to the system while they are held. Not thread-safe; the pool behind it is.
-/// </summary>
+/// <summary>A buffer of outgoing bytes: a chain of pooled 16 KB segments. Writing and consuming allocate nothing in steady state, and the whole content moves to another buffer in constant time. The bytes are pinned, so their addresses may be passed to the operating system. Not thread-safe, but the pool is.</summary>
 public sealed class OutputBuffer : IBufferWriter<byte>
 {
-    /// <summary>
-    /// From this length on what is written gets segments of its own, up to <see cref="LargeSegmentMax"/> long, from <see cref="LargeArrays"/>: a pool of small ones would be empty after it, or keep too much.
-    /// </summary>
+    /// <summary>Writes of at least this length get their own segments from <see cref="LargeArrays"/>, each up to <see cref="LargeSegmentMax"/> long. They would drain the pool of small segments, or make it too large.</summary>
     private const int LargeWriteMin = 256 * 1024;
 
     private const int LargeSegmentMax = 1024 * 1024;
@@ -26,7 +21,7 @@ public sealed class OutputBuffer : IBufferWriter<byte>
     /// <summary>Whether nothing is held.</summary>
     public bool IsEmpty => Length == 0;
 
-    /// <summary>The memory that the segments occupy in bytes, used or not: what an output limit should count.</summary>
+    /// <summary>The bytes that the segments occupy, used or not. Output limits should count this.</summary>
     public long Capacity { get; private set; }
 
     /// <summary>The first run of bytes; empty when nothing is held.</summary>
@@ -94,7 +89,7 @@ public sealed class OutputBuffer : IBufferWriter<byte>
         }
     }
 
-    /// <summary>Appends memory that is sent from where it lies, and disposed of when that is done.</summary>
+    /// <summary>Appends memory without copying it. It is disposed of after it has been sent.</summary>
     public void Append(IMemoryOwner<byte> lent)
     {
         OutputSegment segment = OutputSegment.Of(lent);
@@ -206,7 +201,7 @@ public sealed class OutputBuffer : IBufferWriter<byte>
         Capacity = 0;
     }
 
-    /// <summary>Drops everything and keeps the first segment, for who writes something short again and again.</summary>
+    /// <summary>Clears the buffer but keeps the first segment, for callers that repeatedly write short data.</summary>
     public void Restart()
     {
         if (_head is not { } first || first.Bytes.Length != OutputSegmentPool.SegmentSize)
@@ -236,7 +231,7 @@ public sealed class OutputBuffer : IBufferWriter<byte>
         {
             if (segment.Length > 0)
             {
-                // Where the system's sockets want arrays, what is no array is copied.
+                // This socket API needs arrays, so other memory is copied.
                 list.Add(MemoryMarshal.TryGetArray(segment.Content, out ArraySegment<byte> array) ? array : segment.Content.ToArray());
                 segmentsMax--;
             }
@@ -272,9 +267,7 @@ public sealed class OutputBuffer : IBufferWriter<byte>
         Length += count;
     }
 
-    /// <summary>
-    /// Leaves a gap of up to <see cref="GapSize"/> bytes at the current end, to be filled by <see cref="FillGap"/> with something only known after what follows.
-    /// </summary>
+    /// <summary>Reserves a gap of up to <see cref="GapSize"/> bytes at the current end, for a header that is known only later; see <see cref="FillGap"/>.</summary>
     internal OutputSegment OpenGap()
     {
         OutputSegment before = TailWithRoom(GapSize);

@@ -2,7 +2,7 @@ using System.Buffers;
 
 namespace AkkaKv.Protocol;
 
-/// <summary>A piece of an <see cref="OutputBuffer"/>: an array, or the memory of somebody else, the part of it that holds bytes, and the next piece.</summary>
+/// <summary>A segment of an <see cref="OutputBuffer"/>: an array or borrowed memory, its filled range, and a link to the next segment.</summary>
 internal sealed class OutputSegment(byte[] bytes, IMemoryOwner<byte>? lent = null)
 {
     public readonly byte[] Bytes = bytes;
@@ -12,16 +12,16 @@ internal sealed class OutputSegment(byte[] bytes, IMemoryOwner<byte>? lent = nul
 
     public int Length => End - Start;
 
-    /// <summary>What is held.</summary>
+    /// <summary>The filled part of the segment.</summary>
     public ReadOnlyMemory<byte> Content => lent is null ? Bytes.AsMemory(Start, Length) : lent.Memory[Start..End];
 
     /// <summary>The memory that it occupies, in bytes.</summary>
     public int Capacity => lent?.Memory.Length ?? Bytes.Length;
 
-    /// <summary>One that holds memory of somebody else, and gives it back.</summary>
+    /// <summary>Creates a segment over borrowed memory, which it disposes of on release.</summary>
     public static OutputSegment Of(IMemoryOwner<byte> lent) => new([], lent) { End = lent.Memory.Length };
 
-    /// <summary>Gives back what is not an array of the pool's size; false: it is one.</summary>
+    /// <summary>Releases borrowed memory or a large array. Returns false for a standard segment, which belongs in the pool.</summary>
     public bool TryRelease()
     {
         if (lent is not null)
@@ -33,16 +33,13 @@ internal sealed class OutputSegment(byte[] bytes, IMemoryOwner<byte>? lent = nul
         return true;
     }
 
-    /// <summary>One with room for at least <paramref name="size"/> bytes, whose array never moves.</summary>
+    /// <summary>Creates a segment with a pinned array of at least <paramref name="size"/> bytes.</summary>
     public static OutputSegment OfSize(int size) => new(size > OutputSegmentPool.SegmentSize ? LargeArrays.Take(size) : GC.AllocateUninitializedArray<byte>(size, pinned: true));
 
     public int Free => lent is null ? Bytes.Length - End : 0;
 }
 
-/// <summary>
-/// The process-wide stock of segments. A segment is taken and returned once per 16 KB, so a lock held for a few instructions costs less than
-/// anything without one, and it cannot be preempted into handing a segment out twice.
-/// </summary>
+/// <summary>The process-wide pool of segments. It is used once per 16 KB, so a briefly held lock is cheaper than a lock-free design, and preemption cannot make it hand out a segment twice.</summary>
 internal static class OutputSegmentPool
 {
     /// <summary>The size of a pooled segment, in bytes.</summary>

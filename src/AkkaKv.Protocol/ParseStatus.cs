@@ -3,7 +3,7 @@ namespace AkkaKv.Protocol;
 /// <summary>How a call of a parser ended.</summary>
 public enum ParseStatus
 {
-    /// <summary>Everything given was consumed; no request is begun.</summary>
+    /// <summary>All input was consumed, and no partial request remains.</summary>
     Ok,
 
     /// <summary>The bytes end inside a request: keep those from the consumed position on and call again with more.</summary>

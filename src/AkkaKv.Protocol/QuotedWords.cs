@@ -3,10 +3,7 @@ using System.Text;
 
 namespace AkkaKv.Protocol;
 
-/// <summary>
-/// Words as they stand in the lines that Redis splits as it splits an inline command: those of its configuration, and the first one of a script or of a
-/// library of functions.
-/// </summary>
+/// <summary>Splits and quotes words by the rules of inline commands. Redis also uses these for configuration lines and for the first line of a script or function library.</summary>
 public static class QuotedWords
 {
     /// <summary>The words of <paramref name="line"/> without their quotes, a character for each byte; null where the quotes do not balance.</summary>

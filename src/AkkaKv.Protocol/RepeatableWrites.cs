@@ -3,32 +3,29 @@ using System.Text;
 
 namespace AkkaKv.Protocol;
 
-/// <summary>With which options a write may run twice in a row.</summary>
+/// <summary>The options with which a write can safely run twice in a row.</summary>
 public enum RepeatRule
 {
-    /// <summary>With none.</summary>
+    /// <summary>The write is never repeatable.</summary>
     Never,
 
-    /// <summary>With all.</summary>
+    /// <summary>The write is repeatable with any options.</summary>
     Always,
 
     /// <summary>SET: with an expiry, but without a condition or GET.</summary>
     ExpiryOnly,
 
-    /// <summary>EXPIRE: with nothing behind its time.</summary>
+    /// <summary>EXPIRE: without a condition after its time.</summary>
     NoCondition,
 
-    /// <summary>ZADD: with nothing between its key and its first number.</summary>
+    /// <summary>ZADD: without options before its first score.</summary>
     NoLeadingOption,
 
     /// <summary>JSON.SET: of the whole document, without an option. Another path may select something else the second time.</summary>
     WholeDocument,
 }
 
-/// <summary>
-/// Writes that leave the same data when they run twice in a row, and whose reply decides nothing. A repeated <c>SET lock id NX</c> leaves the same data too, but tells the holder that it did not get the lock.
-/// Data nodes and routers both need this list.
-/// </summary>
+/// <summary>Writes that leave the same data when they run twice in a row, and whose reply the client does not depend on. A repeated <c>SET lock id NX</c> also leaves the same data, but tells the holder that it did not get the lock. Data nodes and routers both need this list.</summary>
 public static class RepeatableWrites
 {
     /// <summary>The rules, by the commands' names.</summary>
@@ -41,7 +38,7 @@ public static class RepeatableWrites
         ("json.set", RepeatRule.WholeDocument),
     }.SelectMany(row => row.Names.Split(' ').Select(name => KeyValuePair.Create(name, row.Rule))).ToFrozenDictionary(StringComparer.OrdinalIgnoreCase);
 
-    /// <summary>What a write of this rule does.</summary>
+    /// <summary>The effects of a write under this rule.</summary>
     public static RequestEffects EffectsOf(this RepeatRule rule, in Arguments request) =>
         rule != RepeatRule.Never && Allows(rule, request) ? RequestEffects.Overwrites : RequestEffects.Unrepeatable;
 

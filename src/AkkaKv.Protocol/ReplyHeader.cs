@@ -11,7 +11,7 @@ internal readonly record struct ReplyHeader(byte Type, long Number, int TextStar
     /// <summary>Whether a counted run of bytes follows the line.</summary>
     public bool HasPayload => Type is (byte)'$' or (byte)'=' or (byte)'!';
 
-    /// <summary>Whether there is nothing, in RESP2's words (<c>$-1</c>, <c>*-1</c>) or RESP3's (<c>_</c>).</summary>
+    /// <summary>Whether the reply is a null of RESP2 (<c>$-1</c>, <c>*-1</c>) or RESP3 (<c>_</c>).</summary>
     public bool IsNull => Type == '_' || (Type is (byte)'$' or (byte)'*' && Number < 0);
 
     /// <summary>How many replies follow as the items of this one; 0 for a null array.</summary>
@@ -22,10 +22,7 @@ internal readonly record struct ReplyHeader(byte Type, long Number, int TextStar
         _ => 0,
     };
 
-    /// <summary>
-    /// Reads the line that begins at <paramref name="position"/> and moves behind it. An attribute (<c>|</c>) is reported like a map; it is not a
-    /// reply by itself but precedes one.
-    /// </summary>
+    /// <summary>Reads the line at <paramref name="position"/> and advances past it. An attribute (<c>|</c>) is reported like a map; it is not a reply by itself but precedes one.</summary>
     public static ParseStatus Read(ReadOnlySpan<byte> bytes, ref int position, out ReplyHeader header)
     {
         header = default;

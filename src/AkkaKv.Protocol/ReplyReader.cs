@@ -2,10 +2,7 @@ using System.Buffers.Text;
 
 namespace AkkaKv.Protocol;
 
-/// <summary>
-/// The client's side of RESP2 and RESP3: builds replies from arriving bytes. Resumable; memory is taken for what has arrived, never for a length
-/// that was only announced. Attributes are skipped.
-/// </summary>
+/// <summary>Parses RESP2 and RESP3 replies incrementally. It allocates only for bytes that have arrived, never for an announced length. Attributes are skipped.</summary>
 public sealed class ReplyReader
 {
     /// <summary>The deepest nesting that is accepted. It is above that of any reply of a node: a script's has up to 2,000 levels, and EXEC adds one.</summary>
@@ -26,11 +23,7 @@ public sealed class ReplyReader
         ErrorMessage = "";
     }
 
-    /// <summary>
-    /// Reads the next reply from [<paramref name="position"/>, end of <paramref name="bytes"/>) and moves behind what it used. With
-    /// <see cref="ParseStatus.Ok"/> <paramref name="value"/> is the reply; with <see cref="ParseStatus.NeedMore"/> everything before the position may be dropped,
-    /// and the next call must go on with the byte there.
-    /// </summary>
+    /// <summary>Reads the next reply from <paramref name="position"/> and advances past the bytes used. With <see cref="ParseStatus.Ok"/>, <paramref name="value"/> is the reply. With <see cref="ParseStatus.NeedMore"/>, the bytes before the position may be dropped, and the next call must continue there.</summary>
     public ParseStatus Read(ReadOnlySpan<byte> bytes, ref int position, out RespValue value)
     {
         while (true)
@@ -57,7 +50,7 @@ public sealed class ReplyReader
         }
     }
 
-    /// <summary>A complete reply, an opened aggregate (null), or the status why there is neither.</summary>
+    /// <summary>Reads one item. The value is null if the item opens an aggregate.</summary>
     private ParseStatus ReadOne(ReadOnlySpan<byte> bytes, ref int position, out RespValue? value)
     {
         value = null;
@@ -171,7 +164,7 @@ public sealed class ReplyReader
         return Utf8Parser.TryParse(text, out value, out int used) && used == text.Length;
     }
 
-    /// <summary>An attribute closes to nothing: the reply that follows it takes its place.</summary>
+    /// <summary>An attribute yields no value; the reply after it is used instead.</summary>
     private static RespValue? Close(Frame frame) => frame.Type switch
     {
         (byte)'|' => null,

@@ -1,9 +1,6 @@
 namespace AkkaKv.Protocol;
 
-/// <summary>
-/// Finds where replies end in a byte stream without building anything: what a router needs that passes replies on. Resumable at every byte, and
-/// the bytes of a long string need not stay in one buffer.
-/// </summary>
+/// <summary>Finds where replies end in a byte stream without building values, so that a router can forward them. It can resume at any byte, and a long string need not stay in one buffer.</summary>
 public sealed class ReplyScanner
 {
     // Only JSON documents and the results of scripts nest deeper.
@@ -21,7 +18,7 @@ public sealed class ReplyScanner
     /// <summary>Whether that reply is a null.</summary>
     public bool IsNull { get; private set; }
 
-    /// <summary>Whether the scanner stands inside a reply.</summary>
+    /// <summary>Whether the scanner is in the middle of a reply.</summary>
     public bool InReply => _depth > 0 || _payloadLeft > 0;
 
     /// <summary>Forgets a reply that is not complete.</summary>
@@ -32,11 +29,7 @@ public sealed class ReplyScanner
         _attributed = false;
     }
 
-    /// <summary>
-    /// Goes on from <paramref name="position"/>. <see cref="ParseStatus.Ok"/>: one reply ends at the new position (its beginning may have come
-    /// in earlier calls). <see cref="ParseStatus.NeedMore"/>: everything before the new position belongs to an unfinished reply and may be passed on; the rest,
-    /// at most one unfinished line, must come again with more bytes behind it.
-    /// </summary>
+    /// <summary>Scans from <paramref name="position"/>. <see cref="ParseStatus.Ok"/>: a reply ends at the new position; it may have begun in an earlier call. <see cref="ParseStatus.NeedMore"/>: the bytes before the new position belong to an unfinished reply and may be forwarded. The rest, at most one partial line, must be passed again with more bytes.</summary>
     public ParseStatus Scan(ReadOnlySpan<byte> bytes, ref int position)
     {
         while (true)
@@ -99,7 +92,7 @@ public sealed class ReplyScanner
         }
     }
 
-    /// <summary>An attribute is not a reply but precedes one: the level it stands on gets one more to count.</summary>
+    /// <summary>An attribute precedes a reply without being one, so its nesting level expects one more item.</summary>
     private void MakeRoomForAttribute()
     {
         if (_depth > 0)

@@ -15,7 +15,7 @@ public sealed class ReplyWriter(OutputBuffer output)
     // The longest fixed-size item: a double's 24 characters with its bulk header, or a 64-bit integer.
     private const int ItemMax = 64;
 
-    // Redis looks for the end of an error's code so far and no further.
+    // Redis searches only this many bytes for the end of an error code.
     private const int ErrorCodeLengthMax = 30;
 
     // From here on 17 digits are not enough for a whole number.
@@ -118,7 +118,7 @@ public sealed class ReplyWriter(OutputBuffer output)
         Output.Advance(tail, ShortBulk.Write(tail.Bytes.AsSpan(tail.End, ShortBulk.Room), value));
     }
 
-    /// <summary>A bulk string that is sent from where it lies; the output disposes of it.</summary>
+    /// <summary>Writes a bulk string without copying it. The output buffer disposes of it.</summary>
     public void Bulk(IMemoryOwner<byte> value)
     {
         if (Muted)
@@ -279,7 +279,7 @@ public sealed class ReplyWriter(OutputBuffer output)
             return name.Length;
         }
 
-        // Whole numbers are by far the most; these need no search for the shortest digits. Negative zero has a sign.
+        // Fast path for whole numbers, by far the most common case. Negative zero keeps its sign.
         int length;
         if (Math.Abs(value) < WholeLimit && value == (long)value && (value != 0 || !double.IsNegative(value)))
         {

@@ -111,7 +111,7 @@ public sealed class RequestBatch
         _requests[Count++] = new Request(firstRange, _rangeCount - firstRange, start, rawLength);
     }
 
-    /// <summary>Adds the address of an argument that was received elsewhere, behind its request.</summary>
+    /// <summary>Adds the address of an argument received outside the buffer, after its request's ranges.</summary>
     internal void AddAddress(nint address)
     {
         ArgumentRange range = ArgumentRange.OfAddress(address);

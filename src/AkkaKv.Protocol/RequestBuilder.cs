@@ -6,7 +6,7 @@ namespace AkkaKv.Protocol;
 /// </summary>
 public sealed class RequestBuilder
 {
-    /// <summary>More than this is not kept.</summary>
+    /// <summary>A larger buffer is not kept for reuse.</summary>
     private const int KeptBytes = 1024 * 1024;
 
     private byte[] _bytes = new byte[256];

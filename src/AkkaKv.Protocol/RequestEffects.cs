@@ -7,13 +7,13 @@ namespace AkkaKv.Protocol;
 [Flags]
 public enum RequestEffects
 {
-    /// <summary>They are not about data.</summary>
+    /// <summary>The requests do not access data.</summary>
     None = 0,
 
-    /// <summary>They read.</summary>
+    /// <summary>The requests read data.</summary>
     Reads = 1,
 
-    /// <summary>They write, and leave the same data when they run twice.</summary>
+    /// <summary>The requests write, and leave the same data when they run twice.</summary>
     Overwrites = 2,
 
     /// <summary>A second run would change the data again, or mislead the client.</summary>

@@ -1,9 +1,6 @@
 namespace AkkaKv.Protocol;
 
-/// <summary>
-/// The server's side of RESP: finds the requests in a receive buffer. It is resumable: a request may arrive in any number of pieces, and no
-/// complete argument is looked at twice. It takes no memory for a length that it has only read, and in steady state none at all.
-/// </summary>
+/// <summary>Parses RESP requests in a receive buffer. It is resumable: a request may arrive in any number of pieces, and no complete argument is parsed twice. It never allocates for an announced length, and in steady state not at all.</summary>
 /// <remarks>
 /// Errors and limits are those of processMultibulkBuffer and processInlineBuffer in Redis 7.0's networking.c.
 /// </remarks>
@@ -16,7 +13,7 @@ public sealed class RequestParser
     private long _itemsLeft;
     private int _offset;
 
-    // Of that request: where an argument lies that was received elsewhere.
+    // The address of the pending request's argument that was received outside the buffer.
     private nint _elsewhere;
 
     /// <summary>Whether the client has still to authenticate, in which case Redis allows it short requests only.</summary>
@@ -34,10 +31,7 @@ public sealed class RequestParser
     /// <summary>After <see cref="ParseStatus.Error"/>: the error's text as the client must read it, without the leading '-' or line end.</summary>
     public string ErrorMessage { get; private set; } = "";
 
-    /// <summary>
-    /// After <see cref="ParseStatus.Error"/>: whether the request would be allowed to a client that has authenticated. If one of the requests before it does that, it is to
-    /// be parsed again.
-    /// </summary>
+    /// <summary>After <see cref="ParseStatus.Error"/>: whether the request would be allowed after authentication. If an earlier request authenticates the client, this one must be parsed again.</summary>
     public bool IsErrorOfUnauthenticated { get; private set; }
 
     /// <summary>
@@ -46,22 +40,16 @@ public sealed class RequestParser
     /// </summary>
     public long BytesNeeded { get; private set; }
 
-    /// <summary>
-    /// After <see cref="ParseStatus.NeedMore"/>: the length of the argument that has not arrived whole, if that is known and nothing else is missing of it; else 0. Its first byte is or will be
-    /// at <see cref="AwaitedOffset"/> from the consumed position.
-    /// </summary>
+    /// <summary>After <see cref="ParseStatus.NeedMore"/>: the length of the incomplete argument, or 0 if that is unknown or only its line end is missing. It starts at <see cref="AwaitedOffset"/> from the consumed position.</summary>
     public int AwaitedLength { get; private set; }
 
     /// <summary>See <see cref="AwaitedLength"/>.</summary>
     public int AwaitedOffset { get; private set; }
 
-    /// <summary>Whether the host may receive the awaited argument elsewhere: one of each request.</summary>
+    /// <summary>Whether the host may receive the awaited argument outside the buffer. This is allowed for one argument per request.</summary>
     public bool MayReceiveElsewhere => AwaitedLength > 0 && _elsewhere == 0;
 
-    /// <summary>
-    /// The host has received the awaited argument and the line end behind it elsewhere, where they stay until the batch with its request is done. What follows comes into the buffer at
-    /// <see cref="AwaitedOffset"/>; if that is nothing, the request is complete, and is found by the next <see cref="Parse"/>.
-    /// </summary>
+    /// <summary>Reports that the host has received the awaited argument and its line end at another address, where they must stay until the batch is done. Later bytes go into the buffer at <see cref="AwaitedOffset"/>. If this was the last argument, the next <see cref="Parse"/> returns the request.</summary>
     public void ReceivedElsewhere(nint address)
     {
         AddPending(ArgumentRange.Elsewhere, AwaitedLength);
@@ -206,7 +194,7 @@ public sealed class RequestParser
 
             if (bytes.Length - position < length + 2)
             {
-                // Where only the line end is missing there is nothing to gain.
+                // If only the line end is missing, receiving the argument outside the buffer gains nothing.
                 if (bytes.Length - position < length)
                 {
                     AwaitedLength = (int)length;
@@ -330,7 +318,7 @@ public sealed class RequestParser
         return ParseStatus.Error;
     }
 
-    /// <summary>Reads the number after the type byte at <paramref name="position"/> and moves behind its line end.</summary>
+    /// <summary>Reads the number after the type byte at <paramref name="position"/> and advances past its line end.</summary>
     private static LineStatus ReadLength(ReadOnlySpan<byte> bytes, ref int position, out long value)
     {
         // Nearly every length has one to three digits: read it and its line end in one go.

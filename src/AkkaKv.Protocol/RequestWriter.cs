@@ -6,7 +6,7 @@ namespace AkkaKv.Protocol;
 /// <summary>Encodes requests as RESP arrays of bulk strings: what a client sends, and the form in which writes are propagated.</summary>
 public static class RequestWriter
 {
-    /// <summary>An argument of up to so many bytes is written in one piece with what stands around it.</summary>
+    /// <summary>An argument up to this length is written in one piece with its header and line end.</summary>
     private const int ShortArgumentMax = 256;
 
     /// <summary>Begins a request of <paramref name="count"/> arguments, the command name included.</summary>
@@ -30,7 +30,7 @@ public static class RequestWriter
         output.Write("\r\n"u8);
     }
 
-    /// <summary>Begins an argument of so many bytes; these and a line end follow.</summary>
+    /// <summary>Writes an argument's length header. The caller then writes the bytes and a line end.</summary>
     public static void WriteLength(IBufferWriter<byte> output, int length) => WriteLength(output, (byte)'$', length);
 
     /// <summary>Writes the decimal digits of <paramref name="argument"/> as one argument.</summary>
@@ -53,7 +53,7 @@ public static class RequestWriter
         }
     }
 
-    /// <summary>Writes a request again: the bytes as they came where they are known, else encoded anew.</summary>
+    /// <summary>Writes a parsed request: its original bytes if available, otherwise encoded again.</summary>
     public static void Write(IBufferWriter<byte> output, in Arguments request)
     {
         if (!request.Raw.IsEmpty)
@@ -73,7 +73,7 @@ public static class RequestWriter
     {
         if (output is OutputBuffer buffer)
         {
-            // It has segments of its own for what is large.
+            // The output buffer gives large writes their own segments.
             buffer.Write(bytes);
         }
         else

@@ -2,7 +2,7 @@ using System.Buffers.Text;
 
 namespace AkkaKv.Protocol;
 
-/// <summary>Formats doubles as Redis does since 7.2: with as few digits as read back as the same value.</summary>
+/// <summary>Formats doubles as Redis does since 7.2: with the fewest digits that read back as the same value.</summary>
 public static class ShortestDouble
 {
     /// <summary>Bytes that are enough for any double.</summary>
@@ -16,7 +16,7 @@ public static class ShortestDouble
     private const int DecimalsMax = 6;
     private const int PlainMagnitudeMax = 3;
 
-    /// <summary>Writes a double as a reply has it; returns the length.</summary>
+    /// <summary>Formats a double for a reply, and returns the length.</summary>
     public static int Format(double value, Span<byte> destination) =>
         value == 0 ? FormatDigits(value, destination) : FormatArgument(double.IsNaN(value) ? Math.Abs(value) : value, destination);
 

@@ -2,13 +2,10 @@ using System.Text;
 
 namespace AkkaKv.Protocol;
 
-/// <summary>
-/// Tells a browser that takes a RESP port for a web server: any web page can make it send lines of its choice in the body of a request. Redis hangs up without a reply at
-/// the first line that only such a request has, and every port of ours does.
-/// </summary>
+/// <summary>Detects an HTTP request on a RESP port. Any web page can make a browser send commands in a request's body. Like Redis, all our ports close the connection without a reply at the first line that is specific to HTTP.</summary>
 public static class WebRequest
 {
-    /// <summary>Whether a command of this name is the beginning of such a line.</summary>
+    /// <summary>Whether this command name starts a line that is specific to HTTP.</summary>
     public static bool Begins(ReadOnlySpan<byte> name) =>
         name.Length is 4 or 5 && (Ascii.EqualsIgnoreCase(name, "post"u8) || Ascii.EqualsIgnoreCase(name, "host:"u8));
 }

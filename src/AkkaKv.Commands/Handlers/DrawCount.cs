@@ -2,10 +2,10 @@ using AkkaKv.Commands.Execution;
 
 namespace AkkaKv.Commands.Handlers;
 
-/// <summary>How many elements SRANDMEMBER, HRANDFIELD and ZRANDMEMBER are told to draw: a negative number means with repetition, as often as it says.</summary>
+/// <summary>The count argument of SRANDMEMBER, HRANDFIELD and ZRANDMEMBER. A negative count draws exactly that many elements, with repetition.</summary>
 internal static class DrawCount
 {
-    // More repetitions than this nobody wants; Redis would fill its memory with them and serve nobody else meanwhile.
+    // The most draws with repetition. Redis has no limit, so a huge count fills its memory and blocks other clients.
     private const long RepetitionsMax = 1 << 24;
 
     /// <summary>Reads the count, the third argument; on failure the error is written.</summary>
@@ -25,7 +25,7 @@ internal static class DrawCount
         return true;
     }
 
-    /// <summary>Reads the count and the word that may follow it, which asks for more than the elements' names; on failure the error is written.</summary>
+    /// <summary>Reads the count and the optional keyword after it, such as WITHVALUES. On failure the error is written.</summary>
     public static bool TryRead(CommandContext context, ReadOnlySpan<byte> word, out long count, out bool hasWord)
     {
         hasWord = context.Args.Count > 3;
@@ -49,7 +49,7 @@ internal static class DrawCount
         return true;
     }
 
-    /// <summary>Whether so many repetitions are too many; then the error is written.</summary>
+    /// <summary>If the count asks for too many draws with repetition, writes the error and returns true.</summary>
     public static bool RefuseRepetitions(CommandContext context, long count)
     {
         if (count >= -RepetitionsMax)

@@ -7,15 +7,12 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers;
 
-/// <summary>
-/// What HSCAN, SSCAN and ZSCAN have in common: key cursor [MATCH pattern] [COUNT n] [NOVALUES | NOSCORES], and a reply in which the cursor stands before elements of which nobody knows
-/// beforehand how many there are. The walk's state, which must not hold spans, therefore is a class; one per scan.
-/// </summary>
+/// <summary>The state of one HSCAN, SSCAN or ZSCAN: key cursor [MATCH pattern] [COUNT n] [NOVALUES | NOSCORES]. It buffers the elements, because the reply starts with the cursor and their count. It is a class because the scan's state must not hold spans.</summary>
 internal sealed class ElementScan
 {
     private const long DefaultCount = 10;
 
-    // A table with few elements in many buckets must not make one scan walk it all.
+    // Limits the buckets that one scan visits in a sparse table.
     private const long StepsPerElementWanted = 10;
 
     private readonly OutputBuffer _gathered = new();
@@ -31,15 +28,13 @@ internal sealed class ElementScan
         Reply = new ReplyWriter(_gathered) { RespVersion = context.Reply.RespVersion };
     }
 
-    /// <summary>Where the elements go for now.</summary>
+    /// <summary>The temporary buffer for the elements.</summary>
     public ReplyWriter Reply { get; }
 
     /// <summary>NOVALUES of HSCAN, NOSCORES of ZSCAN.</summary>
     public bool OmitsValues { get; private set; }
 
-    /// <summary>
-    /// Reads the arguments in Redis's order: cursor, key, its type, options. Null when that was answered already: an error, or the key is missing.
-    /// </summary>
+    /// <summary>Checks cursor, key, type and options, in Redis's order. Returns null if the reply is already written, because of an error or a missing key.</summary>
     public static ElementScan? TryBegin(CommandContext context, DataType type, out ulong cursor, out Entry entry)
     {
         entry = default;
@@ -64,17 +59,17 @@ internal sealed class ElementScan
         return scan.TryReadOptions(type) ? scan : null;
     }
 
-    /// <summary>Whether an element is wanted; ask it for every element.</summary>
+    /// <summary>Whether an element matches the pattern. Call it for every element.</summary>
     public bool Matches(ReadOnlySpan<byte> element) =>
         _patternArgument == 0 || GlobPattern.IsMatch(_context.Args[_patternArgument], element);
 
     /// <summary>Counts the items of the reply that were written for an element.</summary>
     public void Wrote(int items) => _written += items;
 
-    /// <summary>Whether the walk goes on after a step that gave this cursor.</summary>
+    /// <summary>Whether the scan continues after a step that returned this cursor.</summary>
     public bool GoesOn(ulong cursor) => cursor != 0 && _stepsLeft-- > 0 && _written < _wanted;
 
-    /// <summary>Answers.</summary>
+    /// <summary>Writes the reply: the cursor and the buffered elements.</summary>
     public void End(ulong cursor)
     {
         Span<byte> digits = stackalloc byte[DecimalNumber.MaxLength];

@@ -5,15 +5,15 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers;
 
-/// <summary>The HELP subcommand of every container: says from the table how its subcommands are called and what they do.</summary>
+/// <summary>The HELP subcommand of every container command. It lists the subcommands' syntax and summaries from the command table.</summary>
 internal static class HelpCommand
 {
     public static void Run(CommandContext context) => Write(context.Row.Parent!, ErrorText.Container(context.Args), context.Reply);
 
     /// <summary>Explains the subcommands of a container.</summary>
     /// <param name="container">The container.</param>
-    /// <param name="name">What it is called here.</param>
-    /// <param name="reply">Where it goes.</param>
+    /// <param name="name">The command's name on this server.</param>
+    /// <param name="reply">Receives the reply.</param>
     public static void Write(CommandRow container, string name, ReplyWriter reply)
     {
         CommandRow[] served = [.. container.Subcommands.Where(row => row.Handler is not null)];

@@ -1,33 +1,30 @@
 namespace AkkaKv.Scripting.Compatibility;
 
-/// <summary>
-/// The translator's part for expressions. Numbers become floating-point in the lexer; here the operands of <c>..</c> get a function around them that writes numbers as
-/// Lua 5.1 does, and names that mean something in 5.4 only are replaced.
-/// </summary>
+/// <summary>Translates expressions. The lexer makes numbers floating-point. This class wraps the operands of <c>..</c> in a function that formats numbers as Lua 5.1 does, and renames identifiers that are special only in 5.4.</summary>
 /// <param name="tokens">The chunk.</param>
-/// <param name="edits">What is to be changed in it.</param>
-/// <param name="functionBody">Translates the parameters and the body of a function whose <c>function</c> stands in the given line.</param>
+/// <param name="edits">Collects the edits to the chunk.</param>
+/// <param name="functionBody">Translates the parameters and body of a function, given the line of its <c>function</c> keyword.</param>
 internal sealed class ExpressionTranslator(TokenStream tokens, TextEdits edits, Action<int> functionBody)
 {
-    /// <summary>The name under which the text finds the function that prepares an operand of <c>..</c>.</summary>
+    /// <summary>The name, in translated code, of the function that prepares an operand of <c>..</c>.</summary>
     public const string OperandFunction = "__operand";
 
-    /// <summary>The name under which the text finds the function that is <c>#</c>, if the chunk has metatables for which 5.4's differs.</summary>
+    /// <summary>The name, in translated code, of the function that replaces <c>#</c> if the chunk has metatables that 5.4 treats differently.</summary>
     public const string LengthFunction = "__length";
 
-    /// <summary>The name under which the text finds the function that compares, if the chunk has metatables for which 5.4's operators differ.</summary>
+    /// <summary>The name, in translated code, of the function that replaces comparisons if the chunk has metatables that 5.4 treats differently.</summary>
     public const string CompareFunction = "__compare";
 
     private const int UnaryPriority = 8;
     private const int ComparisonPriority = 3;
 
-    /// <summary>Whether the chunk may give tables a length of their own, which counts in 5.4 only.</summary>
+    /// <summary>Whether the chunk may define <c>__len</c>, which only 5.4 applies to tables.</summary>
     public bool HasLengths { get; init; }
 
-    /// <summary>The names so far that are global variables.</summary>
+    /// <summary>The references to global variables found so far.</summary>
     public List<Token> Globals { get; } = [];
 
-    /// <summary>Whether the chunk may give tables an order or an equality of their own, for which 5.1 has other rules.</summary>
+    /// <summary>Whether the chunk may define comparison metamethods, for which 5.1 has different rules.</summary>
     public bool HasComparisons { get; init; }
 
     /// <summary>The names that are visible.</summary>
@@ -59,7 +56,7 @@ internal sealed class ExpressionTranslator(TokenStream tokens, TextEdits edits, 
             ExpressionFacts operand = Subexpression(UnaryPriority);
             if (sign.Is('#') && HasLengths)
             {
-                // In parentheses, so that it is no tail call: a message needs the line that it stands in.
+                // The parentheses prevent a tail call, because an error message needs the caller's line.
                 edits.Replace(sign.Start, sign.End, $"({LengthFunction}(");
                 edits.Insert(tokens.LastEnd, operand.Description is { } description ? $",\"{description}\"))" : "))");
             }
@@ -81,11 +78,11 @@ internal sealed class ExpressionTranslator(TokenStream tokens, TextEdits edits, 
             int rightStart = tokens.Current.Start;
             ExpressionFacts right = Subexpression(priorities.Right);
 
-            // What follows ".." to the right has wrapped its own operands when it is a chain itself.
+            // A right operand that is itself a ".." chain has already wrapped its operands.
             if (isConcatenation && !right.IsConcatenation)
                 Wrap(rightStart, tokens.LastEnd, right);
 
-            // In 5.1 -2 % 2 is 0, in 5.4 it is -0, and scripts make keys of it.
+            // -2 % 2 is 0 in 5.1 but -0 in 5.4, which matters when scripts build key names from it.
             if (isModulus)
             {
                 edits.InsertOutside(start, "(");
@@ -212,7 +209,7 @@ internal sealed class ExpressionTranslator(TokenStream tokens, TextEdits edits, 
         }
     }
 
-    /// <summary>The content of a quoted string without escapes, of which a message can be made.</summary>
+    /// <summary>The content of a quoted string without escapes, for use in an error message.</summary>
     private string? PlainText(Token token)
     {
         string text = tokens.TextOf(token);
@@ -292,7 +289,7 @@ internal sealed class ExpressionTranslator(TokenStream tokens, TextEdits edits, 
         tokens.RequireMatch((TokenKind)'}', "}", "{", line);
     }
 
-    /// <summary>A name where a variable is declared or used: one that means something in Lua 5.4 gets another name.</summary>
+    /// <summary>Reads a variable's name, and renames it if it is special in Lua 5.4.</summary>
     public string Variable()
     {
         Token token = tokens.Current;
@@ -303,29 +300,29 @@ internal sealed class ExpressionTranslator(TokenStream tokens, TextEdits edits, 
         return name;
     }
 
-    /// <summary>What an expression that may be called or assigned to turned out to be.</summary>
+    /// <summary>The properties of a parsed prefix expression, which may be a call or an assignment target.</summary>
     public readonly record struct Primary(bool IsCall, bool IsAssignable, string? Description)
     {
-        /// <summary>The local variable with which it begins.</summary>
+        /// <summary>The local variable that the expression starts with.</summary>
         public Variable? Root { get; init; }
     }
 
-    /// <summary>What is known of an expression.</summary>
+    /// <summary>The properties of a parsed expression.</summary>
     public readonly record struct ExpressionFacts
     {
-        /// <summary>It is one quoted string.</summary>
+        /// <summary>Whether the expression is a single quoted string.</summary>
         public bool IsString { get; init; }
 
-        /// <summary>It is a call.</summary>
+        /// <summary>Whether the expression is a call.</summary>
         public bool IsCall { get; init; }
 
         /// <summary>It is a chain of <c>..</c>, whose operands are wrapped already.</summary>
         public bool IsConcatenation { get; init; }
 
-        /// <summary>The local variable with which it begins.</summary>
+        /// <summary>The local variable that the expression starts with.</summary>
         public Variable? Root { get; init; }
 
-        /// <summary>What messages call it.</summary>
+        /// <summary>How error messages describe the expression.</summary>
         public string? Description { get; init; }
     }
 }

@@ -3,10 +3,7 @@ using System.Text;
 
 namespace AkkaKv.Scripting.Compatibility;
 
-/// <summary>
-/// Reads the tokens of Lua 5.1, with its error messages, and notes in <see cref="TextEdits"/> what Lua 5.4 writes otherwise: all numbers are floating-point,
-/// and a backslash before a character without meaning is dropped.
-/// </summary>
+/// <summary>Tokenizes Lua 5.1, with its error messages, and records the edits for Lua 5.4 in <see cref="TextEdits"/>: all numbers become floating-point, and the backslash of an unknown escape is dropped.</summary>
 internal sealed class Lexer(ReadOnlyMemory<byte> source, TextEdits edits)
 {
     private const int EndMark = -1;
@@ -264,7 +261,7 @@ internal sealed class Lexer(ReadOnlyMemory<byte> source, TextEdits edits)
 
                 if (code > byte.MaxValue)
                 {
-                    // The message shows what was read before.
+                    // The error message shows the text before the backslash.
                     _position = backslash;
                     throw Error("escape sequence too large", tokenStart);
                 }
@@ -293,7 +290,7 @@ internal sealed class Lexer(ReadOnlyMemory<byte> source, TextEdits edits)
         }
     }
 
-    /// <summary>Moves over <c>[==</c>; returns the number of equals signs if another bracket follows, -1 after a lone bracket, else less.</summary>
+    /// <summary>Skips <c>[==</c>. Returns the number of equals signs if another bracket follows, -1 after a lone bracket, and a lower number otherwise.</summary>
     private int LongBracketLevel()
     {
         int start = _position++;
@@ -353,10 +350,10 @@ internal sealed class Lexer(ReadOnlyMemory<byte> source, TextEdits edits)
     }
 }
 
-/// <summary>Numbers as Lua 5.1 reads and as Lua 5.4 wants them.</summary>
+/// <summary>Parses Lua 5.1's number literals and formats them for Lua 5.4.</summary>
 internal static class LuaNumber
 {
-    /// <summary>Reads a whole literal: decimal, or hexadecimal digits behind 0x.</summary>
+    /// <summary>Parses a whole literal: decimal, or hexadecimal after 0x.</summary>
     public static bool TryRead(string text, out double value)
     {
         if (text.StartsWith("0x", StringComparison.OrdinalIgnoreCase))

@@ -1,6 +1,6 @@
 namespace AkkaKv.Scripting.Compatibility;
 
-/// <summary>The names that are visible in a function, to say in messages what kind of variable one is.</summary>
+/// <summary>The names visible in a function. Error messages use it to call a variable local, upvalue or global.</summary>
 internal sealed class Scope(Scope? outer, bool isVariadic)
 {
     private readonly List<Variable> _locals = [];
@@ -42,9 +42,9 @@ internal sealed class Scope(Scope? outer, bool isVariadic)
     /// <summary>Forgets the locals of a block that ends.</summary>
     public void Restore(int mark) => _locals.RemoveRange(mark, _locals.Count - mark);
 
-    /// <summary>What messages call the variable: <c>local 'x'</c>, <c>upvalue 'x'</c>, <c>global 'x'</c>.</summary>
+    /// <summary>Describes a variable for error messages: <c>local 'x'</c>, <c>upvalue 'x'</c>, <c>global 'x'</c>.</summary>
     /// <param name="name">Its name.</param>
-    /// <param name="variable">The local variable that it is; null: it is global.</param>
+    /// <param name="variable">The local variable, or null for a global.</param>
     public string Describe(string name, out Variable? variable)
     {
         for (Scope? scope = this; scope is not null; scope = scope.Outer)

@@ -10,7 +10,7 @@ internal sealed class TextEdits
     /// <summary>Puts <paramref name="text"/> before the byte at <paramref name="position"/>.</summary>
     public void Insert(int position, string text) => _edits.Add(new Edit(position, position, text, _edits.Count));
 
-    /// <summary>As <see cref="Insert"/>, and before what was inserted there until now: for what goes around something that may have something around it already.</summary>
+    /// <summary>Like <see cref="Insert"/>, but before earlier insertions at this position, to wrap text that may already be wrapped.</summary>
     public void InsertOutside(int position, string text) => _edits.Add(new Edit(position, position, text, -_edits.Count));
 
     /// <summary>Replaces [<paramref name="start"/>, <paramref name="end"/>).</summary>
@@ -19,7 +19,7 @@ internal sealed class TextEdits
     /// <summary>The changed text.</summary>
     public byte[] Apply(ReadOnlySpan<byte> source, string before, string after)
     {
-        // Of two changes at one place the insertion comes first.
+        // Of two edits at the same position, the insertion comes first.
         _edits.Sort((left, right) => left.Start != right.Start ? left.Start.CompareTo(right.Start)
             : left.End != right.End ? left.End.CompareTo(right.End) : left.Order.CompareTo(right.Order));
         var result = new MemoryStream(source.Length + source.Length / 4 + before.Length + after.Length);

@@ -38,10 +38,10 @@ internal enum TokenKind
     While,
 }
 
-/// <summary>A token and where it stands.</summary>
-/// <param name="Kind">What it is.</param>
+/// <summary>A token and its position in the source.</summary>
+/// <param name="Kind">The token's kind.</param>
 /// <param name="Start">Its first byte.</param>
-/// <param name="End">The byte behind it.</param>
+/// <param name="End">The offset after its last byte.</param>
 /// <param name="Line">The line of its last byte, from 1 on.</param>
 internal readonly record struct Token(TokenKind Kind, int Start, int End, int Line)
 {

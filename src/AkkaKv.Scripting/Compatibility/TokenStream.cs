@@ -1,6 +1,6 @@
 namespace AkkaKv.Scripting.Compatibility;
 
-/// <summary>The tokens of a chunk, read one after the other by the parts of the translator, with 5.1's messages for what does not fit.</summary>
+/// <summary>The tokens of a chunk, which the translator reads in order. Unexpected tokens get Lua 5.1's error messages.</summary>
 internal sealed class TokenStream
 {
     /// <summary>How deep expressions and blocks may nest, as in Lua 5.1.</summary>
@@ -17,13 +17,13 @@ internal sealed class TokenStream
         Current = _lexer.Next();
     }
 
-    /// <summary>The token that is looked at.</summary>
+    /// <summary>The current token.</summary>
     public Token Current { get; private set; }
 
-    /// <summary>The line of the token before it.</summary>
+    /// <summary>The line of the previous token.</summary>
     public int LastLine { get; private set; } = 1;
 
-    /// <summary>Where the token before it ends.</summary>
+    /// <summary>The end offset of the previous token.</summary>
     public int LastEnd { get; private set; }
 
     /// <summary>Whether a block ends here.</summary>
@@ -48,17 +48,17 @@ internal sealed class TokenStream
         return _ahead;
     }
 
-    /// <summary>What is wrong at the present token, in 5.1's words.</summary>
+    /// <summary>Creates a syntax error at the current token, worded as in Lua 5.1.</summary>
     public SyntaxException Error(string message)
     {
-        // Lua 5.1 takes a zero byte for no token at all.
+        // Lua 5.1 treats a zero byte as no token.
         var shown = _lexer.Shown(Current);
         return new SyntaxException(shown == "char(0)" ? message : message + " near '" + shown + "'", Current.Line);
     }
 
     public SyntaxException Expected(string what) => Error("'" + what + "' expected");
 
-    /// <summary>Passes the present token if it is of this kind.</summary>
+    /// <summary>Consumes the current token if it is of this kind.</summary>
     public bool Skip(TokenKind kind)
     {
         if (Current.Kind != kind)
@@ -70,7 +70,7 @@ internal sealed class TokenStream
 
     public bool Skip(char character) => Skip((TokenKind)character);
 
-    /// <summary>Passes a token that must stand here.</summary>
+    /// <summary>Consumes a required token.</summary>
     public void Require(TokenKind kind, string shown)
     {
         if (!Skip(kind))
@@ -79,7 +79,7 @@ internal sealed class TokenStream
 
     public void Require(char character) => Require((TokenKind)character, character.ToString());
 
-    /// <summary>Passes the token that closes what another opened; the message names the opener if it stands in another line.</summary>
+    /// <summary>Consumes a required closing token. The error names the opening token if that is on another line.</summary>
     public void RequireMatch(TokenKind kind, string shown, string opener, int openedAtLine)
     {
         if (Skip(kind))
@@ -88,7 +88,7 @@ internal sealed class TokenStream
         throw openedAtLine == Current.Line ? Expected(shown) : Error($"'{shown}' expected (to close '{opener}' at line {openedAtLine})");
     }
 
-    /// <summary>Passes a name.</summary>
+    /// <summary>Consumes a name.</summary>
     public string Name()
     {
         if (Current.Kind != TokenKind.Name)
@@ -99,8 +99,8 @@ internal sealed class TokenStream
         return name;
     }
 
-    /// <summary>One more expression or block inside another.</summary>
-    /// <exception cref="SyntaxException">Too many, as in Lua 5.1.</exception>
+    /// <summary>Enters a nested expression or block.</summary>
+    /// <exception cref="SyntaxException">The nesting exceeds Lua 5.1's limit.</exception>
     public void EnterLevel()
     {
         if (++_levels > LevelsMax)

@@ -3,23 +3,20 @@ using System.Text;
 
 namespace AkkaKv.Scripting.Compatibility;
 
-/// <summary>
-/// Turns Lua 5.1 into Lua 5.4 that does the same. Scripts for Redis are written for 5.1, which knows no integers: so every number becomes floating-point, and operands of
-/// <c>..</c> pass a function that writes numbers as 5.1 does. What is no 5.1 is refused in 5.1's words. Lines stay where they are, so positions in messages are right.
-/// </summary>
-/// <remarks>This is the part for statements and functions; <see cref="ExpressionTranslator"/> is the other.</remarks>
+/// <summary>Translates Lua 5.1 into equivalent Lua 5.4. Redis scripts are written for 5.1, which has no integers. So every number becomes floating-point, and operands of <c>..</c> go through a function that formats numbers as 5.1 does. Invalid 5.1 is refused with 5.1's messages. Line numbers are preserved for error messages.</summary>
+/// <remarks>This class handles statements and functions; <see cref="ExpressionTranslator"/> handles expressions.</remarks>
 internal sealed class Translator
 {
-    /// <summary>The name under which the text finds the function that makes the table <c>arg</c>.</summary>
+    /// <summary>The name, in translated code, of the function that creates the table <c>arg</c>.</summary>
     private const string ArgumentTable = "__arguments";
 
-    /// <summary>The name under which the text finds <c>select</c>.</summary>
+    /// <summary>The name of <c>select</c> in translated code.</summary>
     private const string Select = "__select";
 
-    /// <summary>The name under which the text finds the function that prepares the step of a loop.</summary>
+    /// <summary>The name, in translated code, of the function that prepares a loop's step.</summary>
     private const string Step = "__step";
 
-    /// <summary>Functions that go through as much as they are given, and those that make code of text.</summary>
+    /// <summary>Functions that loop over their input or compile code, and so may run for a long time.</summary>
     private static readonly SearchValues<string> Repeating = SearchValues.Create(["gsub", "sort", "foreach", "load", "coroutine"], StringComparison.Ordinal);
 
     private readonly List<(int Start, int End, Variable? Callee)> _returnedCalls = [];
@@ -43,8 +40,8 @@ internal sealed class Translator
     /// Translates a chunk. The result is a chunk that is called with the six functions that it needs and returns the translated chunk as a function.
     /// </summary>
     /// <param name="source">The text.</param>
-    /// <param name="mayTakeLong">Whether it has loops, functions, or calls of what does the work of a loop. What has none of them is over when its last statement is reached.</param>
-    /// <exception cref="SyntaxException">It is no Lua 5.1.</exception>
+    /// <param name="mayTakeLong">Whether the chunk has loops, functions, or calls of functions that loop. Without these, it runs each statement at most once.</param>
+    /// <exception cref="SyntaxException">The source is not valid Lua 5.1.</exception>
     public static byte[] Translate(ReadOnlyMemory<byte> source, out bool mayTakeLong)
     {
         var translator = new Translator(source);
@@ -56,8 +53,8 @@ internal sealed class Translator
         return translator._edits.Apply(source.Span, $"local {ExpressionTranslator.OperandFunction},{ArgumentTable},{Select},{Step},{ExpressionTranslator.LengthFunction},{ExpressionTranslator.CompareFunction}=... return function(...) ", "\nend");
     }
 
-    /// <summary>The places where a chunk names a global variable.</summary>
-    /// <exception cref="SyntaxException">It is no Lua 5.1.</exception>
+    /// <summary>Finds a chunk's references to global variables.</summary>
+    /// <exception cref="SyntaxException">The source is not valid Lua 5.1.</exception>
     public static IReadOnlyList<Token> FindGlobals(ReadOnlyMemory<byte> source)
     {
         var translator = new Translator(source);
@@ -255,7 +252,7 @@ internal sealed class Translator
         while (_tokens.Skip(','))
             _expressions.Scope.Declare(_expressions.Variable());
 
-        // The names are visible behind the values.
+        // The new locals become visible only after their initializers.
         if (_tokens.Skip('='))
         {
             var names = _expressions.Scope;
@@ -294,7 +291,7 @@ internal sealed class Translator
         _expressions.ExpressionList();
     }
 
-    /// <summary>Whether a function or table is written here that is a variable's value.</summary>
+    /// <summary>Whether the value here is a function literal or a table constructor.</summary>
     private bool IsOwnValue => _tokens.Current.Kind is TokenKind.Function or (TokenKind)'{';
 
     private static void NoteOwn(Variable? variable)
@@ -303,7 +300,7 @@ internal sealed class Translator
             variable.IsOwn = true;
     }
 
-    /// <summary>What is returned; a call as the only value is a tail call, unless <see cref="KeepFrames"/> finds otherwise.</summary>
+    /// <summary>Parses the values of a return statement. A single call is a tail call, unless <see cref="KeepFrames"/> prevents it.</summary>
     private void ReturnValues()
     {
         int start = _tokens.Current.Start;
@@ -318,10 +315,7 @@ internal sealed class Translator
         }
     }
 
-    /// <summary>
-    /// Behind a tail call the caller's frame is gone. In 5.1 it stays where a C function is called, and ours that are written in Lua need it to say where an error happened. So only
-    /// functions of the script itself are called like that: without it a recursion that has no end in 5.1 would need one here. All assignments have been seen by now.
-    /// </summary>
+    /// <summary>A tail call removes the caller's frame. In 5.1 the frame stays when a C function is called, and our Lua replacements for those need it to report an error's position. So only calls of the script's own functions remain tail calls, which keeps unbounded tail recursion working. This runs after all assignments have been seen.</summary>
     private void KeepFrames()
     {
         foreach ((int start, int end, Variable? callee) in _returnedCalls)

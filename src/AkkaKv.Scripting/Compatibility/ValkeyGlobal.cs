@@ -3,7 +3,7 @@ namespace AkkaKv.Scripting.Compatibility;
 /// <summary>Valkey's global <c>server</c>, which Redis does not have.</summary>
 public static class ValkeyGlobal
 {
-    /// <summary>Whether a library of functions names it, other than in <c>redis or server</c>. False for a text that is no library.</summary>
+    /// <summary>Whether a function library uses <c>server</c>, other than in <c>redis or server</c>. False if the text is not a library.</summary>
     public static bool IsNeededBy(byte[] library)
     {
         int firstLineEnd = Array.IndexOf(library, (byte)'\n');

@@ -5,6 +5,6 @@ internal sealed class Variable(string name)
 {
     public string Name { get; } = name;
 
-    /// <summary>Whether the script gives it a function or table that it writes there: what is called by it is most likely a function of Lua, and none of a library.</summary>
+    /// <summary>Whether the script assigns it a function literal or a table constructor. A call through it then most likely reaches the script's own function, not a library's.</summary>
     public bool IsOwn { get; set; }
 }

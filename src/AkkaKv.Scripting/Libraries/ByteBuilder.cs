@@ -1,6 +1,6 @@
 namespace AkkaKv.Scripting.Libraries;
 
-/// <summary>Bytes that are put together; keeps its memory for the next use.</summary>
+/// <summary>A growable byte buffer that keeps its memory for reuse.</summary>
 internal sealed class ByteBuilder
 {
     private const int KeptBytes = 1024 * 1024;
@@ -32,7 +32,7 @@ internal sealed class ByteBuilder
         Length += bytes.Length;
     }
 
-    /// <summary>Room for at least <paramref name="count"/> bytes; what is written there counts by <see cref="Advance"/>.</summary>
+    /// <summary>Reserves at least <paramref name="count"/> bytes. Call <see cref="Advance"/> after writing to them.</summary>
     public Span<byte> Reserve(int count)
     {
         if (_bytes.Length - Length < count)

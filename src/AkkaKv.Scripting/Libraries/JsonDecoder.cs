@@ -7,7 +7,7 @@ namespace AkkaKv.Scripting.Libraries;
 /// <summary>cjson.decode: pushes the value of a JSON text, with lua-cjson 2.1's tolerance and messages.</summary>
 internal ref struct JsonDecoder(nint state, JsonSettings settings, ReadOnlySpan<byte> text, ByteBuilder scratch)
 {
-    /// <summary>What C reads "nan" as; that of .NET has a sign, which scripts see.</summary>
+    /// <summary>The NaN that C parses from "nan". .NET's NaN has the sign bit set, which scripts can see.</summary>
     private static readonly double PositiveNaN = BitConverter.UInt64BitsToDouble(0x7FF8000000000000);
 
     private readonly ReadOnlySpan<byte> _text = text;
@@ -259,7 +259,7 @@ internal ref struct JsonDecoder(nint state, JsonSettings settings, ReadOnlySpan<
         return false;
     }
 
-    /// <summary>Whether a number begins that C reads and JSON does not have: hexadecimal, infinite, not a number, with a leading zero or plus sign.</summary>
+    /// <summary>Whether the next token is a number that C accepts but JSON does not: hexadecimal, infinity, NaN, or with a leading zero or plus sign.</summary>
     private readonly bool IsInvalidNumber()
     {
         ReadOnlySpan<byte> rest = _text[_position..];

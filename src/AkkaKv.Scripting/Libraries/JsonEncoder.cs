@@ -71,7 +71,7 @@ internal readonly struct JsonEncoder(nint state, JsonSettings settings, ByteBuil
         return isMarked;
     }
 
-    /// <summary>The highest index of a table that is an array; -1 if it is none.</summary>
+    /// <summary>The table's highest index, or -1 if it is not an array.</summary>
     private long ArrayLength()
     {
         double max = 0;

@@ -67,7 +67,7 @@ internal static unsafe class JsonLibrary
             throw LuaErrorException.Argument(1, "decode", "expected 1 argument");
         }
 
-        // The string stands on the stack, so Lua does not move or free it meanwhile.
+        // The string is on the stack, so Lua does not move or free it meanwhile.
         ReadOnlySpan<byte> text = Type(state, 1) == LuaType.String ? ToBytes(state, 1) : new LibraryArguments(state, "decode").Bytes(1);
         new JsonDecoder(state, runtime.Json, text, runtime.Scratch).Push();
         return 1;

@@ -1,6 +1,6 @@
 namespace AkkaKv.Scripting.Libraries;
 
-/// <summary>What the functions cjson.encode_… and cjson.decode_… set, with their defaults.</summary>
+/// <summary>The settings of cjson.encode_… and cjson.decode_…, with their defaults.</summary>
 internal sealed class JsonSettings
 {
     public bool SparseConvert { get; set; }
@@ -27,7 +27,7 @@ internal sealed class JsonSettings
     public bool KeepBuffer { get; set; } = true;
 }
 
-/// <summary>What is done with numbers that JSON does not have.</summary>
+/// <summary>How to encode infinities and NaN, which JSON does not have.</summary>
 internal enum JsonInvalidNumbers
 {
     Refused,

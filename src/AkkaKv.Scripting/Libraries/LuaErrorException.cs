@@ -1,6 +1,6 @@
 namespace AkkaKv.Scripting.Libraries;
 
-/// <summary>A library function has an error to raise in the script; the prelude does, with the script's position.</summary>
+/// <summary>An error from a library function. The prelude raises it in the script, with the script's position.</summary>
 internal sealed class LuaErrorException(string message) : Exception(message)
 {
     /// <summary>In the form of luaL_argerror.</summary>

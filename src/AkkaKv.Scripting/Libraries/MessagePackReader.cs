@@ -4,7 +4,7 @@ using static AkkaKv.Scripting.Native.LuaNative;
 
 namespace AkkaKv.Scripting.Libraries;
 
-/// <summary>cmsgpack.unpack: pushes values one after the other. Memory is taken for what is there, never for a count that was only announced.</summary>
+/// <summary>cmsgpack.unpack: pushes values one by one. It allocates only for data that is present, never for an announced count.</summary>
 internal ref struct MessagePackReader(nint state, ReadOnlySpan<byte> bytes)
 {
     private const int DepthMax = 2000;

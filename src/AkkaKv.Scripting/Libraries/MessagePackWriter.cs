@@ -4,7 +4,7 @@ using static AkkaKv.Scripting.Native.LuaNative;
 
 namespace AkkaKv.Scripting.Libraries;
 
-/// <summary>cmsgpack.pack: every value in its shortest MessagePack form; what is nested deeper than 16 tables becomes nil.</summary>
+/// <summary>cmsgpack.pack: writes each value in its shortest MessagePack form. Values nested deeper than 16 tables become nil.</summary>
 internal readonly struct MessagePackWriter(nint state, ByteBuilder output)
 {
     private const int DepthMax = 16;

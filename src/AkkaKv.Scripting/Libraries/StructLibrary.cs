@@ -234,7 +234,7 @@ internal static unsafe class StructLibrary
     }
 }
 
-/// <summary>Walks over a format of <c>struct</c>; letters that only set something are taken note of and passed over.</summary>
+/// <summary>Iterates over a <c>struct</c> format string. Letters that only set an option are applied and skipped.</summary>
 internal struct StructFormat(byte[] format, string function)
 {
     /// <summary>The most bytes of an integer.</summary>
@@ -248,12 +248,12 @@ internal struct StructFormat(byte[] format, string function)
     /// <summary>The letter.</summary>
     public byte Letter { get; private set; }
 
-    /// <summary>How many bytes it stands for; 0 where the value decides.</summary>
+    /// <summary>The size of the current item in bytes; 0 if it depends on the value.</summary>
     public int Size { get; private set; }
 
     public bool IsLittleEndian { get; private set; } = BitConverter.IsLittleEndian;
 
-    /// <summary>Moves to the next letter that stands for something; false at the end.</summary>
+    /// <summary>Moves to the next letter that describes data. Returns false at the end.</summary>
     public bool Next()
     {
         while (_position < format.Length && format[_position] != 0)
@@ -308,7 +308,7 @@ internal struct StructFormat(byte[] format, string function)
         return false;
     }
 
-    /// <summary>How many bytes are left out at <paramref name="position"/> so that the letter's value is aligned.</summary>
+    /// <summary>The padding bytes needed at <paramref name="position"/> to align the current item.</summary>
     public readonly int Padding(long position)
     {
         if (Size == 0 || Letter == 'c')

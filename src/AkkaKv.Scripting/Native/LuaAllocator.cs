@@ -4,14 +4,8 @@ using System.Runtime.InteropServices;
 
 namespace AkkaKv.Scripting.Native;
 
-/// <summary>
-/// The memory of one Lua state: counted, and limited while a script runs, so that a script which takes too much fails with "not enough memory" and nothing else
-/// does. While managed code works for the script there is no limit: a failure there would be raised across managed frames.
-/// </summary>
-/// <remarks>
-/// A script of two calls takes and gives back some twenty small blocks. They come from an arena with a list of free blocks for each size, which is a few instructions and stays in
-/// the processor's cache; what is larger, or finds no room there, is the C library's.
-/// </remarks>
+/// <summary>The allocator of one Lua state. It enforces a limit while a script runs, so that only that script fails with "not enough memory". The limit is off while the script calls managed code, because Lua would raise the error across managed frames.</summary>
+/// <remarks>A script with two calls allocates and frees about twenty small blocks. They come from an arena with a free list per size, which takes a few instructions and stays in the processor's cache. Larger blocks, and those that do not fit the arena, come from the C library.</remarks>
 internal sealed unsafe class LuaAllocator : IDisposable
 {
     private const int ArenaBytes = 1 << 20;
@@ -27,10 +21,10 @@ internal sealed unsafe class LuaAllocator : IDisposable
         _heap->LimitBytes = long.MaxValue;
     }
 
-    /// <summary>What Lua calls for memory.</summary>
+    /// <summary>The allocation function that Lua calls.</summary>
     public static delegate* unmanaged[Cdecl]<Heap*, void*, nuint, nuint, void*> Function => &Reallocate;
 
-    /// <summary>What <see cref="Function"/> needs to find this memory.</summary>
+    /// <summary>The user data that Lua passes to <see cref="Function"/>.</summary>
     public Heap* UserData => _heap;
 
     /// <summary>Bytes in use.</summary>
@@ -43,7 +37,7 @@ internal sealed unsafe class LuaAllocator : IDisposable
         set => _heap->LimitBytes = value;
     }
 
-    /// <summary>Whether the limit holds: Lua itself is running.</summary>
+    /// <summary>Whether the limit is enforced, which it is only while Lua code runs.</summary>
     public bool IsLimited
     {
         get => _heap->IsLimited;
@@ -61,12 +55,12 @@ internal sealed unsafe class LuaAllocator : IDisposable
         }
     }
 
-    // The runtime never compiles an entry point for native code again, so it would stay the slower precompiled code.
+    // The runtime never recompiles an entry point for native code, so without optimization up front it would keep the slower precompiled code.
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     [UnmanagedCallersOnly(CallConvs = [typeof(CallConvCdecl)])]
     private static void* Reallocate(Heap* heap, void* block, nuint oldSize, nuint newSize)
     {
-        // For a new block the old size says what kind of object it is for.
+        // For a new block, Lua passes the object's type as the old size.
         nuint released = block is null ? 0 : oldSize;
         if (newSize == 0)
         {
@@ -95,7 +89,7 @@ internal sealed unsafe class LuaAllocator : IDisposable
         return moved;
     }
 
-    /// <summary>The memory itself, where Lua's calls find it without asking the runtime for an object.</summary>
+    /// <summary>The allocator's state, in native memory so that Lua's calls need no managed object.</summary>
     internal struct Heap
     {
         public long UsedBytes;

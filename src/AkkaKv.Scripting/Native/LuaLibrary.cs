@@ -3,19 +3,16 @@ using System.Runtime.InteropServices;
 
 namespace AkkaKv.Scripting.Native;
 
-/// <summary>
-/// The native library of Lua 5.4. The one that comes with us was built for glibc; where it cannot be loaded, as on Alpine Linux, the system's own is taken if it is installed.
-/// Without any, scripts are refused with <see cref="Problem"/> and everything else works.
-/// </summary>
+/// <summary>Loads the native Lua 5.4 library. The bundled one needs glibc; where it cannot be loaded, as on Alpine Linux, the system's library is used. Without either, scripts are refused with <see cref="Problem"/> and everything else works.</summary>
 public static class LuaLibrary
 {
     /// <summary>The name by which <see cref="LuaNative"/> imports it.</summary>
     internal const string Name = "lua54";
 
-    /// <summary>Names another library in its place, for tests and for systems that have it elsewhere.</summary>
+    /// <summary>The environment variable that selects another library, for tests and for systems with a different path.</summary>
     private const string Variable = "DOTNET_AKKAKV_LUA";
 
-    /// <summary>As Alpine, Debian, Fedora and Arch call it.</summary>
+    /// <summary>The library's names on Alpine, Debian, Fedora and Arch.</summary>
     private static readonly string[] OfSystem = ["liblua-5.4.so.0", "liblua5.4.so.0", "liblua-5.4.so", "liblua.so.5.4"];
 
     private static readonly Lazy<nint> Loaded = new(Load);
@@ -25,7 +22,7 @@ public static class LuaLibrary
         ? null
         : "ERR Scripts cannot run here, because no library of Lua 5.4 could be loaded; install the system's (lua5.4-libs on Alpine, liblua5.4-0 on Debian) and restart the server";
 
-    /// <summary>The library; to be asked for before anything of <see cref="LuaNative"/> is used.</summary>
+    /// <summary>The library's handle. Read it before any use of <see cref="LuaNative"/>.</summary>
     internal static nint Handle => Loaded.Value;
 
     private static nint Load()

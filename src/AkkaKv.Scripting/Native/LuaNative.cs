@@ -3,15 +3,8 @@ using System.Runtime.InteropServices;
 
 namespace AkkaKv.Scripting.Native;
 
-/// <summary>
-/// The functions of Lua 5.4's C API that are used here, from the library that the KeraLua package brings. KeraLua's own wrapper makes a string and a delegate
-/// where bytes and a function pointer do.
-/// </summary>
-/// <remarks>
-/// Lua raises errors by longjmp, which must never pass a managed frame. So managed code called by Lua uses only functions that cannot raise: raw access,
-/// no metamethods, no conversions, and memory without limit (<see cref="LuaAllocator"/>). What it has to report it returns, and the prelude raises it.
-/// Functions that neither allocate nor call back skip the switch of the garbage collector's mode.
-/// </remarks>
+/// <summary>The functions of Lua 5.4's C API that we use, from the library in the KeraLua package. KeraLua's own wrapper allocates strings and delegates where bytes and function pointers suffice.</summary>
+/// <remarks>Lua raises errors by longjmp, which must never cross a managed frame. So managed code called by Lua uses only functions that cannot raise: raw access, no metamethods, no conversions, and no memory limit (<see cref="LuaAllocator"/>). It returns its errors, and the prelude raises them. Functions that neither allocate nor call back skip the GC transition.</remarks>
 internal static unsafe partial class LuaNative
 {
     public const int MultipleResults = -1;
@@ -29,7 +22,7 @@ internal static unsafe partial class LuaNative
 
     private const string Library = LuaLibrary.Name;
 
-    /// <summary>The function that raises the value on top of the stack, as it stands in the library: usable where Lua wants a C function or a hook.</summary>
+    /// <summary>The address of lua_error, which raises the value on top of the stack. It can serve as a C function or a hook.</summary>
     public static readonly nint RaiseFunction = NativeLibrary.GetExport(LuaLibrary.Handle, "lua_error");
 
     [LibraryImport(Library, EntryPoint = "lua_newstate")]
@@ -112,7 +105,7 @@ internal static unsafe partial class LuaNative
     [LibraryImport(Library, EntryPoint = "lua_tolstring")]
     private static partial byte* ToString(nint state, int index, nuint* length);
 
-    /// <summary>The bytes of a string. A number would be changed into a string where it stands, so ask for the type before.</summary>
+    /// <summary>The bytes of a string. A number would be converted to a string in place, so check the type first.</summary>
     public static ReadOnlySpan<byte> ToBytes(nint state, int index)
     {
         nuint length;
@@ -224,7 +217,7 @@ internal static unsafe partial class LuaNative
     [LibraryImport(Library, EntryPoint = "luaL_unref")]
     public static partial void Unreference(nint state, int table, int reference);
 
-    /// <summary>The word of memory in front of every state, in which Lua keeps nothing; coroutines have the main state's.</summary>
+    /// <summary>The pointer-sized user area before each state. Coroutines get a copy of the main state's.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static ref nint ExtraSpace(nint state) => ref ((nint*)state)[-1];
 

@@ -1,4 +1,4 @@
--- The base library as Lua 5.1 and Redis have it. Runs once in a fresh state of Lua 5.4, before any script; "box" is shared by the files of the prelude.
+-- The base library of Lua 5.1 and Redis. Runs once in a fresh Lua 5.4 state, before any script. The files of the prelude share "box".
 local box = ...
 local host = box.host
 
@@ -14,7 +14,7 @@ local coroutine = coroutine
 local READONLY = "Attempt to modify a readonly table"
 local PRELUDE = "=[redis]"
 
--- Numbers as Lua 5.1 writes them.
+-- Formats numbers as Lua 5.1 does.
 local function text(value)
     if math_type(value) then
         return format("%.14g", value)
@@ -23,7 +23,7 @@ local function text(value)
 end
 box.text = text
 
--- A number where a whole one is wanted: 5.1 cuts the fraction off, 5.4 would refuse it.
+-- Converts a number to an integer argument: 5.1 truncates a fraction, which 5.4 would refuse.
 function box.whole(value)
     if math_type(value) ~= "float" then
         return value
@@ -35,7 +35,7 @@ function box.whole(value)
     return tointeger(value < 0 and ceil(value) or floor(value)) or math.mininteger
 end
 
--- An operand of "..", with what it is called.
+-- Prepares an operand of "..". The name is for error messages.
 function box.operand(value, name)
     local kind = type(value)
     if kind == "string" then
@@ -50,7 +50,7 @@ function box.operand(value, name)
     error(name and format("attempt to concatenate %s (a %s value)", name, kind) or format("attempt to concatenate a %s value", kind), 2)
 end
 
--- "#", in chunks that name __len: 5.1 asks no table for its length.
+-- Replaces "#" in chunks that mention __len, which 5.1 ignores for tables.
 function box.length(value, name)
     local kind = type(value)
     if kind == "string" or kind == "table" then
@@ -59,14 +59,14 @@ function box.length(value, name)
     error(name and format("attempt to get length of %s (a %s value)", name, kind) or format("attempt to get length of a %s value", kind), 2)
 end
 
--- What both metatables have in common for an event: 5.1 asks only a function that is both operands'.
+-- The metamethod that both operands share for an event. 5.1 calls it only if it is the same function.
 local function common_event(a, b, event)
     local first, second = metatable_of(a), metatable_of(b)
     local f = first and second and rawget(first, event)
     return f and rawequal(f, rawget(second, event)) and f or nil
 end
 
--- Comparisons, in chunks that name their events. Without __le a <= b is not (b < a).
+-- Replaces comparisons in chunks that mention their metamethods. Without __le, a <= b means not (b < a).
 function box.compare(a, operator, b)
     local is_negated = operator == "~="
     if is_negated or operator == "==" then
@@ -109,12 +109,12 @@ end
 
 box.select = select
 
--- The step of a loop. One of 0 goes down without getting anywhere, so that a loop upwards ends at once: the smallest number does the same, and 5.4 takes it.
+-- The step of a numeric loop. 5.4 refuses 0. In 5.1 it acts as a downward step that never advances, and so does a tiny negative number.
 function box.step(value)
     return value == 0 and -5e-324 or value
 end
 
--- Messages that 5.1 has in other words, as patterns.
+-- Patterns of the error messages that 5.1 words differently.
 local other_words = {
     ["bad 'for' (%l[%l ]+) %(number expected, got .*%)$"] = "'for' %1 must be a number",
     ["'__index' chain too long; possible loop$"] = "loop in gettable",
@@ -130,7 +130,7 @@ local function in_other_words(message)
     return message
 end
 
--- Messages of the virtual machine in 5.1's words, and in its order of them.
+-- Rewrites an error message of the virtual machine in 5.1's wording and word order.
 local function reword(message)
     if type(message) ~= "string" then
         return message
@@ -146,7 +146,7 @@ local function reword(message)
     return before .. "attempt to " .. action .. " " .. name .. " (" .. value .. ")"
 end
 
--- The first frame at or above a level that is no part of the prelude.
+-- The first frame at or above a level that is not part of the prelude.
 local function script_frame(level)
     level = level + 1
     while true do
@@ -158,8 +158,8 @@ local function script_frame(level)
     end
 end
 
--- Called where an error is raised, by a function that Lua calls for it: a library function of C that the prelude has called names the script's line,
--- as if the script had called it.
+-- Called from a message handler, where an error is raised. If the prelude called a C library function, the error gets the script's line,
+-- as if the script had called that function directly.
 local function at_raise_below(message)
     local rest = type(message) == "string" and match(message, "^%[redis%]:%d+: (.*)$")
     if not rest then
@@ -178,7 +178,7 @@ local function at_raise(message)
     return message
 end
 
--- Tables that scripts can read but not change: an empty one in front of the real one.
+-- Read-only tables: an empty proxy in front of the real table.
 local real_of = setmetatable({}, { __mode = "k" })
 local function refuse_change()
     error(READONLY, 2)
@@ -223,10 +223,10 @@ base.select = function(index, ...)
 end
 base.type = type
 
--- The elements that a table has itself, and no metatable gives it: the functions of 5.1's libraries see only these.
+-- Copies a table's raw elements, because 5.1's library functions ignore metatables.
 function box.raw_copy(t, first, last)
     local copy = {}
-    -- Nobody can take more than that; who asks for it hears so.
+    -- A larger range is not copied: the caller fails with an error for it anyway.
     if math_type(first) and math_type(last) and last - first < 1000000 then
         for i = first, last do
             copy[i] = rawget(t, i)
@@ -243,7 +243,7 @@ local function wrong_table(name, count, value)
     error("bad argument #1 to '" .. name .. "' (table expected, got " .. (count == 0 and "no value" or type(value)) .. ")", 3)
 end
 
--- 5.1 asks no metatable for elements that a table does not have.
+-- 5.1 ignores __index for missing elements.
 local function next_element(t, index)
     index = index + 1
     local value = rawget(t, index)
@@ -296,7 +296,7 @@ base.setmetatable = function(...)
     if real_of[t] then
         error(READONLY, 0)
     end
-    -- Tables have no finalizers in 5.1; here one would be noted while __gc is set.
+    -- Tables have no finalizers in 5.1, but 5.4 would register one if __gc is set now.
     if type(metatable) == "table" and rawget(metatable, "__gc") ~= nil then
         local finalizer = rawget(metatable, "__gc")
         rawset(metatable, "__gc", nil)
@@ -317,7 +317,7 @@ base.tostring = function(...)
     end
     local metatable = type(value) == "table" and metatable_of(value)
     if metatable then
-        -- 5.4 wants a string of it, and knows __name.
+        -- 5.4 requires __tostring to return a string, and also uses __name.
         local f = rawget(metatable, "__tostring")
         if f then
             return (f(value))
@@ -327,7 +327,7 @@ base.tostring = function(...)
     return tostring(...)
 end
 
--- Digits of a radix as C's strtoul reads them: a negative number counts down from 2^64, and what is larger than that stays there.
+-- Parses digits in a radix like C's strtoul: a negative number wraps around 2^64, and a larger one saturates.
 local function from_digits(digits, radix)
     if radix == 16 and type(digits) == "string" then
         digits = gsub(digits, "^(%s*[+-]?)0[xX](%x)", "%1%2")
@@ -343,7 +343,7 @@ local function from_digits(digits, radix)
     if size >= 2.0 ^ 64 then
         return 2.0 ^ 64
     end
-    -- Half of a number that takes all 64 bits, rounded as the whole one would be.
+    -- A number that uses all 64 bits is halved first, keeping the lowest bit so that it rounds the same way.
     return number >= 0 and number + 0.0 or ((number >> 1 | number & 1) + 0.0) * 2.0
 end
 base.tonumber = function(...)
@@ -366,7 +366,7 @@ base.tonumber = function(...)
                 return sign == "-" and -math.huge or math.huge
             end
             if word == "nan" then
-                -- What 0 / 0 gives has a sign.
+                -- 0 / 0 gives a NaN with the sign bit set.
                 return sign == "-" and 0 / 0 or -(0 / 0)
             end
             return nil
@@ -388,7 +388,7 @@ base.unpack = function(t, first, last)
 end
 
 base.collectgarbage = function(option)
-    -- How often garbage is collected is not a script's to decide.
+    -- Scripts may not control how often garbage is collected.
     if option == "count" then
         return collectgarbage("count")
     end
@@ -478,7 +478,7 @@ base.load = function(reader, name)
     return host.load(concat(pieces), name or "=(load)")
 end
 
--- Where an error happened: the frame of a script, behind at most one C function.
+-- The position of an error: the script's frame, skipping at most one C function.
 local function frame_of_error()
     local frame, level = script_frame(3)
     if frame and frame.what == "C" then
@@ -487,7 +487,7 @@ local function frame_of_error()
     return frame
 end
 
--- Makes of whatever was raised the table that the reply is made of.
+-- Converts any raised value into the table for the error reply.
 function box.handler(raised)
     local killed = host.killed()
     local result
@@ -507,7 +507,7 @@ function box.handler(raised)
     return result
 end
 
--- Functions that have to report an error return it first; position as if the script had called C.
+-- Host functions return an error as their first result. It is raised with the position that a direct call of C would give.
 local function raise_or_return(message, ...)
     if message then
         error(message, 2)

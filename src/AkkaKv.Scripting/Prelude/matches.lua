@@ -1,10 +1,10 @@
--- Patterns that match the empty string. Lua 5.1 takes an empty match right behind another match, 5.4 does not: ('ab'):gsub('a*', 'x') is "xxbx" there and "xbx" here.
+-- Patterns that match the empty string. Lua 5.1 accepts an empty match right after another match, 5.4 does not: ('ab'):gsub('a*', 'x') is "xxbx" in 5.1 and "xbx" in 5.4.
 local box = ...
 local error, pcall, select, type = error, pcall, select, type
 local find, gsub, sub = string.find, string.gsub, string.sub
 local concat, pack, tonumber, unpack = table.concat, table.pack, tonumber, table.unpack
 
--- Whether the difference can show. A frontier is the only part of a pattern that matches nothing in some texts, but not in the empty one. What is no pattern is left to who complains of it.
+-- Whether a pattern can match the empty string. Only a frontier (%f) can do so without matching an empty text. Invalid patterns are left for 5.4 to report.
 function box.may_match_nothing(s, pattern)
     if type(s) ~= "string" or type(pattern) ~= "string" or sub(pattern, 1, 1) == "^" then
         return false
@@ -13,7 +13,7 @@ function box.may_match_nothing(s, pattern)
     return valid and (start ~= nil or find(pattern, "%f", 1, true) ~= nil)
 end
 
--- What stands in the place of a match, from what find has returned.
+-- The replacement for a match, given the results of find.
 local function replace(found, whole, replacement)
     local captures = found.n - 2
     if type(replacement) == "string" then
@@ -69,7 +69,7 @@ function box.gsub_with_nothing(s, pattern, replacement, limit)
             if first > length then
                 break
             end
-            -- Behind nothing the next character is passed over.
+            -- After an empty match, copy the next character and skip it.
             pieces[#pieces + 1] = sub(s, first, first)
             position = first + 1
         end

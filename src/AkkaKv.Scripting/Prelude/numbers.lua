@@ -43,7 +43,7 @@ library.frexp = function(x)
     local bits = unpack("<i8", (pack("<d", x)))
     local exponent = (bits >> 52) & 0x7FF
     if exponent == 0 then
-        -- Too small to have an exponent of its own.
+        -- A subnormal number: scale it up to read its exponent.
         bits = unpack("<i8", (pack("<d", x * 2.0 ^ 54)))
         exponent = ((bits >> 52) & 0x7FF) - 54
     end
@@ -51,7 +51,7 @@ library.frexp = function(x)
     return unpack("<d", (pack("<i8", bits))), exponent - 1022
 end
 
--- drand48's generator; the same sequence in every run of every script.
+-- Uses drand48's generator, so that scripts get the same sequence as in Redis.
 library.randomseed = function(value)
     host.seed_random(box.whole(number(value, 1, "randomseed")))
 end

@@ -1,4 +1,4 @@
--- The libraries that Redis adds, and the sealing of everything that scripts can reach.
+-- Adds the libraries of Redis, and makes everything that scripts can reach read-only.
 local box = ...
 local host, base, text, raising, protect = box.host, box.base, box.text, box.raising, box.protect
 local error, setmetatable, type, select = error, setmetatable, type, select
@@ -114,7 +114,7 @@ base.cjson.new = function()
     return copy
 end
 
--- Everything is sealed; only what the running script gets (KEYS, ARGV) is set, by the host, behind the front.
+-- All globals are read-only. The host sets KEYS and ARGV in the real table behind the proxy.
 local globals = {}
 for name, value in pairs(base) do
     globals[name] = type(value) == "table" and protect(value) or value
@@ -136,7 +136,7 @@ end
 -- What scripts see as the metatable of strings.
 box.string_metatable = protect({ __index = globals.string })
 
--- Messages call functions of the C libraries by these names.
+-- The names of the C library functions in error messages.
 local names = {}
 for _, library in pairs({ _G, string, table, math, coroutine }) do
     for name, value in pairs(library) do
@@ -147,7 +147,7 @@ for _, library in pairs({ _G, string, table, math, coroutine }) do
 end
 box.names = { _G = names }
 
--- While a library is loaded there is little: it registers its functions and may log.
+-- The environment while a library loads: it can only register functions and log.
 local at_load = setmetatable({
     register_function = function(...)
         local message = host.register_function(...)

@@ -1,4 +1,4 @@
--- The table library of Lua 5.1. It looks at what a table has itself: where there is a metatable, 5.4's own functions would ask it.
+-- The table library of Lua 5.1. It uses raw access, where 5.4's functions would call metamethods.
 local box = ...
 local text, whole = box.text, box.whole
 local error, next, select, type = error, next, select, type

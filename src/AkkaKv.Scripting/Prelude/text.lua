@@ -32,7 +32,7 @@ library.sub = function(...)
 end
 library.byte = function(s, first, last) return byte(text(s), whole(first), whole(last)) end
 
--- Who is to begin behind the end begins there; 5.4 would find nothing, not even an empty match.
+-- Clamps a start position past the end to the end. 5.4 would find nothing there, not even an empty match.
 local function beginning(s, init)
     init = whole(init)
     if math_type(init) and type(s) == "string" and init > #s + 1 then
@@ -69,7 +69,7 @@ library.char = function(...)
     return char(unpack(codes, 1, count))
 end
 
--- In a replacement a "%" before anything but a digit stands for what follows it; at the end that is the zero byte behind the text.
+-- In a replacement, "%" before a non-digit stands for that character. At the end of the text it stands for the terminating zero byte.
 local function plain_escape(c)
     if c == "" then
         return "\0"
@@ -114,7 +114,7 @@ local function quoted(s)
     return '"' .. gsub(s, '["\\\n\r\0]', escapes) .. '"'
 end
 
--- C's printf takes a zero byte for the end of a string; 5.1 gives it all but long ones without a precision.
+-- C's printf stops at a zero byte. 5.1 passes it every string, except long ones without a precision.
 local function printed(s, specification)
     if (#s < 100 or find(specification, ".", 1, true)) and find(s, "\0", 1, true) then
         return match(s, "^[^\0]*")

@@ -2,7 +2,7 @@ using System.Text;
 
 namespace AkkaKv.Scripting.Runtime;
 
-/// <summary>How messages call a chunk (luaO_chunkid of Lua 5.1).</summary>
+/// <summary>Formats a chunk's name for error messages (luaO_chunkid of Lua 5.1).</summary>
 internal static class ChunkName
 {
     private const int ShownMax = 59;

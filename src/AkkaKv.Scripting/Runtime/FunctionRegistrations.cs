@@ -6,9 +6,9 @@ namespace AkkaKv.Scripting.Runtime;
 
 /// <summary>A function that a library has registered.</summary>
 /// <param name="Name">Its name.</param>
-/// <param name="Reference">Stands for its Lua function.</param>
-/// <param name="Description">What it does; null if the library does not say.</param>
-/// <param name="Flags">What it says about itself.</param>
+/// <param name="Reference">The reference to its Lua function.</param>
+/// <param name="Description">Its description, or null if the library gives none.</param>
+/// <param name="Flags">The flags that it declares.</param>
 public sealed record RegisteredFunction(string Name, int Reference, string? Description, ScriptFlags Flags);
 
 /// <summary>redis.register_function while a library is loaded.</summary>
@@ -18,7 +18,7 @@ internal sealed class FunctionRegistrations
 
     public void Begin() => _functions = [];
 
-    /// <summary>The library is loaded: what it has kept of its world registers nothing any more.</summary>
+    /// <summary>Ends loading. After this, a saved reference to register_function registers nothing.</summary>
     public IReadOnlyList<RegisteredFunction> End()
     {
         List<RegisteredFunction> functions = _functions ?? [];
@@ -26,7 +26,7 @@ internal sealed class FunctionRegistrations
         return functions;
     }
 
-    /// <summary>Registers what stands on the stack; returns what is wrong with it, or null.</summary>
+    /// <summary>Registers the function described by the arguments on the stack. Returns an error, or null.</summary>
     public string? Register(nint state)
     {
         if (_functions is null)

@@ -10,13 +10,10 @@ using static AkkaKv.Scripting.Native.LuaNative;
 
 namespace AkkaKv.Scripting.Runtime;
 
-/// <summary>
-/// The functions that Lua calls here. None of them raises: an exception is kept and ends the script, an error is returned to the prelude, which raises it.
-/// While one runs, Lua's memory has no limit.
-/// </summary>
+/// <summary>The managed functions that Lua calls. None raises a Lua error: an exception is saved and ends the script, and an error is returned for the prelude to raise. Lua's memory limit is off while they run.</summary>
 internal static unsafe class HostFunctions
 {
-    /// <summary>What Lua calls every so many instructions.</summary>
+    /// <summary>The hook that Lua calls after a fixed number of instructions.</summary>
     public static nint Hook => (nint)(delegate* unmanaged[Cdecl]<nint, nint, void>)&OnTick;
 
     /// <summary>Pushes the table of all functions.</summary>
@@ -62,7 +59,7 @@ internal static unsafe class HostFunctions
         RawSet(state, -3);
     }
 
-    /// <summary>Runs <paramref name="body"/> as every function here has to be run.</summary>
+    /// <summary>Runs <paramref name="body"/> without the memory limit and catches its exceptions. Every host function must do so.</summary>
     public static int Guard(nint state, delegate*<LuaRuntime, nint, int> body)
     {
         LuaRuntime runtime = LuaRuntime.Of(state);
@@ -83,9 +80,7 @@ internal static unsafe class HostFunctions
         }
     }
 
-    /// <summary>
-    /// As <see cref="Guard"/>, for functions of libraries: what they return has nil in front of it, or is the message of a <see cref="LuaErrorException"/>.
-    /// </summary>
+    /// <summary>Like <see cref="Guard"/>, for library functions. Lua gets nil followed by the results, or the message of a <see cref="LuaErrorException"/>.</summary>
     public static int GuardLibrary(nint state, delegate*<LuaRuntime, nint, int> body)
     {
         LuaRuntime runtime = LuaRuntime.Of(state);
@@ -269,10 +264,7 @@ internal static unsafe class HostFunctions
     [UnmanagedCallersOnly(CallConvs = [typeof(CallConvCdecl)])]
     private static int ErrorText(nint state) => Guard(state, &ErrorTextBody);
 
-    /// <summary>
-    /// What stands before the first blank is the error's code, whatever line ends it has in it; a text without a blank gets ERR. A leading '-' is dropped, and so are line
-    /// ends around the message (luaPushErrorBuff in script_lua.c).
-    /// </summary>
+    /// <summary>The text before the first blank is the error code, even if it contains line ends; a text without a blank gets ERR. A leading '-' is dropped, and so are line ends around the message (luaPushErrorBuff in script_lua.c).</summary>
     private static int ErrorTextBody(LuaRuntime runtime, nint state)
     {
         string text = TextOf(state, 1);

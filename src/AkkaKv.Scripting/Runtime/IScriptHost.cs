@@ -2,7 +2,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Scripting.Runtime;
 
-/// <summary>What a running script asks of its surroundings. Called on the thread that runs the script, while it runs.</summary>
+/// <summary>The services that the server provides to a running script. They are called on the script's thread.</summary>
 public interface IScriptHost
 {
     /// <summary>What <c>os.clock</c> returns: seconds on a monotonic clock. A host without a clock has 0.</summary>
@@ -28,6 +28,6 @@ public interface IScriptHost
     /// <summary>Whether the user who runs the script may run that command; null: there is no such command.</summary>
     bool? MayRun(in Arguments request);
 
-    /// <summary>Called regularly while a script runs. Returns why it is ended, or null to let it run.</summary>
+    /// <summary>Called regularly while a script runs. Returns a reason to abort it, or null to continue.</summary>
     string? Tick();
 }

@@ -9,14 +9,12 @@ using static AkkaKv.Scripting.Native.LuaNative;
 
 namespace AkkaKv.Scripting.Runtime;
 
-/// <summary>
-/// One state of Lua, furnished as Redis furnishes it: scripts of Lua 5.1 in a sandbox whose globals cannot be changed. Belongs to one thread at a time.
-/// </summary>
+/// <summary>One Lua state, set up as in Redis: it runs Lua 5.1 scripts in a sandbox with read-only globals. Only one thread may use it at a time.</summary>
 public sealed class LuaRuntime : IDisposable
 {
     private const int StatusMemoryError = 4;
 
-    /// <summary>A script is looked after each time it has executed so many instructions, as in Redis.</summary>
+    /// <summary>The number of instructions between two checks on a running script, as in Redis.</summary>
     private const int InstructionsPerTick = 100_000;
 
     private static readonly string[] PreludeFiles = ["base.lua", "matches.lua", "text.lua", "tables.lua", "numbers.lua", "redis.lua"];
@@ -35,7 +33,7 @@ public sealed class LuaRuntime : IDisposable
     private nint _state;
 
     /// <summary>A fresh state.</summary>
-    /// <param name="host">What its scripts talk to.</param>
+    /// <param name="host">The host that serves its scripts.</param>
     /// <param name="version">REDIS_VERSION.</param>
     /// <param name="versionNumber">REDIS_VERSION_NUM.</param>
     public unsafe LuaRuntime(IScriptHost host, string version, int versionNumber)
@@ -80,10 +78,10 @@ public sealed class LuaRuntime : IDisposable
 
     internal ByteBuilder Scratch { get; } = new();
 
-    /// <summary>Why the running script is ended; null while it is not.</summary>
+    /// <summary>The reason for aborting the running script, or null.</summary>
     internal string? KillReason { get; private set; }
 
-    /// <summary>What went wrong in managed code that a script called; thrown again when the script has ended.</summary>
+    /// <summary>An exception from managed code that a script called. It is rethrown when the script has ended.</summary>
     internal Exception? Failure { get; private set; }
 
     /// <inheritdoc/>
@@ -98,11 +96,11 @@ public sealed class LuaRuntime : IDisposable
         }
     }
 
-    /// <summary>Compiles a script. Returns a number that stands for it, or 0 and why it is no script.</summary>
+    /// <summary>Compiles a script and returns a reference to it, or 0 with an error.</summary>
     /// <param name="source">The text, Lua 5.1.</param>
-    /// <param name="chunkName">What messages call it: <c>@user_script</c>.</param>
+    /// <param name="chunkName">The name in error messages, such as <c>@user_script</c>.</param>
     /// <param name="error">The reason of a refusal, with position.</param>
-    /// <param name="mayTakeLong">Whether it has to be watched; see <see cref="RunScript"/>.</param>
+    /// <param name="mayTakeLong">Whether the script may run long and so must be monitored; see <see cref="RunScript"/>.</param>
     public int Compile(ReadOnlyMemory<byte> source, string chunkName, out string? error, out bool mayTakeLong)
     {
         error = PushCompiled(_state, source, Encoding.Latin1.GetBytes(chunkName), out mayTakeLong);
@@ -112,12 +110,12 @@ public sealed class LuaRuntime : IDisposable
     /// <summary>Forgets a compiled script or a function.</summary>
     public void Release(int reference) => Unreference(_state, RegistryIndex, reference);
 
-    /// <summary>Runs a compiled script with KEYS and ARGV as globals. Its value waits for <see cref="WriteValue"/>.</summary>
-    /// <param name="reference">What <see cref="Compile"/> returned.</param>
-    /// <param name="arguments">A request of which <paramref name="keyCount"/> keys begin at <paramref name="firstKey"/>, the rest behind them.</param>
+    /// <summary>Runs a compiled script with KEYS and ARGV as globals. Its result stays on the stack for <see cref="WriteValue"/>.</summary>
+    /// <param name="reference">The reference from <see cref="Compile"/>.</param>
+    /// <param name="arguments">The request, with <paramref name="keyCount"/> keys from <paramref name="firstKey"/> on, followed by the other arguments.</param>
     /// <param name="firstKey">The first key's index.</param>
     /// <param name="keyCount">How many keys there are.</param>
-    /// <param name="isWatched">Whether the host is asked from time to time if the script may go on. Lua then looks at every instruction if it is time.</param>
+    /// <param name="isWatched">Whether the host is asked regularly if the script may continue. This costs a check on every instruction.</param>
     public ScriptResult RunScript(int reference, in Arguments arguments, int firstKey, int keyCount, bool isWatched)
     {
         Begin(reference);
@@ -278,7 +276,7 @@ public sealed class LuaRuntime : IDisposable
         _allocator.IsLimited = false;
         SetHook(_state, 0, 0, 0);
 
-        // The handler's place is on the bottom.
+        // The error handler must be at the bottom of the stack.
         Rotate(_state, 1, -1);
         Pop(_state, 1);
         if (Failure is { } failure)
@@ -349,7 +347,7 @@ public sealed class LuaRuntime : IDisposable
         }
     }
 
-    /// <summary>Opens Lua's libraries, lets the prelude make the sandbox of them, and makes that the world of everything compiled later.</summary>
+    /// <summary>Opens Lua's libraries, runs the prelude to build the sandbox, and makes that the environment of all code compiled later.</summary>
     private void RunPrelude(string version, int versionNumber)
     {
         OpenLibrary(_state, "_G\0"u8, "luaopen_base");
@@ -385,11 +383,11 @@ public sealed class LuaRuntime : IDisposable
         SetTop(_state, 0);
         CollectGarbage();
 
-        // What a script leaves is dead when the next one begins, and what the prelude has made lives as long as the state: nothing could suit this mode better.
+        // Generational mode fits well: a script's objects are dead when the next script starts, and the prelude's live as long as the state.
         Collect(_state, CollectorGenerational, 0, 0, 0);
     }
 
-    /// <summary>Makes room for a global that scripts get, in the table on top, and keeps its name at hand.</summary>
+    /// <summary>Reserves an entry for a script's global in the table on top of the stack, and caches its name.</summary>
     private int ReserveGlobal(ReadOnlySpan<byte> name)
     {
         PushBytes(_state, name);

@@ -60,7 +60,7 @@ internal readonly struct LuaToReply(nint state, ReplyWriter reply, int scriptRes
         Pop(state, 1);
     }
 
-    /// <summary>The integer before the decimal point as a C cast on x86-64 makes it: what does not fit is the lowest integer.</summary>
+    /// <summary>Truncates a number like a C cast on x86-64: a value out of range becomes the lowest integer.</summary>
     public static long Truncate(double value) => value is >= -9223372036854775808.0 and < 9223372036854775808.0 ? (long)value : long.MinValue;
 
     private void WriteTable(int depth)
@@ -123,7 +123,7 @@ internal readonly struct LuaToReply(nint state, ReplyWriter reply, int scriptRes
         return false;
     }
 
-    /// <summary>Errors and states are C strings in Redis: a zero byte ends them.</summary>
+    /// <summary>Error and status replies are C strings in Redis, so a zero byte ends them.</summary>
     private static ReadOnlySpan<byte> UpToZero(ReadOnlySpan<byte> text)
     {
         int end = text.IndexOf((byte)0);
@@ -151,7 +151,7 @@ internal readonly struct LuaToReply(nint state, ReplyWriter reply, int scriptRes
         reply.BigNumber(copy);
     }
 
-    /// <summary>Counts first: the header of a map stands before its entries.</summary>
+    /// <summary>Counts the entries first, because a map's header precedes them.</summary>
     private void WriteEntries(int depth, bool withValues)
     {
         long count = 0;
@@ -179,7 +179,7 @@ internal readonly struct LuaToReply(nint state, ReplyWriter reply, int scriptRes
                 Pop(state, 1);
             }
 
-            // A copy of the key, because writing pops it and the walk goes on from it.
+            // Copy the key: writing pops it, and the iteration still needs it.
             PushValue(state, withValues ? -2 : -1);
             Write(depth + 1);
             if (withValues)

@@ -224,7 +224,7 @@ internal ref struct ReplyToLua(nint state, ReadOnlySpan<byte> reply)
         RawSet(state, -3);
     }
 
-    /// <summary>An attribute belongs to the reply behind it; scripts do not see it.</summary>
+    /// <summary>An attribute belongs to the reply after it; scripts do not see it.</summary>
     private bool SkipAttribute(long count)
     {
         for (long i = 0; i < 2 * count; i++)

@@ -2,11 +2,11 @@ using System.Text;
 
 namespace AkkaKv.Scripting.Runtime;
 
-/// <summary>What a script or function says about itself.</summary>
+/// <summary>The flags that a script or function declares.</summary>
 [Flags]
 public enum ScriptFlags
 {
-    /// <summary>Nothing.</summary>
+    /// <summary>No flags.</summary>
     None = 0,
 
     /// <summary>It does not write.</summary>
@@ -24,11 +24,11 @@ public enum ScriptFlags
     /// <summary>It may use keys of several slots.</summary>
     AllowCrossSlotKeys = 16,
 
-    /// <summary>It has no shebang: the rules are those before Redis 7.</summary>
+    /// <summary>The script has no shebang, so the rules from before Redis 7 apply.</summary>
     Compatibility = 32,
 }
 
-/// <summary>The names of flags, and what names of libraries and functions look like.</summary>
+/// <summary>Parses flag names, and validates the names of libraries and functions.</summary>
 public static class ScriptFlagNames
 {
     /// <summary>Flags and names in the order in which FUNCTION LIST shows them.</summary>

@@ -1,6 +1,6 @@
 namespace AkkaKv.Commands.Handlers.Bitmaps;
 
-/// <summary>Reads and writes up to 64 bits at any bit offset, highest bit first. Bits behind the end of the value read as zero.</summary>
+/// <summary>Reads and writes up to 64 bits at any bit offset, highest bit first. Bits past the end of the value read as zero.</summary>
 public static class BitFieldAccess
 {
     /// <summary>The <paramref name="bits"/> bits (1 to 64) at <paramref name="offset"/>, right-aligned.</summary>

@@ -33,10 +33,10 @@ internal sealed class BitFieldRequest
     /// <summary>The operations in their order.</summary>
     public List<BitFieldStep> Steps { get; } = [];
 
-    /// <summary>The highest bit that any of them writes; -1 when none writes.</summary>
+    /// <summary>The highest bit offset that any operation writes; -1 if none writes.</summary>
     public long LastWrittenBit { get; private set; } = -1;
 
-    /// <summary>Reads the arguments; answers the error itself when it returns false.</summary>
+    /// <summary>Parses the arguments. On failure, writes the error and returns false.</summary>
     public static bool TryParse(CommandContext context, out BitFieldRequest request)
     {
         request = new BitFieldRequest();
@@ -99,7 +99,7 @@ internal sealed class BitFieldRequest
         {
             LastWrittenBit = Math.Max(LastWrittenBit, offset + type.Bits - 1);
 
-            // Redis looks at a field's first bit only, and its value may then end a few bytes behind the limit. No key has room for them here.
+            // Redis checks only a field's first bit, so its value may end a few bytes past the size limit. Our values cannot be that long.
             if (LastWrittenBit >> 3 >= Database.MaxLength)
             {
                 return Refuse(context, BitOffset.OutOfRange);

@@ -5,13 +5,10 @@ namespace AkkaKv.Commands.Handlers.Bitmaps;
 /// <summary>Reads bit offsets: SETBIT's and GETBIT's plain ones, and BITFIELD's "#n", which counts in widths of the field.</summary>
 public static class BitOffset
 {
-    /// <summary>The error of an offset that cannot be.</summary>
+    /// <summary>The error for an invalid bit offset.</summary>
     internal static ReadOnlySpan<byte> OutOfRange => "ERR bit offset is not an integer or out of range"u8;
 
-    /// <summary>
-    /// Reads <paramref name="text"/>. False when it is no integer, negative, or its byte lies at or beyond
-    /// <paramref name="sizeLimit"/> bytes (proto-max-bulk-len), so that no memory is ever taken for a value that could not be sent.
-    /// </summary>
+    /// <summary>Parses a bit offset. Returns false if it is not an integer, is negative, or lies at or beyond <paramref name="sizeLimit"/> bytes (proto-max-bulk-len), so that no memory is allocated for a value too large to send.</summary>
     /// <param name="text">The argument as sent.</param>
     /// <param name="fieldBits">The width that "#n" multiplies; 0 where "#n" is not allowed.</param>
     /// <param name="sizeLimit">The longest value in bytes.</param>
@@ -26,7 +23,7 @@ public static class BitOffset
 
         if (inFields)
         {
-            // Multiplied without an overflow check first, as Redis does: what wraps into the allowed range is accepted.
+            // As in Redis, there is no overflow check: a product that wraps into the allowed range is accepted.
             offset = unchecked(offset * fieldBits);
         }
 

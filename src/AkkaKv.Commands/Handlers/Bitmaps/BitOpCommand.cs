@@ -130,7 +130,7 @@ internal static class BitOpCommand
 
     private static ReadOnlySpan<byte> Source(CommandContext context, int argument)
     {
-        // A master removed all expired keys in the look-ups before, so this one changes nothing; on a replica they stay hidden.
+        // On a master the earlier lookups removed all expired keys, so this lookup changes nothing. On a replica expired keys stay hidden.
         Entry source = context.LookupQuiet(context.Args[argument]);
         return source.Exists ? source.StringValue : default;
     }

@@ -3,10 +3,7 @@ using System.Runtime.InteropServices;
 
 namespace AkkaKv.Commands.Handlers.Bitmaps;
 
-/// <summary>
-/// Counting and finding bits in a run of a value. Bit 0 is the highest bit of the first byte (Redis's numbering). Both ends of a run
-/// are included.
-/// </summary>
+/// <summary>Counts and finds bits in a range of a value. Bit 0 is the highest bit of the first byte, as in Redis. Ranges include both ends.</summary>
 public static class BitRange
 {
     /// <summary>How many bits are set from <paramref name="first"/> to <paramref name="last"/>; 0 when the run is empty.</summary>

@@ -61,7 +61,7 @@ internal static class BitRangeCommands
 
         if (!entry.Exists)
         {
-            // An endless run of zeros: the first one is at 0, and there is no one.
+            // A missing key is an endless run of zeros: the first 0 bit is at offset 0, and there is no 1 bit.
             context.Reply.Integer(wanted == 0 ? 0 : -1);
             return;
         }
@@ -106,7 +106,7 @@ internal static class BitRangeCommands
             return false;
         }
 
-        // Redis 7.0 answers two negative positions in the wrong order before it looks at the unit, even at a wrong one.
+        // Redis 7.0 replies to a reversed pair of negative offsets before it validates the unit.
         bool inBits = false;
         bool ignoresUnit = start < 0 && end < 0 && start > end && !context.Settings.RepliesAsRedis8;
         if (!ignoresUnit && !TryParseUnit(context, 4, out inBits))
@@ -144,7 +144,7 @@ internal static class BitRangeCommands
     private static (long First, long Last) ToBits(long start, long end, bool inBits) =>
         inBits ? (start, end) : (start * 8, end * 8 + 7);
 
-    /// <summary>The word behind start and end, if it is there; answers the error itself when it returns false.</summary>
+    /// <summary>Parses the optional BYTE or BIT after start and end. On failure, writes the error and returns false.</summary>
     private static bool TryParseUnit(CommandContext context, int argument, out bool inBits)
     {
         inBits = false;

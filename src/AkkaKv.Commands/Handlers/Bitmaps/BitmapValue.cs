@@ -3,18 +3,15 @@ using AkkaKv.Keyspace;
 
 namespace AkkaKv.Commands.Handlers.Bitmaps;
 
-/// <summary>What the writing bit commands share.</summary>
+/// <summary>Helpers for the commands that write bits.</summary>
 internal static class BitmapValue
 {
-    /// <summary>
-    /// The value of a key, made long enough to hold the bit at <paramref name="lastBit"/>; the key is created if it is missing. False when the key holds no
-    /// string, which is answered.
-    /// </summary>
+    /// <summary>Opens a key's value, creating or extending it to hold the bit at <paramref name="lastBit"/>. If the key is not a string, writes the error and returns false.</summary>
     /// <param name="context">The running command.</param>
     /// <param name="key">The key.</param>
     /// <param name="lastBit">The highest bit that will be written.</param>
     /// <param name="value">The bytes, to be changed in place.</param>
-    /// <param name="grown">Whether the value was created or made longer, which is a change even if no bit becomes another.</param>
+    /// <param name="grown">Whether the value was created or extended, which counts as a change even if no bit flips.</param>
     public static bool TryOpen(CommandContext context, ReadOnlySpan<byte> key, long lastBit, out Span<byte> value, out bool grown)
     {
         value = default;
@@ -31,7 +28,7 @@ internal static class BitmapValue
         return true;
     }
 
-    /// <summary>An argument as bit offset; answers the error itself when it returns false.</summary>
+    /// <summary>Parses an argument as a bit offset. On failure, writes the error and returns false.</summary>
     public static bool TryParseBitOffset(this CommandContext context, int argument, int fieldBits, out long offset)
     {
         if (BitOffset.TryParse(context.Args[argument], fieldBits, context.SizeLimit(), out offset))

@@ -41,7 +41,7 @@ internal static class SingleBitCommands
         context.Reply.Integer(old);
     }
 
-    /// <summary>GETBIT key offset: 0 behind the end.</summary>
+    /// <summary>GETBIT key offset: 0 past the end of the value.</summary>
     public static void Get(CommandContext context)
     {
         if (context.TryParseBitOffset(2, fieldBits: 0, out long offset) && context.TryReadString(context.Args[1], out Entry entry))

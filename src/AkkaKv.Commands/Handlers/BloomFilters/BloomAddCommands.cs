@@ -86,7 +86,7 @@ internal static class BloomAddCommands
         return request.MustExist ? FilterRules.Refuse(context, FilterRules.NotFound) : request.TryCreate(context, out filter);
     }
 
-    /// <summary>Adds an item, with a new layer if it needs one and may have it, and writes the item's reply.</summary>
+    /// <summary>Adds an item and writes its reply. Adds a layer if one is needed and allowed.</summary>
     private static Insertion AddItem(CommandContext context, BloomEditor filter, ReadOnlySpan<byte> item)
     {
         Insertion outcome = filter.Add(item);
@@ -100,7 +100,7 @@ internal static class BloomAddCommands
             outcome = filter.Add(item);
         }
 
-        // Redis also propagates what its full filter has refused, which is no failure of the replica.
+        // A Redis master also propagates items that its full filter refused, so this is not an error on a replica.
         if (outcome == Insertion.Full && !context.IsReplicated)
         {
             context.Reply.Error("ERR non scaling filter is full"u8);

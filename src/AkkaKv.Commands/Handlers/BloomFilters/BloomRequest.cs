@@ -6,10 +6,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.BloomFilters;
 
-/// <summary>What a command says about the Bloom filter that it may create. The settings decide the rest.</summary>
+/// <summary>The parameters that a command gives for a Bloom filter that it may create. The rest come from the settings.</summary>
 internal struct BloomRequest
 {
-    // Redis lowers a higher rate to this one.
+    // Redis caps the error rate at this value.
     private const double ErrorRateMax = 0.25;
 
     private const int ReserveArgumentsMax = 7;

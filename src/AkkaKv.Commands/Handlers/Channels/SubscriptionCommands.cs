@@ -3,7 +3,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Channels;
 
-/// <summary>SUBSCRIBE, PSUBSCRIBE, SSUBSCRIBE and their opposites: one confirmation per channel, as a message.</summary>
+/// <summary>SUBSCRIBE, PSUBSCRIBE, SSUBSCRIBE and their UNSUBSCRIBE forms. Each sends one confirmation message per channel.</summary>
 internal static class SubscriptionCommands
 {
     private delegate bool Change(CommandContext context, ReadOnlySpan<byte> name);

@@ -11,10 +11,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Commands.Handlers.Cluster;
 
-/// <summary>
-/// CLUSTER, READONLY, READWRITE and ASKING. A node without shards says that it has no cluster, in the words that clients look for; so does any node to the client of a router, which is to
-/// take what it talks to for a single server.
-/// </summary>
+/// <summary>CLUSTER, READONLY, READWRITE and ASKING. A node without shards replies that cluster support is disabled, in the wording that clients check for. A router's client always gets that reply, because it must see a single server.</summary>
 internal static class ClusterCommands
 {
     private static ReadOnlySpan<byte> NotKnownYet => "CLUSTERDOWN This node has not heard yet which shard has which slots"u8;
@@ -136,7 +133,7 @@ internal static class ClusterCommands
         }
     }
 
-    /// <summary>Nodes have no connections of their own for the cluster: what they know comes from the sentinels.</summary>
+    /// <summary>CLUSTER LINKS. There is no cluster bus: nodes get the topology from the sentinels.</summary>
     public static void Links(CommandContext context)
     {
         if (Find(context) is not null)
@@ -213,7 +210,7 @@ internal static class ClusterCommands
 
         var found = new List<byte[]>();
         var keys = new SlotKeys { Slot = slot, NowMs = context.NowMs, CountMax = max, Found = found };
-        // What moves goes by itself: nobody has to migrate it key by key.
+        // Keys of a slot that is being moved are not listed, so that tools do not also migrate them key by key.
         if (max > 0 && context.Engine.Cluster!.Owns(slot) && context.Database.CountOfGroup(slot) > 0 && !context.Engine.Server.IsMoving(slot))
         {
             keys.Walk(context.Database);
@@ -226,7 +223,7 @@ internal static class ClusterCommands
         }
     }
 
-    /// <summary>What the node has learned lies at the sentinels.</summary>
+    /// <summary>CLUSTER SAVECONFIG does nothing, because the sentinels store the configuration.</summary>
     public static void SaveConfiguration(CommandContext context)
     {
         if (Find(context) is not null)
@@ -235,7 +232,7 @@ internal static class ClusterCommands
         }
     }
 
-    /// <summary>For commands by which operators put a Redis Cluster together, piece by piece.</summary>
+    /// <summary>Refuses a command that is meant for assembling a Redis Cluster by hand.</summary>
     internal static void RefuseAsDeclared(CommandContext context) => context.Reply.Error(context.Engine.Cluster!.IsArranged
         ? "ERR The sentinels arrange the shards and their slots; this command changes nothing here"u8
         : "ERR The shards and their nodes are declared in akkakv.shards, and the sentinels look after them; this command changes nothing here"u8);
@@ -244,7 +241,7 @@ internal static class ClusterCommands
 
     public static void ReadWrite(CommandContext context) => SetReadsReplicas(context, false);
 
-    /// <summary>No slot is on its way, so there is nothing to ask for; whoever does so is served as if he had not.</summary>
+    /// <summary>ASKING has no effect, because nodes never reply with ASK.</summary>
     public static void Asking(CommandContext context)
     {
         if (Find(context) is not null)
@@ -253,11 +250,11 @@ internal static class ClusterCommands
         }
     }
 
-    /// <summary>What a replica of this node has confirmed; 0 for other nodes, whose offsets nobody tells this one.</summary>
+    /// <summary>The offset that a replica of this node has confirmed; 0 for other nodes, whose offsets are unknown here.</summary>
     private static long OffsetOf(ShardNode node, IReadOnlyList<ReplicaFacts> replicas) =>
         replicas.FirstOrDefault(replica => replica.Port == node.Port && replica.Host == node.Host)?.Offset ?? 0;
 
-    /// <summary>A node in CLUSTER SLOTS: where clients are to go, and behind its id what else it is known by.</summary>
+    /// <summary>Writes a node for CLUSTER SLOTS: its preferred endpoint, its id, and then its other addresses.</summary>
     private static void WriteEndpoint(ReplyWriter reply, ClusterEndpointType preferred, Shard shard, ShardNode node)
     {
         reply.Array(4);
@@ -297,7 +294,7 @@ internal static class ClusterCommands
         }
     }
 
-    /// <summary>The cluster as this client may see it; null: none, and it has been told so.</summary>
+    /// <summary>The cluster state visible to this client. If there is none, writes the error and returns null.</summary>
     internal static ClusterState? Find(CommandContext context)
     {
         ClusterState? cluster = context.Engine.VisibleCluster(context.Session);

@@ -13,7 +13,7 @@ internal static class ClusterScanCommand
 {
     private const long DefaultCount = 10;
 
-    // A table with few keys in many buckets must not make one call walk it all.
+    // Limits the buckets that one call visits in a sparse table.
     private const long StepsPerKeyWanted = 10;
 
     /// <summary>CLUSTERSCAN cursor [MATCH pattern] [COUNT n] [TYPE name] [SLOT slot]. A router's client may use it, too: it need not know of slots.</summary>
@@ -144,7 +144,7 @@ internal static class ClusterScanCommand
         private int _firstSlot;
         private long _seen;
 
-        /// <summary>Looks at some more keys. Returns the table's next cursor, 0 at the end of the pass.</summary>
+        /// <summary>Scans more keys. Returns the table's next cursor, or 0 at the end of the pass.</summary>
         public ulong Continue(Database database, ClusterCursor cursor)
         {
             if (OnlySlot is { } slot && database.CountOfGroup(slot) == 0)

@@ -4,12 +4,12 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Commands.Handlers.Cluster;
 
-/// <summary>What CLUSTER INFO and CLUSTER NODES say, in lines that libraries take apart.</summary>
+/// <summary>Formats the replies of CLUSTER INFO and CLUSTER NODES, which client libraries parse.</summary>
 internal static class ClusterText
 {
-    /// <summary>CLUSTER INFO. There is no bus, so nothing is counted on it.</summary>
+    /// <summary>CLUSTER INFO. There is no cluster bus, so its counters are zero.</summary>
     /// <param name="cluster">The cluster.</param>
-    /// <param name="stopsAtGap">Whether no shard serves while one has no master.</param>
+    /// <param name="stopsAtGap">Whether all shards stop serving while any shard has no master.</param>
     public static string Info(ClusterState cluster, bool stopsAtGap)
     {
         SlotMap map = cluster.View.Map!;
@@ -22,7 +22,7 @@ internal static class ClusterText
             ("cluster_slots_ok", map.AssignedCount - silent),
             ("cluster_slots_pfail", 0),
             ("cluster_slots_fail", silent),
-            // One that has no place yet is taken for a new one by redis-cli if it knows nobody.
+            // An unassigned node reports only itself, because redis-cli accepts a node as new only if it knows no others.
             ("cluster_known_nodes", cluster is { ShardName.Length: 0, Gathering: null } ? 1 : cluster.View.Shards.Sum(shard => 1 + shard.Replicas.Count)),
             ("cluster_size", map.Shards.Count(shard => map.RangesOf(shard).Count > 0)),
             ("cluster_current_epoch", Math.Max(map.Version, cluster.View.Shards.Max(shard => shard.Epoch))),
@@ -42,7 +42,7 @@ internal static class ClusterText
             CultureInfo.InvariantCulture, $"cluster_slot_migration_active_tasks:{tasks}\r\ncluster_slot_migration_active_trim_running:{(engine.ForeignKeys.IsRemoving ? 1 : 0)}\r\n");
     }
 
-    /// <summary>CLUSTER NODES, a line for each.</summary>
+    /// <summary>CLUSTER NODES, one line per node.</summary>
     public static IEnumerable<string> Nodes(ClusterState cluster)
     {
         foreach (Shard shard in cluster.View.Shards)
@@ -60,10 +60,7 @@ internal static class ClusterText
         }
     }
 
-    /// <summary>
-    /// A node without its slots. The port of the bus is 0, because there is none. All nodes are as well connected as the sentinels say, and the epoch is that of the shard's last failover,
-    /// or of the slot map, so that no two versions of either look alike.
-    /// </summary>
+    /// <summary>A node's line without its slots. The bus port is 0, because there is no bus. The link state comes from the sentinels. The epoch is the greater of the shard's failover epoch and the slot map's version.</summary>
     public static string Node(ClusterState cluster, Shard shard, ShardNode node)
     {
         bool isMaster = node == shard.Master;

@@ -8,9 +8,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Commands.Handlers.Cluster;
 
-/// <summary>
-/// The commands by which <c>redis-cli --cluster create</c> puts a cluster together, with their errors in Redis's words; see <see cref="Gathering"/>. In a cluster that exists they change nothing.
-/// </summary>
+/// <summary>The commands with which <c>redis-cli --cluster create</c> bootstraps a cluster, with Redis's error texts; see <see cref="Gathering"/>. They change nothing in an existing cluster.</summary>
 internal static class GatheringCommands
 {
     /// <summary>CLUSTER ADDSLOTS slot [slot …].</summary>
@@ -38,7 +36,7 @@ internal static class GatheringCommands
         context.Reply.Ok();
     }
 
-    /// <summary>CLUSTER SET-CONFIG-EPOCH epoch. Epochs settle quarrels of nodes, which the sentinels do not have.</summary>
+    /// <summary>CLUSTER SET-CONFIG-EPOCH epoch. Redis resolves conflicts between nodes by these epochs; with the sentinels no such conflicts arise.</summary>
     public static void SetEpoch(CommandContext context)
     {
         if (Find(context) is null)
@@ -69,7 +67,7 @@ internal static class GatheringCommands
         }
     }
 
-    /// <summary>CLUSTER GATHER nodes: between nodes. Who belongs to a cluster answers with that.</summary>
+    /// <summary>CLUSTER GATHER nodes: exchanges bootstrap state between nodes. A node that has already bootstrapped a cluster replies with that cluster.</summary>
     public static void Gather(CommandContext context)
     {
         if (ClusterCommands.Find(context) is not { } cluster)
@@ -105,7 +103,7 @@ internal static class GatheringCommands
         }
     }
 
-    /// <summary>The node is to know another one. Where a cluster exists already, that one joins it.</summary>
+    /// <summary>Introduces another node to this one. If the cluster already exists, the other node joins it.</summary>
     public static void Meet(CommandContext context, ClusterState cluster, ShardNode other)
     {
         if (cluster.Gathering is { } gathering)
@@ -118,7 +116,7 @@ internal static class GatheringCommands
         }
     }
 
-    /// <summary>Nodes are known by the address at which clients and other nodes reach them, and that of a client's connection is one.</summary>
+    /// <summary>Learns this node's address from a client's connection. Nodes are identified by the address at which clients and other nodes reach them.</summary>
     public static void LearnOwnAddress(CommandContext context, ClusterState cluster, Gathering gathering)
     {
         if (gathering.IsAnnounced || !IPEndPoint.TryParse(context.Session.LocalAddress, out IPEndPoint? local) || IPAddress.IsLoopback(local.Address))
@@ -132,7 +130,7 @@ internal static class GatheringCommands
         }
     }
 
-    /// <summary>Clients are told what has changed.</summary>
+    /// <summary>Makes the current bootstrap state visible to clients.</summary>
     public static void Show(ClusterState cluster, Gathering gathering) => cluster.Learn(gathering.View());
 
     private static (ClusterState Cluster, Gathering Gathering)? Find(CommandContext context)

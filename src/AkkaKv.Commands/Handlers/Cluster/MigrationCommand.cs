@@ -7,10 +7,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Commands.Handlers.Cluster;
 
-/// <summary>
-/// Redis's atomic slot migration, which an operator begins at the target. The target only asks the source for an ordinary move and reports on it, so the source alone still decides
-/// when the slots change their shard.
-/// </summary>
+/// <summary>Redis's atomic slot migration, which an operator starts at the target. The target only requests an ordinary slot move from the source and reports its progress, so the source still decides when the slots change owner.</summary>
 internal static class MigrationCommand
 {
     private const int TaskIdLength = 40;
@@ -77,7 +74,7 @@ internal static class MigrationCommand
         }
     }
 
-    /// <summary>CLUSTER SYNCSLOTS. Redis and Valkey tell their replicas of imports by it; the keys themselves come as ordinary writes.</summary>
+    /// <summary>CLUSTER SYNCSLOTS. Redis and Valkey use it to notify their replicas of imports; the keys arrive as ordinary writes.</summary>
     public static void SyncSlots(CommandContext context)
     {
         if (context.IsFromMaster)
@@ -172,7 +169,7 @@ internal static class MigrationCommand
         return overlap < 0 ? "ERR another ASM task is already in progress" : $"ERR overlapping import exists for slot range: {slots[overlap].First}-{slots[overlap].Last}";
     }
 
-    /// <summary>ID id, or ALL, for which the id is null.</summary>
+    /// <summary>Parses "ID id" or "ALL". For ALL the id is null.</summary>
     private static bool TryReadChoice(CommandContext context, out string? id)
     {
         id = null;

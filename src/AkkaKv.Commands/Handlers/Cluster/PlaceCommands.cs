@@ -7,12 +7,10 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Commands.Handlers.Cluster;
 
-/// <summary>
-/// The commands by which <c>redis-cli --cluster add-node</c> and <c>del-node</c> say where a node belongs. They work where the sentinels give each node its place; else the places are declared.
-/// </summary>
+/// <summary>The commands with which <c>redis-cli --cluster add-node</c> and <c>del-node</c> assign nodes to shards. They work only if the sentinels manage the shard assignments, not if the configuration declares them.</summary>
 internal static class PlaceCommands
 {
-    /// <summary>CLUSTER MEET host port [port]. Nodes that know the cluster's secret and its seeds find each other; there is nothing left to do.</summary>
+    /// <summary>CLUSTER MEET host port [port]. In a running cluster it is not needed: nodes with the cluster's secret and seeds find each other.</summary>
     public static void Meet(CommandContext context)
     {
         if (FindArranged(context) is not { } cluster)
@@ -111,7 +109,7 @@ internal static class PlaceCommands
         context.Reply.Ok();
     }
 
-    /// <summary>CLUSTER FORGET id. The sentinels see who is gone, and forget him when somebody has taken his place.</summary>
+    /// <summary>CLUSTER FORGET id has no effect. The sentinels detect a lost node, and forget it once another node has replaced it.</summary>
     public static void Forget(CommandContext context)
     {
         if (FindArranged(context) is not { } cluster)
@@ -134,7 +132,7 @@ internal static class PlaceCommands
         }
     }
 
-    /// <summary>As in Valkey, it is no failover: the replica starts anew without slots and keys. A master stays what it is.</summary>
+    /// <summary>As in Valkey, this is not a failover: the replica starts over without slots and keys. A master is unaffected.</summary>
     private static void ReplicateNoOne(CommandContext context)
     {
         if (context.Args.Count != 4 || !context.IsWord(2, "NO"u8) || !context.IsWord(3, "ONE"u8))

@@ -8,15 +8,12 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Commands.Handlers.Cluster;
 
-/// <summary>
-/// CLUSTER SETSLOT, by which <c>redis-cli --cluster reshard</c> and its like move a slot key by key. Here MIGRATING begins to move the whole slot, together with others that are named soon after it; so there
-/// are no keys left to migrate, and NODE finds what it asks for.
-/// </summary>
+/// <summary>CLUSTER SETSLOT, with which tools such as <c>redis-cli --cluster reshard</c> move a slot key by key. Here MIGRATING starts moving the whole slot, batched with slots named shortly after it. So the tool finds no keys to migrate, and NODE only confirms the move.</summary>
 internal static class SetSlotCommand
 {
     public static void Run(CommandContext context)
     {
-        // Valkey tells its replicas of the state of a slot in this way. It changes no key.
+        // Valkey replicates a slot's state with this command. It changes no key.
         if (context.IsFromMaster)
         {
             context.Reply.Ok();
@@ -68,9 +65,7 @@ internal static class SetSlotCommand
         }
     }
 
-    /// <summary>
-    /// Checks Valkey's TIMEOUT, and counts the arguments before it. It limits the wait for replicas to learn the slot's state; here they learn it from the sentinels, so it has no effect.
-    /// </summary>
+    /// <summary>Validates Valkey's TIMEOUT option and counts the arguments before it. The option limits the wait for replicas to learn the slot's state. It has no effect here, because they learn it from the sentinels.</summary>
     private static bool TryReadTimeouts(CommandContext context, out int count)
     {
         count = context.Args.Count;
@@ -96,7 +91,7 @@ internal static class SetSlotCommand
         return true;
     }
 
-    /// <summary>NODE is the last that a tool says about a slot, so it waits until the target has accepted the move, and tells if it has not.</summary>
+    /// <summary>NODE is a tool's last command for a slot, so it waits until the target has accepted the move, and fails if it has not.</summary>
     private static void ConfirmMove(CommandContext context, int slot)
     {
         SlotMoveReport? newest = context.Engine.Server.GetSlotMoves().FirstOrDefault(report => report.Move.Has(slot));

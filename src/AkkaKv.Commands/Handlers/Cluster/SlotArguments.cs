@@ -18,7 +18,7 @@ internal static class SlotArguments
         return isSlot;
     }
 
-    /// <summary>The pairs from argument <paramref name="first"/> to the end, sorted and joined. The caller has checked that no argument is left over.</summary>
+    /// <summary>Parses slot ranges from argument <paramref name="first"/> to the end, then sorts and merges them. The caller has checked that the arguments come in pairs.</summary>
     public static List<SlotRange>? ReadRanges(CommandContext context, int first)
     {
         for (int i = first; i < context.Args.Count; i++)
@@ -55,6 +55,6 @@ internal static class SlotArguments
         return SlotRange.Join(ranges);
     }
 
-    /// <summary>The slots of some ranges, one by one.</summary>
+    /// <summary>Enumerates the slots of the ranges.</summary>
     public static IEnumerable<int> Each(IEnumerable<SlotRange> ranges) => ranges.SelectMany(range => Enumerable.Range(range.First, range.Count));
 }

@@ -6,10 +6,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Commands.Handlers.Cluster;
 
-/// <summary>
-/// CLUSTER FLUSHSLOT and TRIMSLOTS. A client removes by them only keys that this shard serves; <see cref="ForeignKeys"/> alone decides about all others. A master's stream or a file
-/// removes what it names, also on a node without shards.
-/// </summary>
+/// <summary>CLUSTER FLUSHSLOT and TRIMSLOTS. A client can remove only keys that this shard serves; <see cref="ForeignKeys"/> handles all others. From a master's stream or a file, the command removes all named slots, even on a node without shards.</summary>
 internal static class SlotFlushCommands
 {
     private const int KeysPerCommand = 128;
@@ -45,7 +42,7 @@ internal static class SlotFlushCommands
         }
         else if (cluster is not null && (cluster.Holds(slot) || cluster.IsAwaited(slot, context.Engine.Server.TimestampNanoseconds / 1_000_000)))
         {
-            // A script that declares a key of another slot has not waited for the move.
+            // A script that declared a key of another slot gets here without having waited for this slot's move.
             context.Reply.Error("TRYAGAIN This slot is changing its shard; nothing was executed"u8);
         }
         else
@@ -101,7 +98,7 @@ internal static class SlotFlushCommands
         return SlotArguments.ReadRanges(context, 3);
     }
 
-    /// <summary>Keys that a move has left behind are hidden, and being removed already. Any others may be the only copy.</summary>
+    /// <summary>Keys left behind by a move are hidden and already being removed. Other foreign keys may be the only copy.</summary>
     private static void AnswerForForeign(CommandContext context, ClusterState cluster, IEnumerable<int> slots)
     {
         ForeignKeys foreign = context.Engine.ForeignKeys;
@@ -120,7 +117,7 @@ internal static class SlotFlushCommands
         }
     }
 
-    /// <summary>Slots have no index, so all keys are looked at, in every database that may have some of them.</summary>
+    /// <summary>Keys are not indexed by slot, so this scans every database that may have keys in these slots.</summary>
     private static void Remove(CommandContext context, List<SlotRange> ranges, bool inBackground, bool publishesEvents)
     {
         context.PropagateNothing();

@@ -9,7 +9,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Commands.Handlers.Cluster;
 
-/// <summary>The commands that move slots to other shards, by the names of Valkey 9, and the one by which the other shard takes them.</summary>
+/// <summary>The commands that move slots to other shards, named as in Valkey 9, and the command with which the target imports them.</summary>
 internal static class SlotMoveCommands
 {
     /// <summary>CLUSTER MIGRATESLOTS SLOTSRANGE first last [first last ...] NODE id [SLOTSRANGE ... NODE id ...].</summary>
@@ -107,7 +107,7 @@ internal static class SlotMoveCommands
         context.Reply.Ok();
     }
 
-    /// <summary>CLUSTER IMPORTSLOTS START id, before the keys of a move come on this connection, and END id behind them.</summary>
+    /// <summary>CLUSTER IMPORTSLOTS START id and END id, which enclose the keys of a move on this connection.</summary>
     public static void Import(CommandContext context)
     {
         if (ClusterCommands.Find(context) is null || RefusesAsReplica(context))

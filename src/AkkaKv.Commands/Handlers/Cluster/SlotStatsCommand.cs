@@ -10,7 +10,7 @@ namespace AkkaKv.Commands.Handlers.Cluster;
 /// <summary>CLUSTER SLOT-STATS, for the slots of this node's shard.</summary>
 internal static class SlotStatsCommand
 {
-    /// <summary>In the order of Redis's reply.</summary>
+    /// <summary>The metrics, in the order of Redis's reply.</summary>
     private static readonly Metric[] Metrics =
     [
         new("key-count", SlotMetrics.None, (engine, _, slot) => engine.ForeignKeys.CountOf(slot)),
@@ -131,8 +131,8 @@ internal static class SlotStatsCommand
     }
 
     /// <param name="Name">Its field in the reply.</param>
-    /// <param name="Needs">What has to be enabled for it.</param>
-    /// <param name="Read">Its value, from the engine, the memory of all slots, and the slot.</param>
+    /// <param name="Needs">The statistics that must be enabled for this metric.</param>
+    /// <param name="Read">Computes the value from the engine, the memory usage per slot, and the slot number.</param>
     private sealed record Metric(string Name, SlotMetrics Needs, Func<CommandEngine, long[], int, long> Read);
 
     private sealed record Query(SlotRange Range, Metric? Order = null, int Limit = KeySlot.Count, bool IsAscending = false);

@@ -62,7 +62,7 @@ internal static class AuthenticationCommands
             version = (int)asked;
         }
 
-        // Everything is checked before anything takes effect, except that a right password is a right password.
+        // All options are validated before any takes effect, except AUTH: a correct password logs in at once.
         string? name = null;
         for (int i = 2; i < args.Count; i++)
         {
@@ -120,7 +120,7 @@ internal static class AuthenticationCommands
         reply.Bulk(context.Engine.VisibleCluster(session) is null ? "standalone"u8 : "cluster"u8);
         reply.Bulk("role"u8);
 
-        // A router's client may reach a master that has just handed over. Its library would stop writing to a replica.
+        // A router's client may reach a master that has just handed over. Reporting "replica" would make its library stop writing.
         reply.Bulk(context.Engine.Replication.IsReplica && session.Router is null ? "replica"u8 : "master"u8);
         reply.Bulk("modules"u8);
         ModuleCommands.List(context);
@@ -137,7 +137,7 @@ internal static class AuthenticationCommands
             return true;
         }
 
-        // The user may be one of the cluster's that this node is about to learn.
+        // The user may exist in the cluster's settings, which this node has not received yet.
         context.Reply.Error(context.Engine.Cluster?.SettingsWait is { IsOn: true } && !SettingsWait.IsSource(context.Engine) ? SettingsWait.Error : ErrorText.WrongPass);
         return false;
     }

@@ -5,7 +5,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Connection;
 
-/// <summary>The CLIENT subcommands that describe and adjust connections; CLIENT KILL and the waiting ones stand apart.</summary>
+/// <summary>The CLIENT subcommands that describe and configure connections. KILL, PAUSE, UNPAUSE and UNBLOCK are in other classes.</summary>
 internal static class ClientCommands
 {
     public static void Id(CommandContext context) => context.Reply.Integer(context.Session.Id);
@@ -51,7 +51,7 @@ internal static class ClientCommands
 
         var text = new StringBuilder();
 
-        // A router shows the line of the shard at which its client waits, in place of the client's usual one.
+        // For a blocked client, a router shows the line from the shard where it is blocked instead of its usual line.
         foreach (ClientSession session in sessions.Where(session => RouterSessions.IsClientTo(context.Session, session) || session is { Router.Role: RouterLinkRole.Extra, Blocked: not null }))
         {
             ClientDescription.Append(text, session, context.NowMs, session == context.Session ? context.Args : default, context.Settings.RepliesAsRedis8);
@@ -167,7 +167,7 @@ internal static class ClientCommands
         }
         else if (context.IsWord(2, "OFF"u8))
         {
-            // At once, because it also holds for what is left of a transaction.
+            // Takes effect at once, because it also applies to the rest of a transaction.
             session.ReplyMode = ReplyMode.Off;
             session.Reply.Muted = true;
         }

@@ -10,11 +10,11 @@ namespace AkkaKv.Commands.Handlers.Connection;
 /// <summary>A connection as CLIENT LIST and CLIENT INFO show it: <c>name=value</c> pairs in Redis's order.</summary>
 internal static class ClientDescription
 {
-    /// <summary>Appends the line of a connection, without its end.</summary>
-    /// <param name="text">To this.</param>
+    /// <summary>Appends a connection's line, without the line break.</summary>
+    /// <param name="text">The text to append to.</param>
     /// <param name="session">The connection.</param>
     /// <param name="nowMs">Unix milliseconds.</param>
-    /// <param name="running">The request of the connection that runs; default: none does.</param>
+    /// <param name="running">The connection's running request, or default if there is none.</param>
     /// <param name="asRedis8">Whether the fields of Redis 8.8 are added.</param>
     public static void Append(StringBuilder text, ClientSession session, long nowMs, in Arguments running = default, bool asRedis8 = false)
     {
@@ -42,7 +42,7 @@ internal static class ClientDescription
         }
     }
 
-    /// <summary>A request is kept as long as it runs, waits or is held back.</summary>
+    /// <summary>A request occupies memory while it runs, is blocked or is postponed.</summary>
     private static long ArgumentBytes(ClientSession session, in Arguments running) => session.Blocked switch
     {
         BlockedOnKeys waiting => waiting.Request.View.TotalLength,

@@ -13,7 +13,7 @@ internal sealed class ClientFilter
     private const string Negation = "NOT-";
     private const string SyntaxError = "ERR syntax error";
 
-    /// <summary>Valkey's letters. Some stand for states that no connection has here.</summary>
+    /// <summary>Valkey's flag letters. Some stand for states that never occur here.</summary>
     private const string KnownFlags = "ABEIMNOPRSTUbcdeirtux";
 
     private static readonly string[] Negatable = ["ID", "TYPE", "ADDR", "LADDR", "USER", "NAME", "FLAGS", "LIB-NAME", "LIB-VER", "DB", "CAPA", "IP"];
@@ -38,7 +38,7 @@ internal sealed class ClientFilter
 
     /// <summary>Reads the filters of the running command; null after an error reply.</summary>
     /// <param name="context">The command.</param>
-    /// <param name="skipsOwn">What holds without SKIPME.</param>
+    /// <param name="skipsOwn">The default for SKIPME.</param>
     public static ClientFilter? Read(CommandContext context, bool skipsOwn)
     {
         var filter = new ClientFilter(context, skipsOwn);
@@ -107,7 +107,7 @@ internal sealed class ClientFilter
         };
     }
 
-    /// <summary>Returns null, which stands for no error.</summary>
+    /// <summary>Adds a filter. Always returns null, meaning no error.</summary>
     private string? Add(string name, Func<ClientSession, bool> test)
     {
         _tests[name] = name.StartsWith(Negation, StringComparison.Ordinal) ? session => !test(session) : test;
@@ -154,7 +154,7 @@ internal sealed class ClientFilter
 
     private string? ReadSeconds(string name, ReadOnlySpan<byte> value, Func<ClientSession, long> sinceMs)
     {
-        // At 7.0 MAXAGE has one error for both mistakes.
+        // In Redis 7.0 mode, MAXAGE gives the same error for a non-integer and for a value below 1.
         if (!DecimalNumber.TryParse(value, out long seconds) || (seconds < 1 && name == "MAXAGE" && !_context.Settings.RepliesAsRedis8))
         {
             return $"ERR {name.ToLowerInvariant()} is not an integer or out of range";

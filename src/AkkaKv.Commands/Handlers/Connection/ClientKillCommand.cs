@@ -32,7 +32,7 @@ internal static class ClientKillCommand
 
         ClientSession own = context.Session;
 
-        // A sentinel that gives the server another role wants to have the clients look for the master. Those that do so anyway, or have found it, would lose what is under way.
+        // After a role change, a sentinel kills clients so that they look up the master again. Clients that do so themselves, or already know the role, are spared: they would lose their requests in flight.
         context.Reply.Integer(Close(
             context,
             filter.WantsBlocked,
@@ -44,7 +44,7 @@ internal static class ClientKillCommand
         int closed = 0;
         foreach (ClientSession session in context.Engine.Sessions.All)
         {
-            // A router's client counts at its home shard, which does not know that it waits at this one.
+            // A router's client is normally matched at its home shard, but that shard does not know that the client is blocked here.
             bool counts = RouterSessions.IsClientTo(context.Session, session) || (wantsBlocked && session.Router is { Role: RouterLinkRole.Extra });
             if (session.IsClosing || !counts || !chosen(session))
             {
@@ -54,7 +54,7 @@ internal static class ClientKillCommand
             closed++;
             if (session == context.Session)
             {
-                // It still gets the reply.
+                // A client that kills itself still gets the reply.
                 context.Engine.Routers.Dismiss(session);
                 session.IsClosing = true;
             }

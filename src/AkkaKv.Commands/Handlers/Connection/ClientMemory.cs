@@ -3,10 +3,10 @@ using AkkaKv.Commands.Sessions;
 
 namespace AkkaKv.Commands.Handlers.Connection;
 
-/// <summary>What a connection takes of the process's memory.</summary>
+/// <summary>The memory usage of a connection.</summary>
 internal static class ClientMemory
 {
-    /// <summary>Bytes of the session, its buffers and everything that it has asked the server to remember.</summary>
+    /// <summary>Bytes used by the session, its buffers and the state that the server keeps for it.</summary>
     public static long Of(ClientSession session)
     {
         ConnectionBuffers buffers = session.Host.Buffers;

@@ -26,7 +26,7 @@ internal static class ConnectionCommands
             return;
         }
 
-        // A RESP2 client that listens to channels can only tell a reply from a message if it looks like one.
+        // A subscribed RESP2 client expects every reply in the format of a pub/sub message.
         if (context.Session.IsSubscribed && context.Reply.RespVersion == 2)
         {
             context.Reply.Array(2);

@@ -2,10 +2,7 @@ using AkkaKv.Commands.Execution;
 
 namespace AkkaKv.Commands.Handlers.Connection;
 
-/// <summary>
-/// CLIENT MAINT_NOTIFICATIONS ON|OFF [MOVING-ENDPOINT-TYPE type], a command of Redis's commercial servers that many libraries send when they connect. By what kind of address a client wants to be sent
-/// elsewhere is of no consequence: it is told the addresses that the nodes announce.
-/// </summary>
+/// <summary>CLIENT MAINT_NOTIFICATIONS ON|OFF [MOVING-ENDPOINT-TYPE type], a command of Redis's commercial servers that many libraries send when they connect. The endpoint type is ignored: clients get the addresses that the nodes announce.</summary>
 internal static class MaintNotificationsCommand
 {
     private static readonly byte[][] EndpointTypes = ["internal-ip"u8.ToArray(), "external-ip"u8.ToArray(), "internal-fqdn"u8.ToArray(), "external-fqdn"u8.ToArray(), "none"u8.ToArray()];
@@ -28,7 +25,7 @@ internal static class MaintNotificationsCommand
         }
         else
         {
-            // The client of a router knows of no slots; what concerns it the router tells it.
+            // A router's client does not see slots, and gets its notifications from the router.
             context.Engine.Slots.Notices.Set(context.Session, wants && !context.Session.IsRouted);
             context.Reply.Ok();
         }

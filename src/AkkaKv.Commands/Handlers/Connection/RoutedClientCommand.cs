@@ -31,9 +31,7 @@ internal static class RoutedClientCommand
         }
     }
 
-    /// <summary>
-    /// CLIENT ROUTED id. The client keeps its number at every master, and wants the master only: a replica executes nothing for it and says so, and the router asks the next master.
-    /// </summary>
+    /// <summary>CLIENT ROUTED id. The client keeps the same id at every master, and is served only by a master: a replica refuses its requests, and the router retries them at the next master.</summary>
     private static void Introduce(CommandContext context)
     {
         if (context.Args.Count != 3)
@@ -48,7 +46,7 @@ internal static class RoutedClientCommand
             return;
         }
 
-        // The client's broken connection may still hold the number. The router then goes on without it, and relies on all the rest.
+        // Set before the rename, which fails if the client's broken connection still holds the id. The router then continues without the id, but relies on the other effects.
         context.Session.IsRouted = true;
 
         // The client's writes on other connections came before this request.

@@ -195,7 +195,7 @@ internal static class TrackingCommands
             return false;
         }
 
-        // A router may reach a new master for this client before it does so for the other.
+        // At a new master, a router may restore this client before the client that it redirects to.
         if (context.Engine.Sessions.Find(id) is null && context.Session.Router is not { IsReplaying: true })
         {
             context.Reply.Error("ERR The client ID you want redirect to does not exist"u8);

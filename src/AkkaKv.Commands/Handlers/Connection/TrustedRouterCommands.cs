@@ -18,7 +18,7 @@ internal static class TrustedRouterCommands
 {
     private const int FirstArgument = 3;
 
-    /// <summary>False if the request is none of them.</summary>
+    /// <summary>Runs the request. Returns false if it is not one of these forms.</summary>
     public static bool TryRun(CommandContext context, RouterLink link)
     {
         int count = context.Args.Count - FirstArgument;
@@ -63,7 +63,7 @@ internal static class TrustedRouterCommands
         return true;
     }
 
-    /// <summary>USER name age-ms PASSWORD|NOPASS: the client logged in that long ago. As in Redis, a later change of the password does not concern it.</summary>
+    /// <summary>USER name age-ms PASSWORD|NOPASS: restores a login made age-ms ago. As in Redis, a later password change does not affect it.</summary>
     private static void LogIn(CommandContext context)
     {
         string name = AclText.Of(context.Args[FirstArgument]);
@@ -72,7 +72,7 @@ internal static class TrustedRouterCommands
             return;
         }
 
-        // A shard that has lost its passwords in a restart lets anybody in, which must not open the others.
+        // A shard that lost its passwords in a restart accepts any login. That must not grant access to the other shards.
         RouterSessions routers = context.Engine.Routers;
         bool isUnproven = context.IsWord(FirstArgument + 2, "NOPASS"u8) && !routers.HaveUsersChangedWithin(ageMs);
         if (context.Engine.Access.Find(name) is not { } user || routers.WasRemovedWithin(name, ageMs) || (isUnproven && !user.NeedsNoPassword))
@@ -116,7 +116,7 @@ internal static class TrustedRouterCommands
         return waits;
     }
 
-    /// <summary>DO command: runs a command about the connection, at once also inside a transaction.</summary>
+    /// <summary>DO command: runs a command that changes the connection's state. It runs at once, even inside a transaction.</summary>
     private static void Replay(CommandContext context, RouterLink link)
     {
         Arguments whole = context.Args;
@@ -160,7 +160,7 @@ internal static class TrustedRouterCommands
         }
     }
 
-    /// <summary>SCRIPT text: caches a script that a client has brought to another shard. Replicas get it when it is called.</summary>
+    /// <summary>SCRIPT text: caches a script that a client has loaded on another shard. Replicas get it when it is called.</summary>
     private static void LoadScript(CommandContext context)
     {
         if (context.IsInScript)

@@ -38,7 +38,7 @@ internal static class CountMinCommands
         long depth = (long)MathF.Ceiling(MathF.Log10((float)probability) / MathF.Log10(0.5f));
         if (TryCreate(context, width, depth))
         {
-            // Another system's logarithm may round the other way.
+            // Propagate the computed dimensions, because another system's logarithm may round differently.
             context.PropagateInstead(4);
             context.PropagateArgument("CMS.INITBYDIM"u8);
             context.PropagateArgument(context.Args[1]);
@@ -72,7 +72,7 @@ internal static class CountMinCommands
             _ = DecimalNumber.TryParse(args[index + 1], out long increment);
             uint estimate = sketch.Add(args[index], increment);
 
-            // The item was counted all the same, and a replica would take an error for a sign that it has diverged.
+            // The item was still counted, and a replica would treat an error as divergence.
             if (context.Require(estimate != uint.MaxValue || context.IsReplicated, "CMS: INCRBY overflow"u8))
             {
                 context.Reply.Integer(estimate);

@@ -175,7 +175,7 @@ internal static class CuckooChangeCommands
         return true;
     }
 
-    /// <summary>Adds an item, with a new layer if it needs one and may have it.</summary>
+    /// <summary>Adds an item. Adds a layer if one is needed and allowed.</summary>
     private static Insertion AddItem(CommandContext context, CuckooEditor filter, ReadOnlySpan<byte> item, bool onlyIfAbsent)
     {
         Insertion outcome = filter.Add(item, onlyIfAbsent);

@@ -77,7 +77,7 @@ internal static class CuckooCreation
         return true;
     }
 
-    /// <summary>An option has the range of the setting that is its default.</summary>
+    /// <summary>An option has the same valid range as the setting that provides its default.</summary>
     private static bool TryReadOption(CommandContext context, ReadOnlySpan<byte> name, Setting<int> setting, out int value)
     {
         value = context.Settings.Get(setting);

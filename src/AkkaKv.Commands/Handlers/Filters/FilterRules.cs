@@ -3,7 +3,7 @@ using AkkaKv.Keyspace.Values.Filters;
 
 namespace AkkaKv.Commands.Handlers.Filters;
 
-/// <summary>What the commands on Bloom and cuckoo filters have in common. Several of RedisBloom's errors lack the code ERR, and so do ours.</summary>
+/// <summary>Helpers shared by the Bloom and cuckoo filter commands. As in RedisBloom, several errors lack the ERR prefix.</summary>
 internal static class FilterRules
 {
     public static ReadOnlySpan<byte> NotFound => "ERR not found"u8;
@@ -27,7 +27,7 @@ internal static class FilterRules
         return false;
     }
 
-    /// <summary>Signals a new filter, and propagates it as its header: the command's own arguments leave some parameters to settings, which replicas may have otherwise.</summary>
+    /// <summary>Signals a new filter and propagates its header. The original command takes some parameters from settings, which may differ on replicas.</summary>
     public static void Created(CommandContext context, ReadOnlySpan<byte> loadCommand, ReadOnlySpan<byte> header)
     {
         context.SignalModified(context.Args[1]);
@@ -52,7 +52,7 @@ internal static class FilterRules
         }
     }
 
-    /// <summary>Answers SCANDUMP with the start of <paramref name="rest"/>. Positions count bytes from 1, and a chunk goes with the position behind it.</summary>
+    /// <summary>Replies to SCANDUMP with the first chunk of <paramref name="rest"/>. Positions count bytes from 1, and each chunk is sent with the position after it.</summary>
     public static void ReplyChunk(CommandContext context, long position, ReadOnlySpan<byte> rest)
     {
         ReadOnlySpan<byte> chunk = rest[..Math.Min(rest.Length, FilterLimits.ChunkBytesMax)];

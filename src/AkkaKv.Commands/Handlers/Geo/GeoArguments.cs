@@ -27,7 +27,7 @@ internal static class GeoArguments
         return false;
     }
 
-    /// <summary>A unit: how many metres it is.</summary>
+    /// <summary>Parses a unit and returns its length in metres.</summary>
     public static bool TryReadUnit(this CommandContext context, int index, out double metres)
     {
         metres = context.IsWord(index, "M"u8) ? 1

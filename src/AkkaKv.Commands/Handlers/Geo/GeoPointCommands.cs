@@ -13,7 +13,7 @@ internal static class GeoPointCommands
 
     private static ReadOnlySpan<byte> HashAlphabet => "0123456789bcdefghjkmnpqrstuvwxyz"u8;
 
-    /// <summary>GEOADD key [NX|XX] [CH] longitude latitude member [...]. It is a ZADD, also for replicas and listeners.</summary>
+    /// <summary>GEOADD key [NX|XX] [CH] longitude latitude member [...]. Replicas and subscribers see it as ZADD.</summary>
     public static void Add(CommandContext context)
     {
         AddFlags flags = AddFlags.None;
@@ -83,7 +83,7 @@ internal static class GeoPointCommands
         }
     }
 
-    /// <summary>GEOHASH key [member ...]: the standard's text form, which halves latitudes between -90 and 90.</summary>
+    /// <summary>GEOHASH key [member ...]: the standard geohash string, which uses latitudes from -90 to 90.</summary>
     public static void Hash(CommandContext context)
     {
         if (!context.TryRead(context.Args[1], DataType.ZSet, out Entry entry))
@@ -104,7 +104,7 @@ internal static class GeoPointCommands
             ulong bits = GeoCell.Of(point, GeoCell.MaxStep, latitudeMax: 90).Bits;
             for (int character = 0; character < HashLength; character++)
             {
-                // 52 bits are ten characters and a little: the eleventh is 0.
+                // 52 bits fill only ten characters completely, so the eleventh is 0.
                 int shift = 52 - ((character + 1) * 5);
                 text[character] = HashAlphabet[shift < 0 ? 0 : (int)(bits >> shift) & 31];
             }

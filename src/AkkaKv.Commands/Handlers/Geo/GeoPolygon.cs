@@ -51,7 +51,7 @@ internal sealed class GeoPolygon
         return point.Longitude < from.Longitude + eastwards;
     }
 
-    /// <summary>Where the sum of the vertices' unit vectors points.</summary>
+    /// <summary>The direction of the sum of the vertices' unit vectors.</summary>
     private static GeoPoint MeanDirection(GeoPoint[] vertices)
     {
         double x = 0, y = 0, z = 0;

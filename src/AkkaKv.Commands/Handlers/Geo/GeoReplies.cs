@@ -14,10 +14,7 @@ internal static class GeoReplies
     private const int DistanceScale = 10_000;
     private const byte DistanceDecimals = 4;
 
-    /// <summary>
-    /// A distance with four decimals, a bulk string in RESP3 as well. As in Redis ten thousand times the distance is rounded to a whole number, halves to the even one; what is none
-    /// (the distance of some points that lie opposite each other) becomes the lowest.
-    /// </summary>
+    /// <summary>Writes a distance with four decimals, as a bulk string even in RESP3. As in Redis, the distance times 10,000 is rounded half to even, and NaN (for some antipodal points) becomes the lowest integer.</summary>
     public static void Distance(this ReplyWriter reply, double distance)
     {
         double scaled = Math.Round(distance * DistanceScale, MidpointRounding.ToEven);

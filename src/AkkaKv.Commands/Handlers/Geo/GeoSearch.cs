@@ -4,13 +4,13 @@ using AkkaKv.Keyspace.Values.SortedSets;
 
 namespace AkkaKv.Commands.Handlers.Geo;
 
-/// <summary>A member that was found: its rank, score and position, and how many metres it is from the middle.</summary>
+/// <summary>A matching member: its rank, score, position and distance from the center in metres.</summary>
 internal readonly record struct GeoMatch(long Rank, double Score, GeoPoint Point, double Distance);
 
-/// <summary>Finds the members of a sorted set that lie in a shape: by the ranges of scores of nine cells.</summary>
+/// <summary>Finds the members of a sorted set that lie in a shape, by scanning the score ranges of nine geohash cells.</summary>
 internal static class GeoSearch
 {
-    /// <summary>The matches in the order in which Redis gives them when nothing is said, at most so many; 0: all.</summary>
+    /// <summary>Returns up to <paramref name="limit"/> matches (0: all) in Redis's default order.</summary>
     public static List<GeoMatch> Find(SortedSetView view, in GeoShape shape, long limit)
     {
         List<GeoMatch> matches = [];
@@ -18,7 +18,7 @@ internal static class GeoSearch
         int last = 0;
         for (int i = 0; i < cells.Length && !(limit > 0 && matches.Count >= limit); i++)
         {
-            // Where cells are large neighbours are the same ones. As in Redis only two of a row are compared, and not with the middle.
+            // Large neighbouring cells can be identical. As in Redis, only consecutive cells are compared, and never with the center cell.
             if (cells[i].IsNone || (last > 0 && cells[i] == cells[last]))
             {
                 continue;
@@ -44,9 +44,7 @@ internal static class GeoSearch
         return matches;
     }
 
-    /// <summary>
-    /// The first matches in the order that is asked for. Those of equal distance stay in theirs if all are wanted, otherwise as <see cref="PartialSort"/> leaves them.
-    /// </summary>
+    /// <summary>Returns the first matches in the requested order. Ties keep their order if all matches are wanted; otherwise <see cref="PartialSort"/> decides it.</summary>
     public static IEnumerable<GeoMatch> Sort(List<GeoMatch> matches, GeoOrder order, int wanted)
     {
         if (order == GeoOrder.None || wanted == 0)

@@ -8,19 +8,19 @@ namespace AkkaKv.Commands.Handlers.Geo;
 internal static class GeoSearchCommands
 {
     /// <summary>GEOSEARCH key FROMMEMBER member | FROMLONLAT lon lat BYRADIUS radius unit | BYBOX width height unit [ASC|DESC] [COUNT n [ANY]] [WITHCOORD] [WITHDIST] [WITHHASH].</summary>
-    /// <remarks>BYPOLYGON count lon lat [lon lat ...] takes the place of both FROM and BY.</remarks>
+    /// <remarks>BYPOLYGON count lon lat [lon lat ...] replaces both FROM and BY.</remarks>
     public static void Search(CommandContext context) => Execute(context, GeoSearchForm.Search, mayStore: false);
 
     /// <summary>GEOSEARCHSTORE destination, then as GEOSEARCH, [STOREDIST].</summary>
     public static void SearchStore(CommandContext context) => Execute(context, GeoSearchForm.SearchStore, mayStore: true);
 
-    /// <summary>GEORADIUS key lon lat radius unit [words] [STORE key | STOREDIST key].</summary>
+    /// <summary>GEORADIUS key lon lat radius unit [options] [STORE key | STOREDIST key].</summary>
     public static void Radius(CommandContext context) => Execute(context, GeoSearchForm.Radius, mayStore: true);
 
     /// <summary>GEORADIUS_RO.</summary>
     public static void RadiusReadOnly(CommandContext context) => Execute(context, GeoSearchForm.Radius, mayStore: false);
 
-    /// <summary>GEORADIUSBYMEMBER key member radius unit [words] [STORE key | STOREDIST key].</summary>
+    /// <summary>GEORADIUSBYMEMBER key member radius unit [options] [STORE key | STOREDIST key].</summary>
     public static void RadiusByMember(CommandContext context) => Execute(context, GeoSearchForm.RadiusByMember, mayStore: true);
 
     /// <summary>GEORADIUSBYMEMBER_RO.</summary>

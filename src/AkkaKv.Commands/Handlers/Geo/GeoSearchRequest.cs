@@ -4,16 +4,16 @@ using AkkaKv.Keyspace.Geo;
 
 namespace AkkaKv.Commands.Handlers.Geo;
 
-/// <summary>Which of the family a request is.</summary>
+/// <summary>The syntax of a geo search command.</summary>
 internal enum GeoSearchForm
 {
-    /// <summary>GEORADIUS: coordinates and radius at fixed places.</summary>
+    /// <summary>GEORADIUS: coordinates and radius at fixed argument positions.</summary>
     Radius,
 
-    /// <summary>GEORADIUSBYMEMBER: member and radius at fixed places.</summary>
+    /// <summary>GEORADIUSBYMEMBER: member and radius at fixed argument positions.</summary>
     RadiusByMember,
 
-    /// <summary>GEOSEARCH: everything by words.</summary>
+    /// <summary>GEOSEARCH: all parameters are given by keywords.</summary>
     Search,
 
     /// <summary>GEOSEARCHSTORE: the destination first.</summary>
@@ -50,10 +50,10 @@ internal sealed class GeoSearchRequest
     /// <summary>The key that is searched; it may be missing.</summary>
     public Entry Entry { get; }
 
-    /// <summary>What is searched.</summary>
+    /// <summary>The area to search.</summary>
     public GeoShape Shape => _shape;
 
-    /// <summary>The argument that is the key to store to; 0: none.</summary>
+    /// <summary>The argument index of the destination key; 0 if there is none.</summary>
     public int StoreIndex { get; private set; }
 
     /// <summary>Whether distances are stored as scores.</summary>
@@ -68,7 +68,7 @@ internal sealed class GeoSearchRequest
     /// <summary>WITHCOORD.</summary>
     public bool WithPoint { get; private set; }
 
-    /// <summary>ANY: as soon as there are enough results the search ends.</summary>
+    /// <summary>ANY: the search ends as soon as it has enough results.</summary>
     public bool IsAny { get; private set; }
 
     /// <summary>COUNT; 0: all.</summary>
@@ -79,7 +79,7 @@ internal sealed class GeoSearchRequest
 
     private bool IsSearch => _form is GeoSearchForm.Search or GeoSearchForm.SearchStore;
 
-    /// <summary>Reads everything in Redis's order; null when it was refused, and the error is written.</summary>
+    /// <summary>Parses the request in Redis's order. On failure, writes the error and returns null.</summary>
     public static GeoSearchRequest? TryRead(CommandContext context, GeoSearchForm form, bool mayStore)
     {
         int source = form == GeoSearchForm.SearchStore ? 2 : 1;
@@ -109,7 +109,7 @@ internal sealed class GeoSearchRequest
             case GeoSearchForm.RadiusByMember:
                 next = 5;
 
-                // A missing key has no members; what the answer is depends on the words.
+                // A missing key has no member to look up. The reply then depends on the options.
                 return !Entry.Exists || (TryReadMember(2) && _context.TryReadCircle(3, ref _shape));
             case GeoSearchForm.SearchStore:
                 StoreIndex = 1;
@@ -180,7 +180,7 @@ internal sealed class GeoSearchRequest
             || _context.IsWord(index, "WITHCOORD"u8) || _context.IsWord(index, "ANY"u8);
     }
 
-    /// <summary>STORE and STOREDIST; how many arguments that were.</summary>
+    /// <summary>Parses STORE or STOREDIST. Returns the number of arguments consumed.</summary>
     private int ReadStore(int index, int rest)
     {
         bool distances = _context.IsWord(index, "STOREDIST"u8);
@@ -217,7 +217,7 @@ internal sealed class GeoSearchRequest
         return false;
     }
 
-    /// <summary>The words of GEOSEARCH that say where and how large; how many arguments that were, -1: refused with another error.</summary>
+    /// <summary>Parses GEOSEARCH's FROM and BY options. Returns the number of arguments consumed, or -1 after writing an error.</summary>
     private int ReadShape(int index, int rest)
     {
         // A polygon brings its own center, so only another polygon may come before or after it.
@@ -284,7 +284,7 @@ internal sealed class GeoSearchRequest
 
         if (Count > 0 && Order == GeoOrder.None && !IsAny)
         {
-            // Some of many only make sense as the nearest ones.
+            // COUNT without an order returns the nearest matches.
             Order = GeoOrder.NearestFirst;
         }
 

@@ -2,12 +2,12 @@ using AkkaKv.Keyspace.Geo;
 
 namespace AkkaKv.Commands.Handlers.Geo;
 
-/// <summary>What is searched: a circle, a box whose sides go along meridians and parallels, or a polygon.</summary>
-/// <param name="Center">The middle.</param>
+/// <summary>The search area: a circle, a box aligned with meridians and parallels, or a polygon.</summary>
+/// <param name="Center">The center of the area.</param>
 /// <param name="Width">The radius of a circle, the width of a box; in units.</param>
-/// <param name="Height">The height of a box; of a circle anything.</param>
+/// <param name="Height">The height of a box; unused for a circle.</param>
 /// <param name="IsBox">Whether it is a box.</param>
-/// <param name="Unit">Metres of a unit.</param>
+/// <param name="Unit">Metres per unit.</param>
 internal readonly record struct GeoShape(GeoPoint Center, double Width, double Height, bool IsBox, double Unit)
 {
     private const double MercatorMax = 20037726.37;
@@ -15,10 +15,10 @@ internal readonly record struct GeoShape(GeoPoint Center, double Width, double H
     /// <summary>The polygon, if the shape is one. It has no width and height then.</summary>
     public GeoPolygon? Polygon { get; init; }
 
-    /// <summary>Metres from the middle to the farthest point.</summary>
+    /// <summary>Metres from the center to the farthest point.</summary>
     private double Reach => Polygon?.Reach ?? Unit * (IsBox ? Math.Sqrt((Width / 2 * (Width / 2)) + (Height / 2 * (Height / 2))) : Width);
 
-    /// <summary>Whether a point lies in the shape; then with its distance from the middle in metres.</summary>
+    /// <summary>Whether a point lies in the shape. If so, also returns its distance from the center in metres.</summary>
     public bool Contains(GeoPoint point, out double distance)
     {
         distance = 0;
@@ -45,10 +45,7 @@ internal readonly record struct GeoShape(GeoPoint Center, double Width, double H
         return true;
     }
 
-    /// <summary>
-    /// Nine cells, the one of the middle first, that cover the shape together; those that are not needed are none. Their order is Redis's, because results that are not
-    /// sorted come in it.
-    /// </summary>
+    /// <summary>Nine cells that cover the shape, the center cell first; unneeded cells are empty. The order is Redis's, because it determines the order of unsorted results.</summary>
     public GeoCell[] Cover()
     {
         GeoBounds bounds = Polygon?.Bounds ?? Bounds();
@@ -88,7 +85,7 @@ internal readonly record struct GeoShape(GeoPoint Center, double Width, double H
         }
     }
 
-    /// <summary>The cell of the middle, then north, south, east, west, north-east, north-west, south-east, south-west of it.</summary>
+    /// <summary>The center cell, then its neighbours: north, south, east, west, north-east, north-west, south-east, south-west.</summary>
     private GeoCell[] CellsAround(int step)
     {
         // The center of a polygon around a pole may lie beyond the latitudes that have cells.
@@ -113,7 +110,7 @@ internal readonly record struct GeoShape(GeoPoint Center, double Width, double H
             Center.Longitude - longitudeDelta, Center.Latitude - latitudeDelta, Center.Longitude + longitudeDelta, Center.Latitude + latitudeDelta);
     }
 
-    /// <summary>The smallest cells of which nine probably cover the shape.</summary>
+    /// <summary>Estimates the smallest cell size at which nine cells cover the shape.</summary>
     private int EstimateStep()
     {
         double reach = Reach;

@@ -1,15 +1,12 @@
 namespace AkkaKv.Commands.Handlers.Geo;
 
-/// <summary>
-/// Puts the first elements of an array into order and leaves the rest as it comes: quicksort that does not go into parts which nobody wants (Bentley and McIlroy,
-/// Engineering a Sort Function, 1993). It is not stable, and Redis sorts by it, so the choice of pivots decides which of equally distant members are among the nearest.
-/// </summary>
+/// <summary>Sorts only the first elements of an array: a quicksort that skips partitions outside the wanted range (Bentley and McIlroy, Engineering a Sort Function, 1993). Redis uses the same unstable sort, so the choice of pivots decides which equally distant members are returned.</summary>
 internal static class PartialSort
 {
     private const int InsertionBelow = 7;
     private const int NineSamplesAbove = 40;
 
-    /// <summary>Sorts until the first <paramref name="wanted"/> elements, at least one, are in their places.</summary>
+    /// <summary>Sorts until the first <paramref name="wanted"/> elements, at least one, are in their final order.</summary>
     public static void Sort<T>(Span<T> items, int wanted, Comparison<T> compare)
     {
         int start = 0;
@@ -28,7 +25,7 @@ internal static class PartialSort
                 Sort(part[..less], wanted - start, compare);
             }
 
-            // The rest only if something of it is wanted.
+            // Sort the upper partition only if it contains wanted elements.
             if (greater <= 1 || items.Length - greater >= wanted)
             {
                 return;
@@ -54,7 +51,7 @@ internal static class PartialSort
     {
         Swap(items, 0, Pivot(items, compare));
 
-        // What equals the pivot gathers at both ends first.
+        // Elements equal to the pivot are first collected at both ends.
         int equalEnd = 1, low = 1, high = items.Length - 1, equalStart = items.Length - 1;
         while (true)
         {

@@ -7,7 +7,7 @@ namespace AkkaKv.Commands.Handlers.Hashes;
 /// </summary>
 internal sealed class ChangedFields(CommandContext context)
 {
-    /// <summary>The room for more positions than this is not kept for the next command.</summary>
+    /// <summary>A buffer for more positions than this is not kept for the next command.</summary>
     private const int KeptMax = 4096;
 
     /// <summary>A time in the year 3084, which every server accepts for a field.</summary>
@@ -50,7 +50,7 @@ internal sealed class ChangedFields(CommandContext context)
         }
     }
 
-    /// <summary>Ends a command that has removed the fields: signals and events, and the key goes with its last field.</summary>
+    /// <summary>Signals the removal of the fields and publishes its events, including the key's deletion if the hash is now empty.</summary>
     public void EndRemoval(bool isEmptied)
     {
         End("hdel"u8);

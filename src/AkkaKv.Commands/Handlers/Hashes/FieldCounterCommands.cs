@@ -47,7 +47,7 @@ internal static class FieldCounterCommands
         }
     }
 
-    /// <summary>HINCRBYFLOAT key field increment. Replicas receive the result, so that no other arithmetic than the master's counts.</summary>
+    /// <summary>HINCRBYFLOAT key field increment. Replicas receive the result, because their floating-point arithmetic might differ.</summary>
     public static void IncrementByFloat(CommandContext context)
     {
         ReadOnlySpan<byte> key = context.Args[1];

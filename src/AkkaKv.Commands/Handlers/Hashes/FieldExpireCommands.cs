@@ -25,7 +25,7 @@ internal static class FieldExpireCommands
     /// <summary>HPEXPIREAT key unix-milliseconds [NX | XX | GT | LT] FIELDS n field….</summary>
     public static void AtMilliseconds(CommandContext context) => Expire(context, inSeconds: false, absolute: true);
 
-    /// <summary>HPERSIST key FIELDS n field…: takes expiries away.</summary>
+    /// <summary>HPERSIST key FIELDS n field…: removes the fields' expiry times.</summary>
     public static void Persist(CommandContext context)
     {
         ReadOnlySpan<byte> key = context.Args[1];
@@ -106,7 +106,7 @@ internal static class FieldExpireCommands
             return;
         }
 
-        // Redis 7.4 reads one condition, before FIELDS. Others can be left out: only the fields that met them are named.
+        // Redis 7.4 accepts only one condition, before FIELDS. Further conditions can be omitted, because only the fields that met them are propagated.
         changed.End("hexpire"u8);
         changed.PropagateExpiry(expireAtMs, condition: context.IsWord(3, "FIELDS"u8) ? default : context.Args[3]);
     }

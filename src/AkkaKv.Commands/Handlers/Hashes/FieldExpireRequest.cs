@@ -4,9 +4,9 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Hashes;
 
-/// <summary>What follows the time of HEXPIRE and its relatives: conditions and FIELDS n field…, in any order.</summary>
-/// <param name="Conditions">When a field takes the expiry.</param>
-/// <param name="First">The argument of the first field.</param>
+/// <summary>The arguments after the time in the HEXPIRE family: conditions and FIELDS n field…, in any order.</summary>
+/// <param name="Conditions">The conditions under which a field gets the expiry.</param>
+/// <param name="First">The argument index of the first field.</param>
 /// <param name="Count">The number of fields.</param>
 internal readonly record struct FieldExpireRequest(ExpiryConditions Conditions, int First, int Count)
 {
@@ -21,7 +21,7 @@ internal readonly record struct FieldExpireRequest(ExpiryConditions Conditions, 
             return true;
         }
 
-        // Redis 7.4 has one order only, and its errors say where a request leaves that order.
+        // Redis 7.4 requires a fixed argument order, and its errors name the first deviation from it.
         int fieldsAt = ConditionAt(context, FirstOption) == ExpiryConditions.None ? FirstOption : FirstOption + 1;
         if (context.Settings.RepliesAsRedis8 || FieldList.TryRead(context, fieldsAt, NoCount, out _))
         {

@@ -5,7 +5,7 @@ using AkkaKv.Keyspace.Values.Hashes;
 
 namespace AkkaKv.Commands.Handlers.Hashes;
 
-/// <summary>HGETDEL and HGETEX: reads that end in a change of the fields. They answer a value or null for each field.</summary>
+/// <summary>HGETDEL and HGETEX, which read fields and then change them. They reply with a value or null for each field.</summary>
 internal static class FieldGetAndChangeCommands
 {
     /// <summary>HGETDEL key FIELDS n field….</summary>
@@ -91,7 +91,7 @@ internal static class FieldGetAndChangeCommands
         return changed.Count;
     }
 
-    /// <summary>Answers the value of the field that an argument names; false if it is missing, which is answered too.</summary>
+    /// <summary>Replies with the value of the field that an argument names. If the field is missing, replies with null and returns false.</summary>
     private static bool TryReply(CommandContext context, Entry entry, int argument, out long expireAtMs)
     {
         expireAtMs = Database.NoExpiry;

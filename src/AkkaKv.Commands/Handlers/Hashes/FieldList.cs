@@ -2,17 +2,17 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Hashes;
 
-/// <summary>FIELDS n field…, at a fixed place at the end of a command.</summary>
+/// <summary>Parses FIELDS n field… at a fixed argument position at the end of a command.</summary>
 internal static class FieldList
 {
-    /// <summary>The error for a number that is none or below 1, except in the HEXPIRE family.</summary>
+    /// <summary>The error for a count that is not an integer or is below 1, except in the HEXPIRE family.</summary>
     public const string NoCount = "ERR Number of fields must be a positive integer";
 
-    /// <summary>Reads the words before the fields; <paramref name="first"/> is the first field's argument. On failure the error is written and false returned.</summary>
+    /// <summary>Parses FIELDS and the count. On failure, writes the error and returns false.</summary>
     /// <param name="context">The command.</param>
-    /// <param name="at">Where FIELDS must stand.</param>
-    /// <param name="noCount">The error for a number that is none or below 1.</param>
-    /// <param name="first">Where the fields begin.</param>
+    /// <param name="at">The argument index of FIELDS.</param>
+    /// <param name="noCount">The error for a count that is not an integer or is below 1.</param>
+    /// <param name="first">The argument index of the first field.</param>
     public static bool TryRead(CommandContext context, int at, string noCount, out int first)
     {
         first = at + 2;

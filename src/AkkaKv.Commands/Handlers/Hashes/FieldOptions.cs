@@ -4,10 +4,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Hashes;
 
-/// <summary>What must exist for HSETEX to write.</summary>
+/// <summary>HSETEX's condition on the existence of the key or the fields.</summary>
 internal enum Presence
 {
-    /// <summary>It does not matter.</summary>
+    /// <summary>No condition.</summary>
     Any,
 
     /// <summary>NX or FNX.</summary>
@@ -17,17 +17,17 @@ internal enum Presence
     Present,
 }
 
-/// <summary>The arguments of HSETEX and HGETEX behind the key: options and FIELDS n …, in any order.</summary>
+/// <summary>The arguments of HSETEX and HGETEX after the key: options and FIELDS n …, in any order.</summary>
 internal struct FieldOptions
 {
     public const string FieldsTwice = "ERR FIELDS keyword specified multiple times";
     public const string NoFields = "ERR missing FIELDS argument";
     public const string TooFewFields = "ERR wrong number of arguments";
 
-    /// <summary>The argument of the first field.</summary>
+    /// <summary>The argument index of the first field.</summary>
     public int First { get; private set; }
 
-    /// <summary>The argument behind the last field or value.</summary>
+    /// <summary>The argument index after the last field or value.</summary>
     public int End { get; private set; }
 
     /// <summary>Unix milliseconds, or <see cref="Database.NoExpiry"/> if no time was given.</summary>
@@ -45,7 +45,7 @@ internal struct FieldOptions
     /// <summary>FNX and FXX, which must hold for all fields.</summary>
     public Presence OfFields { get; private set; }
 
-    /// <summary>The error for a word that is no option. Redis quotes it up to its first zero byte.</summary>
+    /// <summary>The error for an unknown option. Redis quotes it up to its first zero byte.</summary>
     public static string Unknown(ReadOnlySpan<byte> word)
     {
         int end = word.IndexOf((byte)0);

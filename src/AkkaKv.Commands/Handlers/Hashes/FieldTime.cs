@@ -5,7 +5,7 @@ namespace AkkaKv.Commands.Handlers.Hashes;
 /// <summary>Reads the time at which fields expire.</summary>
 internal static class FieldTime
 {
-    // Redis keeps two bits for itself.
+    // The latest expiry time for a field. Redis reserves two of its 48 bits.
     private const long LatestMs = (1L << 46) - 1;
 
     /// <summary>Reads argument <paramref name="argument"/> as Unix milliseconds. On failure the error is written and false returned.</summary>
@@ -30,7 +30,7 @@ internal static class FieldTime
             return true;
         }
 
-        // Valkey allows times after the year 4199. Its write must not be lost for that.
+        // Valkey allows times after the year 4199. A write from a Valkey master must not be refused for that.
         if (context.IsReplicated)
         {
             expireAtMs = LatestMs;

@@ -5,16 +5,16 @@ namespace AkkaKv.Commands.Handlers.Hashes;
 /// <summary>HTTL, HPTTL, HEXPIRETIME and HPEXPIRETIME: a number for each field; -2 without field, -1 without expiry.</summary>
 internal static class FieldTimeToLiveCommands
 {
-    /// <summary>HTTL key FIELDS n field…: what is left in seconds, rounded up.</summary>
+    /// <summary>HTTL key FIELDS n field…: the remaining time in seconds, rounded up.</summary>
     public static void Seconds(CommandContext context) => Answer(context, inSeconds: true, absolute: false);
 
-    /// <summary>HPTTL key FIELDS n field…: what is left in milliseconds.</summary>
+    /// <summary>HPTTL key FIELDS n field…: the remaining time in milliseconds.</summary>
     public static void Milliseconds(CommandContext context) => Answer(context, inSeconds: false, absolute: false);
 
-    /// <summary>HEXPIRETIME key FIELDS n field…: when, in Unix seconds, rounded up.</summary>
+    /// <summary>HEXPIRETIME key FIELDS n field…: the expiry time in Unix seconds, rounded up.</summary>
     public static void UnixSeconds(CommandContext context) => Answer(context, inSeconds: true, absolute: true);
 
-    /// <summary>HPEXPIRETIME key FIELDS n field…: when, in Unix milliseconds.</summary>
+    /// <summary>HPEXPIRETIME key FIELDS n field…: the expiry time in Unix milliseconds.</summary>
     public static void UnixMilliseconds(CommandContext context) => Answer(context, inSeconds: false, absolute: true);
 
     private static void Answer(CommandContext context, bool inSeconds, bool absolute)

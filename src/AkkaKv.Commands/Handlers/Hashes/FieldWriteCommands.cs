@@ -44,7 +44,7 @@ internal static class FieldWriteCommands
         context.Reply.Integer(1);
     }
 
-    /// <summary>HDEL key field…: how many there were.</summary>
+    /// <summary>HDEL key field…: the number of fields removed.</summary>
     public static void Delete(CommandContext context)
     {
         ReadOnlySpan<byte> key = context.Args[1];

@@ -3,17 +3,14 @@ using AkkaKv.Keyspace.Values.Hashes;
 
 namespace AkkaKv.Commands.Handlers.Hashes;
 
-/// <summary>How commands come to the hash that they change.</summary>
+/// <summary>Looks up hashes for commands.</summary>
 internal static class HashLookup
 {
-    /// <summary>Reads the hash of an entry. Clients do not see fields that have expired; the master's word is that they are there until it removes them.</summary>
+    /// <summary>Reads an entry's hash. Expired fields are hidden from clients, but visible to the master's commands until the master removes them.</summary>
     public static HashView ReadHash(this CommandContext context, Entry entry) =>
         context.IgnoresExpiry ? context.Database.ReadHash(entry) : context.Database.ReadHash(entry, context.NowMs);
 
-    /// <summary>
-    /// The hash at a key for a command that changes fields, the first at argument 2 and <paramref name="step"/> apart; it is created if it is missing, and the caller then
-    /// puts a field into it. False: the key holds something else, and the error is written.
-    /// </summary>
+    /// <summary>Opens a hash for a command that changes the fields at argument 2 and every <paramref name="step"/> arguments after it. Creates a missing hash, to which the caller must add a field. If the key has another type, writes the error and returns false.</summary>
     public static bool TryOpenHash(this CommandContext context, ReadOnlySpan<byte> key, int step, out HashEditor hash)
     {
         hash = default;
@@ -26,10 +23,7 @@ internal static class HashLookup
         return true;
     }
 
-    /// <summary>
-    /// The lookup of a hash removes what has expired, up to a number. This sees to the fields that the command names, from argument <paramref name="first"/> on, <paramref name="step"/>
-    /// apart, so that replicas do not find values that the command has not found. Returns the entry as it is then, which may be missing.
-    /// </summary>
+    /// <summary>Removes the expired fields among those at argument <paramref name="first"/> and every <paramref name="step"/> arguments after it. A lookup removes only a limited number, and replicas must not find values that the command did not. Returns the updated entry, which may be missing.</summary>
     public static Entry DropExpiredFields(this CommandContext context, ReadOnlySpan<byte> key, Entry entry, int first, int step)
     {
         if (!entry.Exists || !entry.HasExpiringFields || context.IgnoresExpiry || !context.MayExpire(key)

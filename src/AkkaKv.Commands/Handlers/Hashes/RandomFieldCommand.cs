@@ -8,7 +8,7 @@ namespace AkkaKv.Commands.Handlers.Hashes;
 /// <summary>HRANDFIELD key [count [WITHVALUES]]: with a negative count the same field may come more than once.</summary>
 internal static class RandomFieldCommand
 {
-    // From this part of the hash on it is cheaper to walk it once than to draw until enough different fields have come.
+    // When at least 1/n of the hash is wanted, one pass over it is cheaper than drawing until enough distinct fields are found.
     private const int WalkFromPart = 3;
 
     public static void Execute(CommandContext context)
@@ -82,7 +82,7 @@ internal static class RandomFieldCommand
         }
     }
 
-    /// <summary>Each field is taken with the probability that as many of the rest are wanted (selection sampling).</summary>
+    /// <summary>Selection sampling: each field is taken with probability (still wanted) / (still remaining).</summary>
     private static void WriteByWalk(CommandContext context, HashView hash, long wanted, bool withValues)
     {
         long left = hash.Count;

@@ -79,7 +79,7 @@ internal static class SetWithExpiryCommand
 
     private static bool Holds(Presence wanted, bool exists) => wanted != (exists ? Presence.Absent : Presence.Present);
 
-    /// <summary>The time has passed: subscribers see the fields come and go, replicas only see them go.</summary>
+    /// <summary>The expiry time is in the past: subscribers see the fields set and removed, and replicas get only the removal.</summary>
     private static void Remove(CommandContext context, FieldOptions options, HashEditor hash, ChangedFields changed)
     {
         for (int i = options.First; i < options.End && hash.View.Count > 0; i += 2)
@@ -91,7 +91,7 @@ internal static class SetWithExpiryCommand
         changed.EndRemoval(isEmptied: hash.View.Count == 0);
     }
 
-    /// <summary>HSET takes expiries away, so those that the fields keep are set again.</summary>
+    /// <summary>HSET clears a field's expiry, so kept expiry times are propagated again after it.</summary>
     private static void PropagateValues(CommandContext context, FieldOptions options, HashEditor hash)
     {
         ReadOnlySpan<byte> key = context.Args[1];

@@ -1,6 +1,6 @@
 namespace AkkaKv.Commands.Handlers.HyperLogLogs;
 
-/// <summary>The dense form: six bits for every register, the lowest bits of a byte first. The functions work on the bytes behind the header.</summary>
+/// <summary>The dense encoding: six bits per register, starting at a byte's lowest bits. The methods work on the bytes after the header.</summary>
 internal static class DenseRegisters
 {
     /// <summary>Bytes of all registers.</summary>
@@ -32,7 +32,7 @@ internal static class DenseRegisters
         }
     }
 
-    /// <summary>Raises a register to at least <paramref name="value"/>; false if it was so already.</summary>
+    /// <summary>Raises a register to at least <paramref name="value"/>. Returns false if it was already that high.</summary>
     public static bool Raise(Span<byte> registers, int register, byte value)
     {
         if (Get(registers, register) >= value)
@@ -44,7 +44,7 @@ internal static class DenseRegisters
         return true;
     }
 
-    /// <summary>Raises each of <paramref name="maxima"/>, one byte for a register, to at least that register.</summary>
+    /// <summary>Merges the registers into <paramref name="maxima"/> (one byte per register), keeping the greater value of each.</summary>
     public static void MergeInto(ReadOnlySpan<byte> registers, Span<byte> maxima)
     {
         for (int i = 0; i < HyperLogLogFormat.RegisterCount; i++)

@@ -3,10 +3,7 @@ using AkkaKv.Keyspace.Values;
 
 namespace AkkaKv.Commands.Handlers.HyperLogLogs;
 
-/// <summary>
-/// Which register an element belongs to, and the value that it asks for: the place of the lowest set bit in the rest of its hash. The hash is MurmurHash64A
-/// with Redis's seed; values of two servers can be merged only if it is the same.
-/// </summary>
+/// <summary>Maps an element to a register and a value: the position of the lowest set bit in the rest of its hash. The hash is MurmurHash64A with Redis's seed, so that HyperLogLogs from both servers can be merged.</summary>
 internal static class ElementHash
 {
     private const ulong Seed = 0xadc83b19;

@@ -128,7 +128,7 @@ internal static class HyperLogLogCommands
         }
     }
 
-    /// <summary>The union of all keys; false when one is no HyperLogLog or damaged, which is answered.</summary>
+    /// <summary>Computes the union of all keys. If one is not a valid HyperLogLog, writes the error and returns false.</summary>
     private static bool TryMergeAll(CommandContext context, Span<byte> maxima, out bool anyDense)
     {
         anyDense = false;

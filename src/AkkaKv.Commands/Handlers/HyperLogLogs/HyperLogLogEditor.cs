@@ -3,10 +3,10 @@ using AkkaKv.Keyspace;
 
 namespace AkkaKv.Commands.Handlers.HyperLogLogs;
 
-/// <summary>Raises registers of a HyperLogLog in place. While it works the value may have room at its end, which <see cref="Complete"/> takes away.</summary>
+/// <summary>Raises registers of a HyperLogLog in place. The value may have spare bytes at its end until <see cref="Complete"/> trims them.</summary>
 internal ref struct HyperLogLogEditor
 {
-    // Made at once, so that a sparse value is not resized for each of many elements.
+    // Spare bytes added at a time, so that a sparse value is not resized for every element.
     private const int Room = 24;
 
     private readonly CommandContext _context;
@@ -100,10 +100,10 @@ internal ref struct HyperLogLogEditor
         return true;
     }
 
-    /// <summary>Says that the kept estimate no longer holds.</summary>
+    /// <summary>Invalidates the cached estimate.</summary>
     public readonly void MarkStale() => HyperLogLogFormat.MarkStale(_buffer);
 
-    /// <summary>Gives the value its length; to be called at the end whatever happened.</summary>
+    /// <summary>Trims the value to its final length. Must always be called, even after a failure.</summary>
     public void Complete()
     {
         if (_buffer.Length != _length)
@@ -113,15 +113,15 @@ internal ref struct HyperLogLogEditor
     }
 }
 
-/// <summary>What raising a register did.</summary>
+/// <summary>The result of raising a register.</summary>
 internal enum RaiseOutcome
 {
-    /// <summary>Nothing: it was high enough.</summary>
+    /// <summary>The register was already high enough.</summary>
     Unchanged,
 
     /// <summary>The register is higher now.</summary>
     Raised,
 
-    /// <summary>Nothing: the value is damaged.</summary>
+    /// <summary>The value is corrupt and was not changed.</summary>
     Damaged,
 }

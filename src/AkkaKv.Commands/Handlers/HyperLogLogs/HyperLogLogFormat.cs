@@ -2,10 +2,7 @@ using System.Buffers.Binary;
 
 namespace AkkaKv.Commands.Handlers.HyperLogLogs;
 
-/// <summary>
-/// The frame of a HyperLogLog in a string value, which is Redis's own, so that values may travel between both: the word HYLL, one byte for the form of the
-/// registers, three unused ones, eight for the last estimate (little-endian; its highest bit says that it no longer holds), then the registers.
-/// </summary>
+/// <summary>Redis's layout of a HyperLogLog in a string value, so that values can move between both servers: "HYLL", one byte for the encoding, three unused bytes, eight bytes for the cached estimate (little-endian; the highest bit marks it stale), then the registers.</summary>
 internal static class HyperLogLogFormat
 {
     /// <summary>Number of registers: a hash gives 14 bits to choose one.</summary>
@@ -14,7 +11,7 @@ internal static class HyperLogLogFormat
     /// <summary>Bits of a hash that choose the register.</summary>
     public const int IndexBits = 14;
 
-    /// <summary>Bits of a hash in which the first one is looked for; so a register's highest value is one more.</summary>
+    /// <summary>The hash bits that are searched for the first set bit. A register's highest value is one more than this.</summary>
     public const int PatternBits = 64 - IndexBits;
 
     /// <summary>Bytes before the registers.</summary>
@@ -31,7 +28,7 @@ internal static class HyperLogLogFormat
 
     private static ReadOnlySpan<byte> Magic => "HYLL"u8;
 
-    /// <summary>Whether a value has such a frame; the registers may be damaged nonetheless.</summary>
+    /// <summary>Whether a value has a valid header and length. Its registers may still be corrupt.</summary>
     public static bool IsValid(ReadOnlySpan<byte> value) =>
         value.Length >= HeaderSize && value.StartsWith(Magic) && value[FormPlace] <= Sparse && (value[FormPlace] != Dense || value.Length == DenseSize);
 
@@ -46,7 +43,7 @@ internal static class HyperLogLogFormat
         value[FormPlace] = Sparse;
     }
 
-    /// <summary>Says that the registers are now in the dense form.</summary>
+    /// <summary>Marks the registers as densely encoded.</summary>
     public static void MarkDense(Span<byte> value) => value[FormPlace] = Dense;
 
     /// <summary>The last estimate, if no register has changed since.</summary>
@@ -56,9 +53,9 @@ internal static class HyperLogLogFormat
         return (value[HeaderSize - 1] & StaleFlag) == 0;
     }
 
-    /// <summary>Keeps an estimate.</summary>
+    /// <summary>Caches an estimate in the header.</summary>
     public static void WriteEstimate(Span<byte> value, long estimate) => BinaryPrimitives.WriteInt64LittleEndian(value[EstimatePlace..], estimate);
 
-    /// <summary>The kept estimate no longer holds.</summary>
+    /// <summary>Invalidates the cached estimate.</summary>
     public static void MarkStale(Span<byte> value) => value[HeaderSize - 1] |= StaleFlag;
 }

@@ -9,7 +9,7 @@ internal static class HyperLogLogInspection
 {
     private const int SelfTestElements = 100_000;
 
-    // Six standard errors of 1.04 / sqrt(16384): what a correct implementation does not exceed.
+    // Six standard errors of 1.04 / sqrt(16384), which a correct implementation does not exceed.
     private const double SelfTestTolerance = 6 * 0.008125;
 
     /// <summary>PFDEBUG GETREG|DECODE|ENCODING|TODENSE key, and PFDEBUG SIMD ON|OFF.</summary>
@@ -73,9 +73,7 @@ internal static class HyperLogLogInspection
         }
     }
 
-    /// <summary>
-    /// PFSELFTEST: both forms of the registers are filled with the same elements and must agree all the way, and the estimate must be near the truth.
-    /// </summary>
+    /// <summary>PFSELFTEST: adds the same elements to both encodings, and checks that they always agree and that the estimate is close to the true count.</summary>
     public static void SelfTest(CommandContext context)
     {
         byte[] dense = new byte[DenseRegisters.Size];
@@ -153,7 +151,7 @@ internal static class HyperLogLogInspection
         return Math.Abs(estimate - added) > Math.Ceiling(added * SelfTestTolerance) ? $"Too big an error: estimate {estimate}" : null;
     }
 
-    /// <summary>Makes the value dense, which replicas must do too; answers the error itself when it returns false.</summary>
+    /// <summary>Converts the value to the dense encoding, on replicas too. On failure, writes the error and returns false.</summary>
     private static bool MakeDense(CommandContext context, ref HyperLogLogEditor editor, bool isDense)
     {
         if (!editor.TryMakeDense())
@@ -175,7 +173,7 @@ internal static class HyperLogLogInspection
         }
     }
 
-    /// <summary>The runs in words: z and Z for short and long runs of zeros with their length, v with value and length.</summary>
+    /// <summary>Formats the runs as text: z and Z with a length for short and long runs of zeros, v with a value and a length.</summary>
     private static string Describe(ReadOnlySpan<byte> runs)
     {
         StringBuilder text = new();

@@ -3,21 +3,21 @@ using AkkaKv.Keyspace;
 
 namespace AkkaKv.Commands.Handlers.HyperLogLogs;
 
-/// <summary>What every HyperLogLog command does before it starts, and reading all registers whatever their form.</summary>
+/// <summary>Looks up and validates HyperLogLog values, and reads their registers in either encoding.</summary>
 internal static class HyperLogLogValue
 {
-    /// <summary>The answer to registers that are damaged.</summary>
+    /// <summary>The error for corrupt registers.</summary>
     public static ReadOnlySpan<byte> Damaged => "INVALIDOBJ Corrupted HLL object detected"u8;
 
-    /// <summary>The key for reading; it may be missing. False: it holds no HyperLogLog, which is answered.</summary>
+    /// <summary>Looks up a key for reading; it may be missing. If it is not a HyperLogLog, writes the error and returns false.</summary>
     public static bool TryRead(CommandContext context, ReadOnlySpan<byte> key, out Entry entry) =>
         context.TryReadString(key, out entry) && IsValidOrMissing(context, entry);
 
-    /// <summary>The key for writing; it may be missing. False: it holds no HyperLogLog, which is answered.</summary>
+    /// <summary>Looks up a key for writing; it may be missing. If it is not a HyperLogLog, writes the error and returns false.</summary>
     public static bool TryWrite(CommandContext context, ReadOnlySpan<byte> key, out Entry entry) =>
         context.TryWriteString(key, out entry) && IsValidOrMissing(context, entry);
 
-    /// <summary>Raises each of <paramref name="maxima"/>, one byte for a register, to at least that register of the value; false when the value is damaged.</summary>
+    /// <summary>Merges the value's registers into <paramref name="maxima"/> (one byte per register), keeping the greater of each. Returns false if the value is corrupt.</summary>
     public static bool TryMergeInto(ReadOnlySpan<byte> value, Span<byte> maxima)
     {
         ReadOnlySpan<byte> registers = value[HyperLogLogFormat.HeaderSize..];

@@ -1,13 +1,13 @@
 namespace AkkaKv.Commands.Handlers.HyperLogLogs;
 
-/// <summary>Where the sparse form has a register. Places count from the beginning of the bytes behind the header.</summary>
-/// <param name="At">Where the run begins that holds the register.</param>
-/// <param name="Previous">Where the run before it begins; the same place for the first.</param>
+/// <summary>The location of a register in the sparse encoding. Offsets count from the end of the header.</summary>
+/// <param name="At">The offset of the run that holds the register.</param>
+/// <param name="Previous">The offset of the previous run; for the first run, its own offset.</param>
 /// <param name="FirstRegister">The first register of the run.</param>
 /// <param name="Run">The run.</param>
 internal readonly record struct SparsePlace(int At, int Previous, int FirstRegister, SparseRun Run)
 {
-    /// <summary>Finds a register; false when the runs end before it or in it, which means that the value is damaged.</summary>
+    /// <summary>Finds a register. Returns false if the runs are truncated, which means that the value is corrupt.</summary>
     public static bool TryFind(ReadOnlySpan<byte> runs, int register, out SparsePlace place)
     {
         int at = 0;

@@ -1,9 +1,6 @@
 namespace AkkaKv.Commands.Handlers.HyperLogLogs;
 
-/// <summary>
-/// The sparse form: the registers as runs (<see cref="SparseRun"/>), for the many values that have seen few elements. How runs are divided and joined is
-/// Redis's way step by step, so that the same elements give the same bytes. The functions work on the bytes behind the header.
-/// </summary>
+/// <summary>The sparse encoding, which stores the registers as runs (<see cref="SparseRun"/>) while a value has few elements. Runs are split and merged exactly as in Redis, so the same elements give the same bytes. The methods work on the bytes after the header.</summary>
 internal static class SparseRegisters
 {
     /// <summary>Length of the runs of a value without elements.</summary>
@@ -15,7 +12,7 @@ internal static class SparseRegisters
     // One run is replaced by at most three: five bytes.
     private const int MaxDivided = 5;
 
-    // How far behind a change runs are looked at that could be joined.
+    // The number of runs that are checked for merging after a change.
     private const int JoinedRuns = 5;
 
     /// <summary>Writes the runs of a value without elements.</summary>
@@ -25,7 +22,7 @@ internal static class SparseRegisters
     /// Raises the register at <paramref name="place"/>, which is below <paramref name="value"/>, and returns the new length of the runs; -1 when the value must become
     /// dense instead, because it would be longer than <paramref name="maxLength"/>. Nothing has changed then.
     /// </summary>
-    /// <param name="buffer">The runs with <see cref="MaxGrowth"/> bytes of room behind them.</param>
+    /// <param name="buffer">The runs, followed by <see cref="MaxGrowth"/> spare bytes.</param>
     /// <param name="length">The length of the runs.</param>
     /// <param name="place">Where the register is.</param>
     /// <param name="register">The register.</param>
@@ -76,7 +73,7 @@ internal static class SparseRegisters
         return register == HyperLogLogFormat.RegisterCount;
     }
 
-    /// <summary>Raises each of <paramref name="maxima"/>, one byte for a register, to at least that register; false when the runs do not cover all exactly.</summary>
+    /// <summary>Merges the runs into <paramref name="maxima"/> (one byte per register), keeping the greater value of each. Returns false unless the runs cover all registers exactly.</summary>
     public static bool TryMergeInto(ReadOnlySpan<byte> runs, Span<byte> maxima)
     {
         int register = 0;
@@ -118,7 +115,7 @@ internal static class SparseRegisters
     private static int WriteRun(Span<byte> bytes, byte value, int length) =>
         value == 0 ? SparseRun.WriteZeros(bytes, length) : SparseRun.WriteValue(bytes, value, length);
 
-    /// <summary>Joins neighbours of one value near the change, as long as a run can hold them, and returns the new length.</summary>
+    /// <summary>Merges adjacent runs of equal value near the change, up to the maximum run length. Returns the new length.</summary>
     private static int Join(Span<byte> runs, int length, int from)
     {
         int at = from;
@@ -130,7 +127,7 @@ internal static class SparseRegisters
                 SparseRun next = SparseRun.Read(runs[..length], at + 1);
                 if (next.Value == run.Value && run.Length + next.Length <= SparseRun.MaxValueLength)
                 {
-                    // What was joined may fit to its right neighbour too, so it is looked at again.
+                    // The merged run may also merge with the next one, so it is checked again.
                     SparseRun.WriteValue(runs[(at + 1)..], run.Value, run.Length + next.Length);
                     runs[(at + 1)..length].CopyTo(runs[at..]);
                     length--;

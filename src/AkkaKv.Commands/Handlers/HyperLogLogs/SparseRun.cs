@@ -23,7 +23,7 @@ internal readonly record struct SparseRun(int Size, int Length, byte Value)
     private const byte ValueFlag = 0x80;
     private const byte LongZerosFlag = 0x40;
 
-    /// <summary>Reads the run at a place. A long run that is cut off counts as if a zero byte followed.</summary>
+    /// <summary>Reads the run at an offset. A truncated long run is read as if a zero byte followed.</summary>
     public static SparseRun Read(ReadOnlySpan<byte> bytes, int at)
     {
         byte first = bytes[at];
@@ -41,7 +41,7 @@ internal readonly record struct SparseRun(int Size, int Length, byte Value)
         return new SparseRun(2, (((first & 63) << 8) | second) + 1, 0);
     }
 
-    /// <summary>Writes <paramref name="length"/> registers of value 0 and returns how many bytes that took; nothing for none.</summary>
+    /// <summary>Writes a run of <paramref name="length"/> zero registers. Returns the bytes written, 0 for an empty run.</summary>
     public static int WriteZeros(Span<byte> bytes, int length)
     {
         if (length == 0)
@@ -60,7 +60,7 @@ internal readonly record struct SparseRun(int Size, int Length, byte Value)
         return 2;
     }
 
-    /// <summary>Writes <paramref name="length"/> registers of a value above 0, at most 4, and returns how many bytes that took; nothing for none.</summary>
+    /// <summary>Writes a run of <paramref name="length"/> (at most 4) registers with a nonzero value. Returns the bytes written, 0 for an empty run.</summary>
     public static int WriteValue(Span<byte> bytes, int value, int length)
     {
         if (length == 0)

@@ -3,7 +3,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Information;
 
-/// <summary>Writes the arguments of a command as COMMAND DOCS shows them: redis-cli makes its hints of them, client libraries their methods.</summary>
+/// <summary>Writes a command's arguments for COMMAND DOCS, from which redis-cli builds its hints and client libraries their methods.</summary>
 internal static class ArgumentDescription
 {
     public static void Write(ReplyWriter reply, IReadOnlyList<CommandArgument> arguments)

@@ -1,6 +1,6 @@
 namespace AkkaKv.Commands.Handlers.Information;
 
-/// <summary>COMMAND and its subcommands on a data node. What they answer is in <see cref="CommandReplies"/>.</summary>
+/// <summary>COMMAND and its subcommands on a data node. <see cref="CommandReplies"/> writes the replies.</summary>
 internal static class CommandCommands
 {
     public static void All(CommandContext context) => CommandReplies.All(context.Session.Commands, context.Reply, context.Settings.RedisVersion);
@@ -29,7 +29,7 @@ internal static class CommandCommands
         }
     }
 
-    /// <summary>A command without arguments has no keys. Redis 7.0 refuses the question by its arity, and later versions with other errors.</summary>
+    /// <summary>Refuses a key query for a command without arguments: with an arity error as in Redis 7.0, or with the errors of later versions.</summary>
     private static bool RefusesBareName(CommandContext context)
     {
         bool refuses = context.Args.Count == 3 && !context.Settings.RepliesAsRedis8;

@@ -110,7 +110,7 @@ internal static class CommandDescription
         }
     }
 
-    /// <summary>First key, last key and step of the commands whose keys are a range of positions: what clients older than key specifications read.</summary>
+    /// <summary>First key, last key and step of a command whose keys form a range, for clients that predate key specifications.</summary>
     public static (int First, int Last, int Step) PlainRange(CommandRow row)
     {
         KeySpec? spec = row.Keys.FirstOrDefault(spec => spec is { Begin: SearchPosition, Find: KeyRange });
@@ -128,9 +128,7 @@ internal static class CommandDescription
         _ => group.ToString().ToLowerInvariant(),
     };
 
-    /// <summary>
-    /// The last position, negative from the end. RENAME and BITOP have two specifications, one behind the other; together they are one range.
-    /// </summary>
+    /// <summary>The last key's position; negative counts from the end. RENAME and BITOP have two adjacent key specifications, which form one range.</summary>
     private static int LastOfAll(CommandRow row, int begin, int lastFromBegin)
     {
         int last = lastFromBegin < 0 ? lastFromBegin : begin + lastFromBegin;

@@ -6,7 +6,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Information;
 
-/// <summary>What COMMAND and its subcommands answer, from the table of a data node or of another port. Only served commands are shown.</summary>
+/// <summary>The replies of COMMAND and its subcommands, from the command table of a data node or another port. Only supported commands are listed.</summary>
 internal static class CommandReplies
 {
     public static void All(CommandTable table, ReplyWriter reply, RedisVersion version = RedisVersion.Redis70)

@@ -27,7 +27,7 @@ internal static class ListenerInfo
         }
     }
 
-    /// <summary>Valkey's section. A node without certificates leaves it out, and so has the sections of Redis.</summary>
+    /// <summary>Valkey's certificate section. A node without certificates omits it, and so has the same sections as Redis.</summary>
     public static void WriteCertificates(CommandContext context, InfoText text)
     {
         TlsFacts facts = context.Engine.Server.Certificates;

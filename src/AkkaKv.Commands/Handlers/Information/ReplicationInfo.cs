@@ -4,7 +4,7 @@ using AkkaKv.Commands.Parameters;
 
 namespace AkkaKv.Commands.Handlers.Information;
 
-/// <summary>INFO's section on replication, field by field as Redis 7.0 writes it: sentinels, of whatever make, read it.</summary>
+/// <summary>INFO's replication section, with the fields of Redis 7.0, because both our sentinels and Redis's parse it.</summary>
 internal static class ReplicationInfo
 {
     public static void Write(CommandContext context, InfoText text)
@@ -121,7 +121,7 @@ internal static class ReplicationInfo
             text.Field("master_link_down_since_seconds", master.DownSinceSeconds);
         }
 
-        // A field of ours, which is not there while all is well: INFO then has what Redis's has.
+        // This field is our own. It is omitted in normal operation, so that INFO matches Redis's.
         if (master.MayDiffer)
         {
             text.Flag("slave_data_may_differ", true);

@@ -201,7 +201,7 @@ internal static class ServerInfo
                 string facts = string.Create(CultureInfo.InvariantCulture, $"keys={keys},expires={Math.Min(keys, database.ExpiringCount)},avg_ttl={AverageTtl(context, database)}");
                 if (database.ExpiringHashCount > 0 || context.Settings.RepliesAsRedis8)
                 {
-                    // Of Redis 7.4; readers of 7.0 do not see it where nobody uses it.
+                    // A field of Redis 7.4. In Redis 7.0 mode it appears only if hash fields have expiry times.
                     facts += string.Create(CultureInfo.InvariantCulture, $",subexpiry={Math.Min(keys, database.ExpiringHashCount)}");
                 }
 

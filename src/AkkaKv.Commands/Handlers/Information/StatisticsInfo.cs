@@ -82,12 +82,12 @@ internal static class StatisticsInfo
         text.Field("acl_access_denied_db", engine.Access.Log.TotalOf(AclReason.Database));
         text.Field("acl_access_denied_tls_cert", engine.Access.Log.TotalOf(AclReason.Certificate));
 
-        // Not Redis's, which has no garbage collector: how often it ran, and how long it stopped everything.
+        // Fields that Redis lacks: the number of garbage collections and their pause times.
         text.Field("gc_collections", counters.Collections);
         text.Field("gc_pause_total_usec", (long)counters.CollectionPauses.TotalMicroseconds);
         text.Field("gc_pause_max_usec", (long)statistics.LongestCollectionPause.TotalMicroseconds);
 
-        // Nor these: the longest time for which all clients waited for one batch of requests or one piece of other work, and the most processor time that one took.
+        // Also not in Redis: the longest wall-clock time and the longest processor time of one turn, during which all clients wait.
         text.Field("turn_max_usec", (long)statistics.LongestTurn.TotalMicroseconds);
         text.Field("turn_max_cpu_usec", (long)statistics.LongestTurnProcessorTime.TotalMicroseconds);
     }
@@ -134,7 +134,7 @@ internal static class StatisticsInfo
         text.Section("Errorstats");
         foreach ((string code, long count) in context.Engine.Statistics.Errors.OrderBy(pair => pair.Key, StringComparer.Ordinal))
         {
-            // A script names its errors as it likes; INFO must still be a line for each.
+            // A script can use any error code, which must not break INFO's line format.
             text.Field("errorstat_" + code.Replace('#', '_').Replace(':', '_'), string.Create(CultureInfo.InvariantCulture, $"count={count}"));
         }
     }

@@ -6,7 +6,7 @@ namespace AkkaKv.Commands.Handlers.Json;
 /// <summary>JSON.ARRAPPEND, JSON.ARRINSERT and JSON.ARRTRIM. They answer the new lengths.</summary>
 internal static class ArrayCommands
 {
-    /// <summary>So many elements that an edit may move count as one step.</summary>
+    /// <summary>The number of moved elements that count as one step of the work budget.</summary>
     private const int ElementsPerStep = 16;
 
     /// <summary>JSON.ARRAPPEND key path value….</summary>
@@ -65,7 +65,7 @@ internal static class ArrayCommands
     /// <summary>The nearest index that an array has, or 0 if it is empty. A negative one counts from the end.</summary>
     public static int Clamp(long index, int count) => (int)Math.Max(0, index < 0 ? index + count : Math.Min(index, count - 1));
 
-    /// <summary>Opens the document and counts the arrays that the path selects. Their elements are charged, since a path may select a long array many times.</summary>
+    /// <summary>Opens the document and counts the arrays that the path selects. Their elements count against the work budget, since a path may select a long array many times.</summary>
     public static bool TryOpen(in JsonRequest request, ReadOnlySpan<byte> path, out JsonEditor editor, out int arrays)
     {
         arrays = 0;

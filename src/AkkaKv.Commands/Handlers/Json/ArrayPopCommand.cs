@@ -7,7 +7,7 @@ namespace AkkaKv.Commands.Handlers.Json;
 /// <summary>JSON.ARRPOP key [FORMAT format] [path [index]]: the removed elements. An index outside of an array means its nearest end.</summary>
 internal static class ArrayPopCommand
 {
-    /// <summary>The result of an empty array. That of any other has the start of the element's text in its upper half, and the length in its lower.</summary>
+    /// <summary>The result for an empty array. Other results hold the offset of the element's text in the upper 32 bits and its length in the lower.</summary>
     private const long NoElement = 0;
 
     public static void Run(CommandContext context)
@@ -21,10 +21,10 @@ internal static class ArrayPopCommand
             return;
         }
 
-        // RedisJSON takes what is no integer for the last element.
+        // RedisJSON treats a non-integer index as the last element.
         long index = path + 1 < context.Args.Count && DecimalNumber.TryParse(context.Args[path + 1], out long given) ? given : -1;
 
-        // The elements are removed in another order than they are answered in, so their texts are kept. Together they are no longer than the document.
+        // The removal order differs from the reply order, so the elements' texts are buffered. Together they are no longer than the document.
         Span<long> results = request.NewResults();
         foreach (int match in request.Matches.InEditOrder())
         {

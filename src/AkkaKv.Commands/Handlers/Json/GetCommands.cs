@@ -59,7 +59,7 @@ internal static class GetCommands
         Get(request, CollectionsMarshal.AsSpan(paths), context.Reply.RespVersion == 2 ? ReplyFormat.Text : format, new JsonFormat(indent, newLine, space));
     }
 
-    /// <summary>JSON.MGET key… path: null for a key without a document, or without what a legacy path names.</summary>
+    /// <summary>JSON.MGET key… path: null for a key without a document, or without a match for a legacy path.</summary>
     public static void GetMany(CommandContext context)
     {
         using var request = new JsonRequest(context);
@@ -124,7 +124,7 @@ internal static class GetCommands
     }
 
     /// <param name="request">The request.</param>
-    /// <param name="paths">Where its paths stand; see <see cref="JsonRequest.PathAt"/>.</param>
+    /// <param name="paths">The argument indexes of its paths; see <see cref="JsonRequest.PathAt"/>.</param>
     /// <param name="format">The form of the reply.</param>
     /// <param name="layout">The white space of its text.</param>
     private static void Get(in JsonRequest request, scoped ReadOnlySpan<int> paths, ReplyFormat format, in JsonFormat layout)
@@ -201,7 +201,7 @@ internal static class GetCommands
         return true;
     }
 
-    /// <summary>Enters the argument of a path into a hash table, unless an equal one is there.</summary>
+    /// <summary>Adds a path argument to a hash table. Returns false if an equal path is already there.</summary>
     private static bool IsFirst(in JsonRequest request, int path, Span<long> seen)
     {
         var hash = default(HashCode);

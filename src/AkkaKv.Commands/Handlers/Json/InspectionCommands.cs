@@ -4,13 +4,10 @@ using AkkaKv.Keyspace.Values.Json.Paths;
 
 namespace AkkaKv.Commands.Handlers.Json;
 
-/// <summary>
-/// The commands that tell one fact about each match. A JSONPath gets an array, with null for a match of another type. A legacy path gets the fact of its first
-/// match, and each command has its own answers where there is none.
-/// </summary>
+/// <summary>The commands that report one property of each match. A JSONPath gets an array, with null for a match of another type. A legacy path gets the property of its first match; without a match, the reply depends on the command.</summary>
 internal static class InspectionCommands
 {
-    /// <summary>So many bytes of a value that is visited count as one step.</summary>
+    /// <summary>The number of visited bytes that count as one step of the work budget.</summary>
     private const int BytesPerStep = 8;
 
     /// <summary>JSON.TYPE key [path]. RESP3 puts the reply into one more array.</summary>
@@ -185,7 +182,7 @@ internal static class InspectionCommands
         return error is not null && request.Fail(error);
     }
 
-    /// <summary>Returns how many matches the reply tells of.</summary>
+    /// <summary>Begins the reply and returns the number of matches that it covers.</summary>
     private static int BeginReply(in JsonRequest request)
     {
         if (request.Path.IsLegacy)
@@ -207,7 +204,7 @@ internal static class InspectionCommands
         return value.Kind == kind;
     }
 
-    /// <summary>For a command that visits all of each match, since a path may select a large value many times.</summary>
+    /// <summary>Charges the full size of each match to the work budget, since a path may select a large value many times.</summary>
     private static bool TrySpendOnVisits(in JsonRequest request)
     {
         for (int i = 1; i < request.Matches.Count && !request.Path.IsLegacy; i++)

@@ -3,7 +3,7 @@ using AkkaKv.Keyspace.Values.Json.Paths;
 
 namespace AkkaKv.Commands.Handlers.Json;
 
-/// <summary>The errors of the JSON commands. Those that RedisJSON has are in its words, with or without a code as it writes them.</summary>
+/// <summary>The errors of the JSON commands. Those that RedisJSON also has match its text exactly, with or without an error prefix.</summary>
 internal static class JsonErrors
 {
     public const string WrongKeyType = "Existing key has wrong Redis type";

@@ -19,7 +19,7 @@ internal enum ReplyFormat
 /// <summary>Writes JSON values as the types of the protocol.</summary>
 internal static class JsonReplies
 {
-    /// <summary>Reads the argument of FORMAT, whose case counts. <paramref name="text"/> is the command's word for JSON text.</summary>
+    /// <summary>Parses FORMAT's case-sensitive argument. <paramref name="text"/> is the command's keyword for JSON text.</summary>
     public static bool TryReadFormat(in JsonRequest request, ReadOnlySpan<byte> word, ReadOnlySpan<byte> text, out ReplyFormat format)
     {
         format = word.SequenceEqual("EXPAND"u8) ? ReplyFormat.Expand : word.SequenceEqual("EXPAND1"u8) ? ReplyFormat.ExpandScalars : ReplyFormat.Text;

@@ -116,7 +116,7 @@ internal readonly ref struct JsonRequest(CommandContext context)
         return count > 0 || !Path.IsLegacy || Fail(error);
     }
 
-    /// <summary>Whether values that are <paramref name="depth"/> deep may stand at a location of <paramref name="level"/> positions.</summary>
+    /// <summary>Whether a value of this <paramref name="depth"/> fits the nesting limit when stored at this <paramref name="level"/>.</summary>
     public bool HasDepthFor(int level, int depth) => level + depth <= JsonLimits.DepthMax || Fail(JsonErrors.TooDeep);
 
     public bool HasRoomFor(JsonEditor editor, long textSize) => (editor.HasRoomFor(textSize) || Fail(JsonErrors.TooLarge)) && HasMemoryFor(textSize);
@@ -136,7 +136,7 @@ internal readonly ref struct JsonRequest(CommandContext context)
     /// <summary>Room for one result for each match; at first all are <see cref="NoResult"/>.</summary>
     public Span<long> NewResults() => Workspace.Numbers(Matches.Count, NoResult);
 
-    /// <summary>Answers with all results, or for a legacy path with the last that there is.</summary>
+    /// <summary>Replies with all results, or with only the last result for a legacy path.</summary>
     public void ReplyWith(ReadOnlySpan<long> results)
     {
         if (Path.IsLegacy)

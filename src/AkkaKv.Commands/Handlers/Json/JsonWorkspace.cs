@@ -4,7 +4,7 @@ using AkkaKv.Keyspace.Values.Json.Paths;
 
 namespace AkkaKv.Commands.Handlers.Json;
 
-/// <summary>The buffers of the JSON commands. Each thread has its own, and between two commands they hold nothing that affects the second.</summary>
+/// <summary>Per-thread buffers for the JSON commands. No state carries over from one command to the next.</summary>
 internal sealed class JsonWorkspace
 {
     private const int KeptLength = 4096;
@@ -42,7 +42,7 @@ internal sealed class JsonWorkspace
     /// <summary>Room for numbers. A command has one such span at a time.</summary>
     public Span<long> Numbers(int count, long initial) => Filled(_numbers, count, initial);
 
-    /// <summary>Ends a command, and gives back what it has made large.</summary>
+    /// <summary>Ends a command and releases buffers that have grown large.</summary>
     public void Reset()
     {
         (HasDocument, HasEdited) = (false, false);

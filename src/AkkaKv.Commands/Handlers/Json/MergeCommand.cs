@@ -8,7 +8,7 @@ namespace AkkaKv.Commands.Handlers.Json;
 /// <summary>JSON.MERGE key path patch, by RFC 7396. As in RedisJSON, a new document or member gets the patch as it is, with its nulls.</summary>
 internal static class MergeCommand
 {
-    /// <summary>So many bytes of the patch count as one step for each match but the first.</summary>
+    /// <summary>The number of patch bytes that count as one step of the work budget, for each match after the first.</summary>
     private const int BytesPerStep = 16;
 
     public static void Run(CommandContext context)
@@ -36,7 +36,7 @@ internal static class MergeCommand
         SetCommand.Finish(request, action, "json.merge"u8);
     }
 
-    /// <summary>The matches are patched in the path's order, in which one patch may move or remove the next match. So they are kept by their names.</summary>
+    /// <summary>The matches are patched in path order, and one patch may move or remove a later match. So their locations are recorded by name.</summary>
     private static bool TryMergeMatches(in JsonRequest request, JsonEditor editor, JsonValue patch)
     {
         long growth = SetPlan.GrowthOf(request, SetAction.Change, patch);
@@ -68,7 +68,7 @@ internal static class MergeCommand
         return true;
     }
 
-    /// <summary>Patches the value at the first positions of a location, and uses the rest for its members.</summary>
+    /// <summary>Patches the value at a prefix of the location buffer, and uses the rest of the buffer for its members.</summary>
     private readonly ref struct Merger(JsonEditor editor, Span<int> location, List<int> removed, JsonValue emptyObject)
     {
         private readonly Span<int> _location = location;

@@ -6,10 +6,7 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Commands.Handlers.Json;
 
 /// <summary>JSON.MSET key path value [key path value…]: all or nothing.</summary>
-/// <remarks>
-/// As in RedisJSON, every path is evaluated in the documents as they were before the command. So a place that an earlier triplet has removed is left out,
-/// and a member that it has added is not added again.
-/// </remarks>
+/// <remarks>As in RedisJSON, every path is evaluated against the documents as they were before the command. So a location that an earlier triplet removed is skipped, and a member that it added is not added again.</remarks>
 internal static class MultiSetCommand
 {
     private const int Width = 3;
@@ -70,7 +67,7 @@ internal static class MultiSetCommand
 
     private static int KeyOf(int triplet) => 1 + (triplet * Width);
 
-    /// <summary>Checks each triplet and keeps its places. The workspace's positions say where those of each triplet end.</summary>
+    /// <summary>Validates each triplet and records its locations. The workspace's positions mark where each triplet's locations end.</summary>
     private static bool TryPlan(in JsonRequest request, Span<JsonValue> values, Span<long> actions, out long growth)
     {
         growth = 0;
@@ -134,7 +131,7 @@ internal static class MultiSetCommand
         return true;
     }
 
-    /// <summary>Puts a value at those of the kept places that are still there. False: at none.</summary>
+    /// <summary>Stores a value at the recorded locations that still exist. Returns false if none does.</summary>
     private static bool Apply(in JsonRequest request, JsonEditor editor, SetAction action, JsonValue value, int first, int end)
     {
         JsonNamedLocations places = request.Workspace.NamedLocations;

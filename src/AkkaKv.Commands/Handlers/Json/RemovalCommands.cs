@@ -8,7 +8,7 @@ namespace AkkaKv.Commands.Handlers.Json;
 /// <summary>JSON.DEL, JSON.FORGET and JSON.CLEAR. A match that lies inside of another is not counted.</summary>
 internal static class RemovalCommands
 {
-    /// <summary>JSON.DEL key [path]: how many values were removed. The key goes with its root, and also with the root's last child.</summary>
+    /// <summary>JSON.DEL key [path]: the number of values removed. Removing the root or its last child deletes the key.</summary>
     public static void Delete(CommandContext context)
     {
         using var request = new JsonRequest(context);
@@ -70,7 +70,7 @@ internal static class RemovalCommands
         context.Reply.Integer(cleared);
     }
 
-    /// <summary>Removes all children of one parent at once, so that those behind them move only once.</summary>
+    /// <summary>Removes all matched children of one parent together, so that later siblings move only once.</summary>
     private static int RemoveMatches(in JsonRequest request, JsonEditor editor)
     {
         JsonMatches matches = request.Matches;

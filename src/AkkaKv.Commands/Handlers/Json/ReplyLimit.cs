@@ -3,10 +3,7 @@ using AkkaKv.Keyspace.Values.Json;
 
 namespace AkkaKv.Commands.Handlers.Json;
 
-/// <summary>
-/// Keeps a reply in proportion to the documents that it is made of. Indentation, and paths that select a value many times, would otherwise let a short request
-/// fill the memory. A reply that has begun is taken back.
-/// </summary>
+/// <summary>Limits a reply's size in proportion to its documents. Otherwise a short request could fill the memory, by indentation or by paths that select a value many times. A partial reply is discarded.</summary>
 internal ref struct ReplyLimit(JsonRequest request)
 {
     public const long BytesBase = 32 * 1024 * 1024;
@@ -18,10 +15,10 @@ internal ref struct ReplyLimit(JsonRequest request)
 
     private readonly long BytesLeft => _bytesMax - (_request.Reply.Output.Length - _start);
 
-    /// <summary>Allows for one more document. A request can name one many times, so there is a limit for all.</summary>
+    /// <summary>Raises the limit for one more document. The total is capped, because a request can name a document many times.</summary>
     public void Add(Entry entry) => _bytesMax = Math.Min(_bytesMax + (_request.Context.Database.KnownJsonTextSize(entry) * BytesPerByte), JsonWriter.LengthMax);
 
-    /// <summary>Begins a text, which may take what is left.</summary>
+    /// <summary>Begins a JSON text that may use the remaining bytes.</summary>
     public readonly JsonWriter BeginText()
     {
         _request.Writer.Reset();
@@ -41,10 +38,10 @@ internal ref struct ReplyLimit(JsonRequest request)
         return true;
     }
 
-    /// <summary>Whether more should be written: not if the reply has become the error, or if nobody reads it, so that its length would never stop the work.</summary>
+    /// <summary>Whether to continue writing. False if the limit was exceeded, or if the reply is muted, because a muted reply would never reach the limit.</summary>
     public readonly bool MayGoOn() => !_request.Reply.Muted && (BytesLeft >= 0 || Refuse());
 
-    /// <summary>Takes back what was written before a step that may write an error.</summary>
+    /// <summary>Discards the partial reply before a step that may write an error.</summary>
     public readonly void TakeBack() => _request.Reply.Output.Truncate(_start);
 
     private readonly bool Refuse()

@@ -105,7 +105,7 @@ internal static class SetCommand
         JsonMatches matches = request.Matches;
         ReadOnlySpan<int> order = matches.Count == 1 ? [0] : matches.OutermostInEditOrder();
 
-        // The old values are measured only where that may decide.
+        // The old values are measured only if their size can affect the limit check.
         long growth = order.Length * value.TextSize;
         if (order.Length > 1 || !editor.HasRoomFor(growth))
         {

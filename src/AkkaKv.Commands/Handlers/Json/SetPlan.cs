@@ -13,7 +13,7 @@ internal enum SetAction
     /// <summary>The matches are the values to be changed.</summary>
     Change,
 
-    /// <summary>The one match is the object that gets the member with which the path ends.</summary>
+    /// <summary>Adds the path's last name as a member of the one matching object.</summary>
     Add,
 }
 
@@ -28,7 +28,7 @@ internal enum SetCondition
 /// <summary>Finds where a value goes, before anything is changed.</summary>
 internal static class SetPlan
 {
-    /// <summary>Evaluates the parsed path, and checks that the value is not too deep for any place. Only a definite path can add a member.</summary>
+    /// <summary>Evaluates the parsed path and checks the nesting limit at every location. Only a definite path can add a member.</summary>
     public static bool TryMake(in JsonRequest request, Entry entry, JsonValue value, SetCondition condition, out SetAction action)
     {
         action = SetAction.None;
@@ -86,7 +86,7 @@ internal static class SetPlan
         return true;
     }
 
-    /// <summary>Keeps the location of a match by its names.</summary>
+    /// <summary>Records a match's location by member names.</summary>
     public static bool TryKeep(in JsonRequest request, JsonValue document, int match) =>
         request.TrySpend(request.Workspace.NamedLocations.Add(document, request.Matches.LocationOf(match)) / 4);
 

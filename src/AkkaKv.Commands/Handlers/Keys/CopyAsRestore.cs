@@ -4,10 +4,10 @@ using AkkaKv.Persistence.Rdb;
 
 namespace AkkaKv.Commands.Handlers.Keys;
 
-/// <summary>Propagates the COPY of a value that Redis cannot copy as a RESTORE. A Redis replica would skip the COPY, and still confirm it.</summary>
+/// <summary>Propagates a COPY as RESTORE if Redis cannot copy the value's type. A Redis replica would skip the COPY and still confirm it.</summary>
 internal static class CopyAsRestore
 {
-    // Half of what an argument may have, since the saved form can be larger than the value.
+    // Half the maximum argument length, since the serialized form can be larger than the value.
     private const long ValueBytesMax = Database.MaxLength / 2;
 
     /// <summary>Dumps the source if that is needed, and leaves the payload empty otherwise. False: it is too large, and the error is written.</summary>
@@ -28,7 +28,7 @@ internal static class CopyAsRestore
         return false;
     }
 
-    /// <summary>After the copy was made. Does nothing without a payload.</summary>
+    /// <summary>Propagates the RESTORE after the copy was made. Does nothing without a payload.</summary>
     public static void Propagate(CommandContext context, Database target, ReadOnlySpan<byte> key, ReadOnlySpan<byte> payload)
     {
         if (payload.IsEmpty)

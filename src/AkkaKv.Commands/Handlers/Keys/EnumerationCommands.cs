@@ -14,10 +14,10 @@ internal static class EnumerationCommands
 {
     private const long DefaultCount = 10;
 
-    // A table with few keys in many buckets must not make one SCAN walk it all.
+    // Limits the buckets that one SCAN visits in a sparse table.
     private const long StepsPerKeyWanted = 10;
 
-    // When all keys expire and are not removed, drawing again and again might never find one that has not expired yet.
+    // Limits RANDOMKEY's draws, which would never end if all keys have expired but are not removed.
     private const int RandomTriesMax = 100;
 
     /// <summary>KEYS pattern.</summary>
@@ -56,7 +56,7 @@ internal static class EnumerationCommands
             return;
         }
 
-        // The cursor stands before the keys in the reply, so the keys are gathered aside first.
+        // The cursor precedes the keys in the reply, so the keys are buffered first.
         OutputBuffer gathered = new();
         List<byte[]> expired = [];
         collector.Reply = new ReplyWriter(gathered);
@@ -168,7 +168,7 @@ internal static class EnumerationCommands
         /// <summary>Keys that clients do not see.</summary>
         public ForeignKeys Foreign;
 
-        /// <summary>Keys that fit but have expired, to be removed afterwards; null: they are only passed over.</summary>
+        /// <summary>Matching keys that have expired, to be removed afterwards. If null, they are only skipped.</summary>
         public List<byte[]>? Expired;
 
         /// <summary>How many keys were visited.</summary>

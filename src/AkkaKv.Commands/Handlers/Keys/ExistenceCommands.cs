@@ -7,13 +7,13 @@ namespace AkkaKv.Commands.Handlers.Keys;
 /// <summary>DEL, UNLINK, EXISTS, TOUCH and TYPE.</summary>
 internal static class ExistenceCommands
 {
-    /// <summary>DEL key…: how many were there. Large values are freed like UNLINK's if <c>lazyfree-lazy-user-del</c> says so.</summary>
+    /// <summary>DEL key…: the number of keys removed. Large values are freed as by UNLINK if <c>lazyfree-lazy-user-del</c> is on.</summary>
     public static void Delete(CommandContext context) => Remove(context, context.Settings.LazyFreeLazyUserDel);
 
-    /// <summary>UNLINK key…: as DEL, but the memory of large values is freed where it holds nobody up.</summary>
+    /// <summary>UNLINK key…: like DEL, but frees large values in the background.</summary>
     public static void Unlink(CommandContext context) => Remove(context, inBackground: true);
 
-    /// <summary>EXISTS key…: how many are there; one that is named twice counts twice.</summary>
+    /// <summary>EXISTS key…: the number of keys that exist. A key named twice counts twice.</summary>
     public static void Exists(CommandContext context)
     {
         int found = 0;
@@ -25,7 +25,7 @@ internal static class ExistenceCommands
         context.Reply.Integer(found);
     }
 
-    /// <summary>TOUCH key…: marks them as used, and answers how many are there.</summary>
+    /// <summary>TOUCH key…: updates the keys' access times and replies with the number that exist.</summary>
     public static void Touch(CommandContext context)
     {
         int found = 0;

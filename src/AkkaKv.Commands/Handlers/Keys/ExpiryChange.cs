@@ -4,10 +4,10 @@ using AkkaKv.Keyspace;
 
 namespace AkkaKv.Commands.Handlers.Keys;
 
-/// <summary>What EXPIRE's and GETEX's families do to a key, with its event, its effect on WATCH and its propagation.</summary>
+/// <summary>Changes a key's expiry for the EXPIRE family and GETEX, with the keyspace event, WATCH invalidation and propagation.</summary>
 internal static class ExpiryChange
 {
-    /// <summary>Whether a time that a client gives means "now": on a replica, in a slot that is being imported, or while loading, it waits for the master's DEL instead.</summary>
+    /// <summary>Whether an expiry time deletes the key at once. Never on a replica, in a slot being imported or while loading: there the key waits for the master's DEL.</summary>
     public static bool IsAlreadyPast(CommandContext context, long expireAtMs) => expireAtMs <= context.NowMs && !context.IgnoresExpiry && !context.Engine.Replication.IsReplica;
 
     /// <summary>Removes an existing key because its new expiry lies in the past; propagated as DEL or UNLINK.</summary>
@@ -27,7 +27,7 @@ internal static class ExpiryChange
         context.NotifyKeyspaceEvent(KeyspaceEvents.Generic, "expire"u8, key);
     }
 
-    /// <summary>Takes the expiry of an existing key away.</summary>
+    /// <summary>Removes the expiry of an existing key.</summary>
     public static void Persist(CommandContext context, ReadOnlySpan<byte> key)
     {
         context.Database.SetExpiry(key, Database.NoExpiry);

@@ -3,7 +3,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Keys;
 
-/// <summary>The words behind EXPIRE's number: when the new expiry is taken.</summary>
+/// <summary>EXPIRE's options, which set conditions for applying the new expiry.</summary>
 [Flags]
 public enum ExpiryConditions
 {
@@ -13,13 +13,13 @@ public enum ExpiryConditions
     /// <summary>NX: only if the key has no expiry.</summary>
     IfNone = 1,
 
-    /// <summary>XX: only if the key has one.</summary>
+    /// <summary>XX: only if the key has an expiry.</summary>
     IfAny = 2,
 
-    /// <summary>GT: only if it is later than the present one; no expiry counts as infinitely late.</summary>
+    /// <summary>GT: only if the new expiry is later than the current one. No expiry counts as infinitely late.</summary>
     IfLater = 4,
 
-    /// <summary>LT: only if it is earlier than the present one.</summary>
+    /// <summary>LT: only if the new expiry is earlier than the current one.</summary>
     IfEarlier = 8,
 }
 
@@ -45,7 +45,7 @@ public static class ExpiryCondition
             ExpiryConditions condition = Of(word);
             if (condition == ExpiryConditions.None)
             {
-                // Redis quotes the word as a C string: what stands behind a zero byte is not shown.
+                // Redis quotes the option as a C string, up to the first zero byte.
                 int end = word.IndexOf((byte)0);
                 return "ERR Unsupported option " + Encoding.Latin1.GetString(end < 0 ? word : word[..end]);
             }

@@ -21,7 +21,7 @@ public static class ExpiryTime
         return expireAtMs > 0;
     }
 
-    /// <summary>For EXPIRE and its relatives: negative numbers are allowed (the key goes at once), only what leaves 64 bits is not.</summary>
+    /// <summary>For the EXPIRE family: negative numbers are allowed and delete the key at once. Only 64-bit overflow is refused.</summary>
     public static bool TryAny(long number, bool inSeconds, bool absolute, long nowMs, out long expireAtMs)
     {
         expireAtMs = 0;

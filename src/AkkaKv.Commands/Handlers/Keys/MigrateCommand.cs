@@ -6,10 +6,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Keys;
 
-/// <summary>
-/// MIGRATE: moves keys to another server, which gets them as RESTORE. The client waits for the target; everybody else is served meanwhile, only writes that name one of the
-/// keys wait with it (<see cref="MigratingKeys"/>).
-/// </summary>
+/// <summary>MIGRATE: moves keys to another server with RESTORE. The client waits for the target. Other clients are served meanwhile, except for writes to these keys (<see cref="MigratingKeys"/>).</summary>
 internal static class MigrateCommand
 {
     public static void Run(CommandContext context)
@@ -49,7 +46,7 @@ internal static class MigrateCommand
         context.Engine.Block(context.Session, new BlockedByTarget(migration) { DeadlineMs = long.MaxValue });
     }
 
-    /// <summary>AUTH and SELECT; returns how many commands that is.</summary>
+    /// <summary>Writes AUTH and SELECT, and returns the number of commands written.</summary>
     private static int WritePreliminaries(CommandContext context, MigrationRequest request, OutputBuffer output)
     {
         int count = 1;
@@ -72,7 +69,7 @@ internal static class MigrateCommand
         return count;
     }
 
-    /// <summary>A RESTORE for each key that is there. False: there is none.</summary>
+    /// <summary>Writes a RESTORE for each existing key. Returns false if no key exists.</summary>
     private static bool TryWriteKeys(CommandContext context, MigrationRequest request, OutputBuffer output, out List<MigratingKey> keys)
     {
         keys = [];
@@ -91,7 +88,7 @@ internal static class MigrateCommand
             long ttlMs = expires ? entry.ExpireAtMs - context.NowMs : 0;
             if (ttlMs < 0)
             {
-                // A replica shows its master's stream such a key still; it is not worth the way.
+                // The key has expired but is still visible, as it is to a master's stream on a replica. It is not worth sending.
                 continue;
             }
 

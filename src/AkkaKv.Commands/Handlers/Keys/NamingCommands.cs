@@ -54,7 +54,7 @@ internal static class NamingCommands
         return true;
     }
 
-    /// <summary>MOVE key db: 1 if it was here and not there.</summary>
+    /// <summary>MOVE key db: 1 if the key existed in this database and not in the target.</summary>
     public static void Move(CommandContext context)
     {
         if (!context.TryReadDatabase(2, out Database target))
@@ -116,7 +116,7 @@ internal static class NamingCommands
         CopyAsRestore.Propagate(context, target, to, payload.Span);
         if (isThere)
         {
-            // Redis removes what is there, so that the key is a new one.
+            // Redis deletes the existing key first, so the copy counts as a new key.
             context.NotifyKeyspaceEvent(KeyspaceEvents.NewKey, "new"u8, to, target);
         }
 

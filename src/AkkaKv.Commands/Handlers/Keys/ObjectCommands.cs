@@ -5,7 +5,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Keys;
 
-/// <summary>OBJECT ENCODING, REFCOUNT, IDLETIME and FREQ: what Redis tells about the inside of a value.</summary>
+/// <summary>OBJECT ENCODING, REFCOUNT, IDLETIME and FREQ, which report a value's internals.</summary>
 internal static class ObjectCommands
 {
     // Redis 7.0 keeps one shared object for each of the numbers below this, and shows this count for it.
@@ -21,7 +21,7 @@ internal static class ObjectCommands
         }
     }
 
-    /// <summary>OBJECT REFCOUNT key: values have one owner; the numbers that Redis shares show its mark for that.</summary>
+    /// <summary>OBJECT REFCOUNT key: 1, except for the small integers that Redis shares, which report its marker value.</summary>
     public static void ReferenceCount(CommandContext context)
     {
         if (TryFind(context, out Entry entry))
@@ -78,7 +78,7 @@ internal static class ObjectCommands
         return entry.Exists;
     }
 
-    /// <summary>What OBJECT ENCODING answers.</summary>
+    /// <summary>The reply of OBJECT ENCODING.</summary>
     internal static ReadOnlySpan<byte> EncodingOf(CommandContext context, Entry entry) =>
         context.Settings.RepliesAsRedis8 ? ValueTypes.Of(entry.Type).Redis8EncodingOf(entry) : EncodingOf(entry);
 

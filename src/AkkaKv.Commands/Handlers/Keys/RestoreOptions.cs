@@ -3,16 +3,16 @@ using AkkaKv.Persistence.Rdb;
 
 namespace AkkaKv.Commands.Handlers.Keys;
 
-/// <summary>The words behind RESTORE's payload.</summary>
-/// <param name="Replace">REPLACE: a key that is there goes.</param>
-/// <param name="IsAbsolute">ABSTTL: the time to live is a moment, Unix milliseconds.</param>
+/// <summary>The options after RESTORE's payload.</summary>
+/// <param name="Replace">REPLACE: overwrites an existing key.</param>
+/// <param name="IsAbsolute">ABSTTL: the time to live is an absolute time in Unix milliseconds.</param>
 /// <param name="IdleSeconds">IDLETIME; -1: not given.</param>
 /// <param name="Frequency">FREQ; -1: not given.</param>
 internal readonly record struct RestoreOptions(bool Replace, bool IsAbsolute, long IdleSeconds, long Frequency)
 {
     private const int FirstOption = 4;
 
-    /// <summary>Reads them; on failure the error is written and false returned.</summary>
+    /// <summary>Parses the options. On failure, writes the error and returns false.</summary>
     public static bool TryRead(CommandContext context, out RestoreOptions options)
     {
         options = new RestoreOptions(false, false, -1, -1);
@@ -55,7 +55,7 @@ internal readonly record struct RestoreOptions(bool Replace, bool IsAbsolute, lo
         return true;
     }
 
-    /// <summary>The access clock that the options give, under the policy in force; one that has another meaning is as if it were not given.</summary>
+    /// <summary>The key's access clock from IDLETIME or FREQ. The option that does not match the eviction policy is ignored.</summary>
     public uint ClockAt(CommandContext context)
     {
         KeyUse use = context.Engine.KeyUseAt(context.NowMs);

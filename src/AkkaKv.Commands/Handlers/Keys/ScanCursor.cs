@@ -2,10 +2,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Keys;
 
-/// <summary>
-/// Reads SCAN's cursor as C's strtoul does: decimal digits with an optional sign (a minus wraps around), nothing at all is 0, leading
-/// blanks, trailing text and more than 64 bits are refused; what stands behind a zero byte is not seen.
-/// </summary>
+/// <summary>Parses SCAN's cursor like C's strtoul: decimal digits with an optional sign (a minus wraps around). An empty text is 0, and a zero byte ends the text. Leading blanks, trailing text and more than 64 bits are refused.</summary>
 public static class ScanCursor
 {
     /// <summary>Reads a cursor at either redis-version. Redis 8.8 skips leading white space, and refuses an empty text and plain negative numbers.</summary>

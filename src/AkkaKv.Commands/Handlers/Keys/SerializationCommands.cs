@@ -55,7 +55,7 @@ internal static class SerializationCommands
             return;
         }
 
-        // Under another name first: what is damaged must not cost the key that it was to replace.
+        // Load under a temporary name first, so that a corrupt payload does not destroy the existing key.
         Span<byte> name = stackalloc byte[NameLength];
         ChooseFreeName(context, name);
         context.Database.AddsSilently = true;
@@ -90,7 +90,7 @@ internal static class SerializationCommands
         while (context.Database.Find(name).Exists);
     }
 
-    /// <summary>The value was expired before it came: only what it was to replace goes.</summary>
+    /// <summary>The restored value has already expired, so only the existing key is removed.</summary>
     private static void RemoveInstead(CommandContext context, ReadOnlySpan<byte> key, bool isThere)
     {
         if (!isThere)
@@ -121,10 +121,7 @@ internal static class SerializationCommands
         context.NotifyOverwrite(context.Database, key, before);
     }
 
-    /// <summary>
-    /// Replicas must not count the time to live from when they hear of it. They also need a payload that they read: Redis and Valkey refuse each other's versions, and share no form
-    /// for a hash whose fields expire.
-    /// </summary>
+    /// <summary>Propagates an absolute expiry, so that replication delay does not extend it, and a payload that every replica can read. Redis and Valkey refuse each other's versions, and have no common format for a hash with expiring fields.</summary>
     private static void Propagate(CommandContext context, Entry entry, RestoreOptions options)
     {
         bool isRelative = entry.ExpireAtMs != Database.NoExpiry && !options.IsAbsolute;
@@ -200,7 +197,7 @@ internal static class SerializationCommands
 
         if (ttl > 0)
         {
-            // Redis adds in 64 bits: what does not fit lies in the past.
+            // Redis adds in 64 bits, so an overflow gives a time in the past.
             expireAtMs = options.IsAbsolute ? ttl : unchecked(ttl + context.NowMs);
         }
 

@@ -5,16 +5,16 @@ namespace AkkaKv.Commands.Handlers.Keys;
 /// <summary>TTL, PTTL, EXPIRETIME and PEXPIRETIME: -2 without key, -1 without expiry.</summary>
 internal static class TimeToLiveCommands
 {
-    /// <summary>TTL key: what is left in seconds, rounded to the nearest.</summary>
+    /// <summary>TTL key: the remaining time, rounded to the nearest second.</summary>
     public static void Seconds(CommandContext context) => Answer(context, inSeconds: true, absolute: false);
 
-    /// <summary>PTTL key: what is left in milliseconds.</summary>
+    /// <summary>PTTL key: the remaining time in milliseconds.</summary>
     public static void Milliseconds(CommandContext context) => Answer(context, inSeconds: false, absolute: false);
 
-    /// <summary>EXPIRETIME key: when, in Unix seconds, rounded to the nearest.</summary>
+    /// <summary>EXPIRETIME key: the expiry time, rounded to the nearest Unix second.</summary>
     public static void UnixSeconds(CommandContext context) => Answer(context, inSeconds: true, absolute: true);
 
-    /// <summary>PEXPIRETIME key: when, in Unix milliseconds.</summary>
+    /// <summary>PEXPIRETIME key: the expiry time in Unix milliseconds.</summary>
     public static void UnixMilliseconds(CommandContext context) => Answer(context, inSeconds: false, absolute: true);
 
     private static void Answer(CommandContext context, bool inSeconds, bool absolute)

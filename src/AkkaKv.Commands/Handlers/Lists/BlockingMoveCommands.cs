@@ -3,7 +3,7 @@ using AkkaKv.Keyspace;
 
 namespace AkkaKv.Commands.Handlers.Lists;
 
-/// <summary>BLMOVE and BRPOPLPUSH: LMOVE and RPOPLPUSH that wait if there is nothing, and are propagated as those.</summary>
+/// <summary>BLMOVE and BRPOPLPUSH, which block while the source is empty. They are propagated as LMOVE and RPOPLPUSH.</summary>
 internal static class BlockingMoveCommands
 {
     /// <summary>BLMOVE source destination LEFT|RIGHT LEFT|RIGHT timeout.</summary>
@@ -29,7 +29,7 @@ internal static class BlockingMoveCommands
         }
     }
 
-    /// <summary>Whether something moved at once.</summary>
+    /// <summary>Returns true if an element was moved without blocking.</summary>
     private static bool MoveOrWait(CommandContext context, ListEnd from, ListEnd to, long deadlineMs)
     {
         if (!context.TryWrite(context.Args[1], DataType.List, out Entry source))
@@ -42,7 +42,7 @@ internal static class BlockingMoveCommands
             return MoveCommands.TryMove(context, from, to);
         }
 
-        // Where nothing may wait the answer is LMOVE's null; when the time is over it is that of the other waiting commands.
+        // If blocking is not allowed, the reply is LMOVE's null. A timeout gets the same reply as in other blocking commands.
         if (!context.TryWaitForKeys(new MoveWait(from, to), 1, 1, deadlineMs))
         {
             context.Reply.NullBulk();

@@ -3,7 +3,7 @@ using AkkaKv.Keyspace;
 
 namespace AkkaKv.Commands.Handlers.Lists;
 
-/// <summary>BLPOP, BRPOP and BLMPOP: LPOP, RPOP and LMPOP that wait if there is nothing. They are propagated as what they took.</summary>
+/// <summary>BLPOP, BRPOP and BLMPOP, which block while the lists are empty. They are propagated as LPOP or RPOP.</summary>
 internal static class BlockingPopCommands
 {
     private static readonly PopWait WaitFirst = new(ListEnd.First);
@@ -50,7 +50,7 @@ internal static class BlockingPopCommands
         context.WaitForKeys(wait, 1, last - 1, deadlineMs);
     }
 
-    /// <summary>Looks for the first key that there is, 0 if there is none. True: it is no list, which was answered.</summary>
+    /// <summary>Finds the first existing key; the index is 0 if there is none. If that key is not a list, writes the error and returns true.</summary>
     private static bool FailsToFindList(CommandContext context, int firstKey, int keyCount, out int index, out Entry entry)
     {
         index = 0;

@@ -170,7 +170,7 @@ internal static class ListEditCommands
         }
         else
         {
-            // Nothing is propagated, but in Redis the key counts as changed for who watches or caches it all the same.
+            // Nothing is propagated, but as in Redis the key still counts as changed for WATCH and client tracking.
             context.Engine.KeyChanges.KeyChanged(context.Session, context.Database, key);
         }
 

@@ -12,7 +12,7 @@ internal enum ListEnd
     Last,
 }
 
-/// <summary>The words for the ends of a list.</summary>
+/// <summary>The keywords, commands and event names for each end of a list.</summary>
 internal static class ListEndWords
 {
     /// <summary>Reads LEFT or RIGHT; on failure the error is written and false returned.</summary>
@@ -28,15 +28,15 @@ internal static class ListEndWords
         return false;
     }
 
-    /// <summary>The word in a propagated LMOVE that stands for one that waited.</summary>
+    /// <summary>The keyword for this end when a blocking move is propagated as LMOVE.</summary>
     public static ReadOnlySpan<byte> Word(this ListEnd end) => end == ListEnd.First ? "left"u8 : "right"u8;
 
-    /// <summary>The command that pops here, as it is propagated.</summary>
+    /// <summary>The command that is propagated for a pop at this end.</summary>
     public static ReadOnlySpan<byte> PopCommand(this ListEnd end) => end == ListEnd.First ? "LPOP"u8 : "RPOP"u8;
 
-    /// <summary>The keyspace event of popping here.</summary>
+    /// <summary>The keyspace event for a pop at this end.</summary>
     public static ReadOnlySpan<byte> PopEvent(this ListEnd end) => end == ListEnd.First ? "lpop"u8 : "rpop"u8;
 
-    /// <summary>The keyspace event of pushing here.</summary>
+    /// <summary>The keyspace event for a push at this end.</summary>
     public static ReadOnlySpan<byte> PushEvent(this ListEnd end) => end == ListEnd.First ? "lpush"u8 : "rpush"u8;
 }

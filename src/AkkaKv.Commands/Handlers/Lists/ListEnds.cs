@@ -5,7 +5,7 @@ using AkkaKv.Keyspace.Values.Lists;
 
 namespace AkkaKv.Commands.Handlers.Lists;
 
-/// <summary>Pushing and popping at either end, with replies and events: what the plain commands, those of many keys and those that wait have in common.</summary>
+/// <summary>Pushes and pops at either end, with replies and events. Shared by the plain, multi-key and blocking list commands.</summary>
 internal static class ListEnds
 {
     /// <summary>Adds an element at an end.</summary>
@@ -21,7 +21,7 @@ internal static class ListEnds
         }
     }
 
-    /// <summary>Removes so many elements at an end, at most as many as there are.</summary>
+    /// <summary>Removes up to <paramref name="count"/> elements from one end.</summary>
     public static void Remove(this ListEditor list, ListEnd end, long count)
     {
         if (end == ListEnd.First)
@@ -41,7 +41,7 @@ internal static class ListEnds
         return element;
     }
 
-    /// <summary>Takes an element and answers it.</summary>
+    /// <summary>Pops an element and replies with it.</summary>
     public static void PopOne(CommandContext context, ReadOnlySpan<byte> key, Entry entry, ListEnd end)
     {
         ListEditor list = context.Database.EditList(entry);
@@ -50,7 +50,7 @@ internal static class ListEnds
         CompletePop(context, key, list.View.Count, end, 1);
     }
 
-    /// <summary>Takes up to <paramref name="count"/> elements and answers them as an array, in the order in which they come off. Returns how many.</summary>
+    /// <summary>Pops up to <paramref name="count"/> elements and replies with them as an array, in pop order. Returns their number.</summary>
     public static long PopRange(CommandContext context, ReadOnlySpan<byte> key, Entry entry, ListEnd end, long count)
     {
         ListEditor list = context.Database.EditList(entry);
@@ -86,7 +86,7 @@ internal static class ListEnds
         context.PropagateInstead(end.PopCommand(), key, popped);
     }
 
-    /// <summary>Takes an element, answers the key and it, and propagates LPOP or RPOP.</summary>
+    /// <summary>Pops an element, replies with the key and the element, and propagates LPOP or RPOP.</summary>
     public static void PopOneWithKey(CommandContext context, ReadOnlySpan<byte> key, Entry entry, ListEnd end)
     {
         context.Reply.Array(2);
@@ -95,7 +95,7 @@ internal static class ListEnds
         context.PropagateInstead(end.PopCommand(), key);
     }
 
-    /// <summary>Tells that elements were taken at an end; a list that is empty now goes.</summary>
+    /// <summary>Signals a pop and publishes its event. Deletes the list if it is now empty.</summary>
     public static void CompletePop(CommandContext context, ReadOnlySpan<byte> key, long left, ListEnd end, long count)
     {
         context.NotifyKeyspaceEvent(KeyspaceEvents.List, end.PopEvent(), key);

@@ -4,10 +4,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Lists;
 
-/// <summary>What several commands on lists begin with.</summary>
+/// <summary>Lookup and argument helpers for the list commands.</summary>
 internal static class ListLookup
 {
-    /// <summary>The list of an entry to change, or a new one where the entry is missing: it must get an element.</summary>
+    /// <summary>Opens an entry's list for editing. Creates a missing list, to which the caller must add an element.</summary>
     public static ListEditor OpenList(this CommandContext context, ReadOnlySpan<byte> key, Entry entry)
     {
         if (entry.Exists)

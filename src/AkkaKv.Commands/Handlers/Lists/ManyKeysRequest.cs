@@ -3,13 +3,13 @@ using AkkaKv.Commands.Execution;
 namespace AkkaKv.Commands.Handlers.Lists;
 
 /// <summary>The arguments that LMPOP and BLMPOP share: numkeys key… LEFT|RIGHT [COUNT n].</summary>
-/// <param name="FirstKey">The argument that is the first key.</param>
+/// <param name="FirstKey">The argument index of the first key.</param>
 /// <param name="KeyCount">How many keys.</param>
-/// <param name="End">Where to take.</param>
+/// <param name="End">The end to pop from.</param>
 /// <param name="Count">How many elements to take at most.</param>
 internal readonly record struct ManyKeysRequest(int FirstKey, int KeyCount, ListEnd End, long Count)
 {
-    /// <summary>Reads them from argument <paramref name="index"/> on; on failure the error is written and false returned.</summary>
+    /// <summary>Parses the arguments from <paramref name="index"/> on. On failure, writes the error and returns false.</summary>
     public static bool TryRead(CommandContext context, int index, out ManyKeysRequest request)
     {
         request = default;

@@ -44,7 +44,7 @@ internal static class MoveCommands
             return false;
         }
 
-        // Found again: the target may just have been removed because it had expired.
+        // Look up the source again: removing an expired target may have invalidated its entry.
         ListEditor list = context.Database.EditList(context.Database.Find(source));
         Element element = list.View.At(from);
         byte[]? rented = element.Length > ScratchSize ? ArrayPool<byte>.Shared.Rent(element.Length) : null;

@@ -12,7 +12,7 @@ internal static class PopCommands
     /// <summary>RPOP key [count].</summary>
     public static void PopLast(CommandContext context) => Pop(context, ListEnd.Last);
 
-    /// <summary>LMPOP numkeys key… LEFT|RIGHT [COUNT n]: takes from the first list that there is.</summary>
+    /// <summary>LMPOP numkeys key… LEFT|RIGHT [COUNT n]: pops from the first existing list.</summary>
     public static void PopFromMany(CommandContext context)
     {
         if (!ManyKeysRequest.TryRead(context, 1, out ManyKeysRequest request))

@@ -134,7 +134,7 @@ internal static class PositionCommand
     /// <param name="MaxLength">How many elements to look at; 0: all.</param>
     private readonly record struct Options(long Rank, long Count, long MaxLength);
 
-    /// <summary>Takes the matches in and writes those that are wanted.</summary>
+    /// <summary>Counts matches and writes the requested ones.</summary>
     private ref struct Search
     {
         private readonly ReplyWriter _reply;
@@ -147,14 +147,14 @@ internal static class PositionCommand
         {
             _reply = reply;
 
-            // The smallest number has no positive counterpart: in Redis 7.0 it then stands for the first match, and for no end of them.
+            // The smallest integer cannot be negated. As in Redis 7.0, this rank starts at the first match and removes the limit on their count.
             bool isSmallest = options.Rank == long.MinValue;
             _wanted = isSmallest ? Math.Min(options.Count, 0) : options.Count;
             _skipped = isSmallest ? 0 : Math.Abs(options.Rank) - 1;
             _array = options.Count >= 0 ? reply.BeginArray() : default;
         }
 
-        /// <summary>A match; whether it was the last one wanted.</summary>
+        /// <summary>Records a match. Returns true if it was the last one wanted.</summary>
         public bool Ends(long index)
         {
             if (_skipped > 0)

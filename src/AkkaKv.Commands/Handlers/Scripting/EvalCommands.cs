@@ -4,7 +4,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Scripting;
 
-/// <summary>EVAL, EVALSHA, FCALL and their forms that only read; the row says which of them it is.</summary>
+/// <summary>EVAL, EVALSHA, FCALL and their read-only forms. The command table's row identifies the form.</summary>
 internal static class EvalCommands
 {
     private const int FirstKey = 3;

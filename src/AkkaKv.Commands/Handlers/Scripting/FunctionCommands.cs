@@ -104,7 +104,7 @@ internal static class FunctionCommands
 
         if (context.Engine.Scripts.Functions.LoadAll(sources, keepsOthers: !flush, replace, out string name) is { } error)
         {
-            // In Redis, too, the name stands without quotes here.
+            // Redis omits the quotes around the name in this error.
             context.Reply.Error(error.Replace($"'{name}' already", $"{name} already", StringComparison.Ordinal));
             return;
         }

@@ -117,7 +117,7 @@ internal static class ScriptCommands
         }
     }
 
-    /// <summary>The word behind FLUSH, if there is one; false if it is none of the two.</summary>
+    /// <summary>Parses FLUSH's optional SYNC or ASYNC. Returns false for any other argument.</summary>
     internal static bool TryReadFlushMode(CommandContext context, out bool inBackground)
     {
         inBackground = context.Settings.LazyFreeLazyUserFlush;
@@ -130,7 +130,7 @@ internal static class ScriptCommands
         return context.Args.Count == 3 && (inBackground || context.IsWord(2, "SYNC"u8));
     }
 
-    /// <summary>Closes a state of Lua that nobody uses any more.</summary>
+    /// <summary>Closes a Lua state that is no longer used.</summary>
     internal static void Free(CommandContext context, IDisposable? lua, int count, bool inBackground)
     {
         if (lua is not null && inBackground)

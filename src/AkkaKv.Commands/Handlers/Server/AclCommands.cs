@@ -2,7 +2,7 @@ using AkkaKv.Commands.Access;
 
 namespace AkkaKv.Commands.Handlers.Server;
 
-/// <summary>The ACL subcommands that show, make, change and remove users. What they answer is in <see cref="AclReplies"/>.</summary>
+/// <summary>The ACL subcommands that show, create, change and remove users. <see cref="AclReplies"/> writes the replies.</summary>
 internal static class AclCommands
 {
     /// <summary>ACL WHOAMI.</summary>
@@ -17,7 +17,7 @@ internal static class AclCommands
     /// <summary>ACL GETUSER name: null if there is none.</summary>
     public static void GetUser(CommandContext context) => AclReplies.User(context.Engine.Access, context.Args, context.Reply);
 
-    /// <summary>ACL SETUSER name [rule…]. Connections that listen to what the user may not hear any more end.</summary>
+    /// <summary>ACL SETUSER name [rule…]. Closes connections that are subscribed to channels which the user may no longer access.</summary>
     public static void SetUser(CommandContext context)
     {
         string name = AclText.Of(context.Args[2]);
@@ -30,7 +30,7 @@ internal static class AclCommands
         }
     }
 
-    /// <summary>ACL DELUSER name…: how many there were. Their connections end.</summary>
+    /// <summary>ACL DELUSER name…: the number of users removed. Closes their connections.</summary>
     public static void DeleteUser(CommandContext context)
     {
         context.Engine.ShardSettings.ReadLabel(context.Session, context.Args[2]);
@@ -44,11 +44,11 @@ internal static class AclCommands
     /// <summary>ACL CAT [category].</summary>
     public static void Categories(CommandContext context) => AclReplies.Categories(context.Engine.Access, context.Engine.Table, context.Args, context.Reply);
 
-    /// <summary>ACL GENPASS [bits]: hexadecimal digits that nobody can guess.</summary>
+    /// <summary>ACL GENPASS [bits]: cryptographically random hexadecimal digits.</summary>
     public static void GeneratePassword(CommandContext context) =>
         AclReplies.NewPassword(context.Args, context.Reply, random => context.Engine.Server.FillRandom(random));
 
-    /// <summary>ACL DRYRUN user command [argument…]: OK, or why not.</summary>
+    /// <summary>ACL DRYRUN user command [argument…]: OK, or the reason for the refusal.</summary>
     public static void DryRun(CommandContext context) =>
         AclReplies.DryRun(context.Engine.Access, context.Session.Commands, context.Args, context.Database.Index, context.Reply);
 }

@@ -6,11 +6,11 @@ namespace AkkaKv.Commands.Handlers.Server;
 /// <summary>ACL LOAD and ACL SAVE: the file of users.</summary>
 internal static class AclFileCommands
 {
-    /// <summary>The answer where no file is configured.</summary>
+    /// <summary>The error when no ACL file is configured.</summary>
     public const string NoFile =
         "ERR This Redis instance is not configured to use an ACL file. You may want to specify users via the ACL SETUSER command and then issue a CONFIG REWRITE (assuming you have a Redis configuration file set) in order to store users in the Redis configuration.";
 
-    /// <summary>ACL LOAD: the users become those of the file, or stay when it has a mistake.</summary>
+    /// <summary>ACL LOAD: replaces the users with those in the file. Changes nothing if the file is invalid.</summary>
     public static void Load(CommandContext context)
     {
         string path = context.Settings.AclFile;

@@ -15,7 +15,7 @@ internal static class AclLogCommand
     public static void Run(CommandContext context) => Run(context.Engine.Access, context.Args, context.NowMs, context.Reply);
 
     /// <summary>Runs the command.</summary>
-    /// <param name="access">Has the log.</param>
+    /// <param name="access">The access control that holds the log.</param>
     /// <param name="request">The request.</param>
     /// <param name="nowMs">The time, Unix milliseconds.</param>
     /// <param name="reply">Where the reply goes.</param>

@@ -31,7 +31,7 @@ internal static class ConfigCommands
         }
     }
 
-    /// <summary>All parameters are set or none: what was set before a failure is taken back.</summary>
+    /// <summary>CONFIG SET is atomic: a failure rolls back the parameters already set.</summary>
     public static void Set(CommandContext context)
     {
         Arguments args = context.Args;
@@ -98,7 +98,7 @@ internal static class ConfigCommands
         context.Reply.Ok();
     }
 
-    /// <summary>Errors are written a byte for each character.</summary>
+    /// <summary>Converts text to UTF-8 bytes, because error replies are written with one byte per character.</summary>
     private static string AsBytes(string text) => Encoding.Latin1.GetString(Encoding.UTF8.GetBytes(text));
 
     private static void AddIfAsked(CommandContext context, string name, ConfigParameter parameter, List<(string Name, string Value)> shown)
@@ -111,7 +111,7 @@ internal static class ConfigCommands
             {
                 string value = (parameter == LaterParametersWithoutEffect.ClusterDatabases ? Setting.Databases : parameter).Show(context.Settings);
 
-                // Redis shows a name that is no pattern as it was asked for.
+                // For a name that is not a pattern, Redis echoes the client's spelling.
                 shown.Add((isPattern ? name : Encoding.Latin1.GetString(context.Args[i]), parameter.Is(SettingTraits.Secret) && value.Length > 0 ? ConfigParameter.Mask : value));
                 return;
             }

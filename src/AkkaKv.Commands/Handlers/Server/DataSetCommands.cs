@@ -91,7 +91,7 @@ internal static class DataSetCommands
         context.Reply.Ok();
     }
 
-    /// <summary>As in Redis, the search indexes go with the keys.</summary>
+    /// <summary>As in Redis, a flush also drops the search indexes.</summary>
     private static void DropIndexes(CommandContext context)
     {
         context.SignalChanged(context.Engine.Indexes.All.Count);

@@ -4,7 +4,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Server;
 
-/// <summary>FAILOVER [TO host port [FORCE]] [ABORT] [TIMEOUT milliseconds], in Redis 7.0's words.</summary>
+/// <summary>FAILOVER [TO host port [FORCE]] [ABORT] [TIMEOUT milliseconds], with Redis 7.0's error texts.</summary>
 internal static class FailoverCommand
 {
     public static void Run(CommandContext context)

@@ -98,7 +98,7 @@ internal static class HotKeysCommands
         return totals;
     }
 
-    /// <summary>Without a selection these are the slots of the shard, which tell a router's client whose report it reads.</summary>
+    /// <summary>Without a SLOTS option this writes the shard's slots, so that a router's client can tell which shard sent the report.</summary>
     private static void WriteSlots(CommandContext context, HotKeysOptions options)
     {
         CommandEngine engine = context.Engine;

@@ -8,7 +8,7 @@ namespace AkkaKv.Commands.Handlers.Server;
 /// <summary>The LATENCY subcommands.</summary>
 internal static class LatencyCommands
 {
-    /// <summary>LATENCY LATEST: of each event the latest sample and the longest.</summary>
+    /// <summary>LATENCY LATEST: the latest and the longest sample of each event.</summary>
     public static void Latest(CommandContext context)
     {
         IReadOnlyCollection<LatencyEvent> events = context.Engine.LatencyMonitor.Events;
@@ -66,7 +66,7 @@ internal static class LatencyCommands
         context.Reply.Verbatim(Encoding.ASCII.GetBytes(LatencyGraph.Draw(happened, context.NowMs)), "txt"u8);
     }
 
-    /// <summary>LATENCY DOCTOR: what was slow, in words.</summary>
+    /// <summary>LATENCY DOCTOR: a readable report on slow events.</summary>
     public static void Doctor(CommandContext context) =>
         context.Reply.Verbatim(Encoding.ASCII.GetBytes(LatencyDoctor.Report(context)), "txt"u8);
 

@@ -4,7 +4,7 @@ using AkkaKv.Commands.Statistics;
 
 namespace AkkaKv.Commands.Handlers.Server;
 
-/// <summary>LATENCY DOCTOR: each event with its figures, and what usually helps against it.</summary>
+/// <summary>LATENCY DOCTOR: each event with its statistics and the usual remedy.</summary>
 internal static class LatencyDoctor
 {
     /// <summary>The report.</summary>

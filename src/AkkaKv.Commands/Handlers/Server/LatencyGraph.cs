@@ -4,13 +4,13 @@ using AkkaKv.Commands.Statistics;
 
 namespace AkkaKv.Commands.Handlers.Server;
 
-/// <summary>Draws the samples of a latency event with characters: a column for each, its height by its duration, below it how long ago it was.</summary>
+/// <summary>Draws a latency event's samples as an ASCII chart. Each sample is a column whose height shows its duration, with its age below it.</summary>
 internal static class LatencyGraph
 {
     private const int ColumnsMax = 80;
     private const int Rows = 4;
 
-    // From the bottom of a row to its top.
+    // The characters for the bottom, middle and top of a row.
     private const string Marks = "_o#";
 
     /// <summary>The drawing of the latest samples.</summary>

@@ -48,7 +48,7 @@ internal static class MemoryCommands
         context.Reply.Ok();
     }
 
-    /// <summary>What the allocator of keys and values holds, for each size of block.</summary>
+    /// <summary>Reports the data allocator's usage for each block size.</summary>
     public static void AllocatorStatistics(CommandContext context)
     {
         StoreMemory memory = context.Store.DescribeMemory();

@@ -5,12 +5,12 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Server;
 
-/// <summary>MEMORY DOCTOR: looks at the memory's figures and says in words what an operator might want to do about them.</summary>
+/// <summary>MEMORY DOCTOR: checks the memory statistics and gives the operator advice.</summary>
 internal static class MemoryDoctor
 {
     private const long Mega = 1024 * 1024;
 
-    // Ratios of a few megabytes say nothing.
+    // Ratios are meaningless for amounts below this size.
     private const long WorthLooking = 5 * Mega;
 
     public static void Run(CommandContext context) =>

@@ -6,30 +6,25 @@ using AkkaKv.Keyspace;
 
 namespace AkkaKv.Commands.Handlers.Server;
 
-/// <summary>
-/// Where memory goes, as INFO and MEMORY STATS show it, in bytes. <see cref="Used"/> is what Redis's used_memory is: all that data, clients and
-/// replication take and that is known exactly; so it can be compared with maxmemory, after <see cref="NotCounted"/> was taken off, as tools do. The
-/// runtime and its managed heap beyond that lie outside of it, as code and stacks do in Redis: the process's whole is used_memory_rss, and
-/// rss_overhead_bytes says how much of it is not the data's.
-/// </summary>
+/// <summary>Memory usage in bytes, as INFO and MEMORY STATS report it. <see cref="Used"/> is Redis's used_memory: the exactly known memory of data, clients and replication. Tools subtract <see cref="NotCounted"/> and compare the rest with maxmemory. The runtime and the rest of its managed heap are excluded, like code and stacks in Redis. used_memory_rss covers the whole process, and rss_overhead_bytes the part that is not data.</summary>
 internal sealed record MemoryFigures
 {
     /// <summary>The layout of the data's memory.</summary>
     public required StoreMemory Store { get; init; }
 
-    /// <summary>What the tables took when the server began.</summary>
+    /// <summary>The memory of the tables at startup.</summary>
     public required long Startup { get; init; }
 
     /// <summary>Old values and flushed databases that running snapshots need.</summary>
     public required long Snapshots { get; init; }
 
-    /// <summary>What was detached from the data and is freed in the background.</summary>
+    /// <summary>Removed values that are waiting to be freed in the background.</summary>
     public required long PendingFree { get; init; }
 
     /// <summary>Connections of clients, that of the master included.</summary>
     public required long NormalClients { get; init; }
 
-    /// <summary>Connections of replicas, and what they keep of the replication buffer beyond the backlog's size.</summary>
+    /// <summary>Replica connections, plus the part of the replication buffer that they retain beyond the backlog.</summary>
     public required long ReplicaClients { get; init; }
 
     /// <summary>The backlog's part of the replication buffer.</summary>
@@ -38,10 +33,10 @@ internal sealed record MemoryFigures
     /// <summary>The replication buffer.</summary>
     public required long ReplicationBuffers { get; init; }
 
-    /// <summary>Keys that clients have cached, texts of scripts and libraries.</summary>
+    /// <summary>The keys tracked for client-side caching, and the source of scripts and libraries.</summary>
     public required long Remembered { get; init; }
 
-    /// <summary>What waits to be written to the append-only file.</summary>
+    /// <summary>Bytes waiting to be written to the append-only file.</summary>
     public required long AofBuffer { get; init; }
 
     /// <summary>Buckets of the hash tables of all databases.</summary>
@@ -50,28 +45,28 @@ internal sealed record MemoryFigures
     /// <summary>Indexes of expiries of all databases.</summary>
     public required long ExpiryIndexes { get; init; }
 
-    /// <summary>Keys of all databases.</summary>
+    /// <summary>The number of keys in all databases.</summary>
     public required long Keys { get; init; }
 
-    /// <summary>The process, as the operating system counts it.</summary>
+    /// <summary>The resident size of the process.</summary>
     public required long Resident { get; init; }
 
-    /// <summary>The sum of it all.</summary>
+    /// <summary>The total, reported as used_memory.</summary>
     public long Used => Store.Used + Snapshots + PendingFree + NormalClients + ReplicaClients + Backlog + Remembered + AofBuffer;
 
-    /// <summary>What maxmemory does not limit: it would not become less by removing keys.</summary>
+    /// <summary>Memory that does not count against maxmemory, because evicting keys would not reduce it.</summary>
     public long NotCounted => Snapshots + PendingFree + ReplicaClients + AofBuffer;
 
-    /// <summary>What is used for something else than keys and values.</summary>
+    /// <summary>Memory used for anything other than keys and values.</summary>
     public long Overhead => Startup + Snapshots + PendingFree + NormalClients + ReplicaClients + Backlog + Remembered + AofBuffer + Tables + ExpiryIndexes;
 
     /// <summary>Keys and values.</summary>
     public long DataSet => Math.Max(Used - Overhead, 0);
 
-    /// <summary>The part of the data set in what came since the start, 0 to 1.</summary>
+    /// <summary>The data set's share of the memory allocated since startup, 0 to 1.</summary>
     public double DataSetShare => Ratio(DataSet, Used - Startup);
 
-    /// <summary>How much more than was asked for lies in pages that are in use: gaps.</summary>
+    /// <summary>The ratio of the memory in active pages to the memory in use.</summary>
     public double Fragmentation => Ratio(Store.Active, Store.Used);
 
     /// <summary>The figures as of now.</summary>
@@ -124,6 +119,6 @@ internal sealed record MemoryFigures
         return figures;
     }
 
-    /// <summary>A part of a whole; 0 of nothing.</summary>
+    /// <summary>The ratio of a part to a whole, or 0 if the whole is 0.</summary>
     public static double Ratio(long part, long whole) => whole == 0 ? 0 : (double)part / whole;
 }

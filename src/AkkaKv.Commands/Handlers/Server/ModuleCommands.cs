@@ -6,7 +6,7 @@ namespace AkkaKv.Commands.Handlers.Server;
 /// <summary>The MODULE commands.</summary>
 internal static class ModuleCommands
 {
-    /// <summary>MODULE LIST, and the same list in HELLO. Like the one that Redis has built in, the modules have no path.</summary>
+    /// <summary>MODULE LIST, and the same list in HELLO. Like Redis's built-in module, these modules have no path.</summary>
     public static void List(CommandContext context)
     {
         ReplyWriter reply = context.Reply;
@@ -25,7 +25,7 @@ internal static class ModuleCommands
         }
     }
 
-    /// <summary>No native code can be loaded here. The words are those of a Redis that allows none.</summary>
+    /// <summary>Native modules cannot be loaded. The error is that of a Redis with the MODULE command disabled.</summary>
     public static void NotAllowed(CommandContext context) => context.Reply.Error(
         "ERR MODULE command not allowed. If the enable-module-command option is set to \"local\", you can run it from a local connection, "u8
         + "otherwise you need to set this option in the configuration file, and then restart the server."u8);

@@ -5,7 +5,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Server;
 
-/// <summary>SHUTDOWN, SAVE, BGSAVE, BGREWRITEAOF, LASTSAVE, MONITOR, LOLWUT: what concerns the process as a whole.</summary>
+/// <summary>The commands on the process as a whole: SHUTDOWN, SAVE, BGSAVE, BGREWRITEAOF, LASTSAVE, MONITOR, LOLWUT.</summary>
 internal static class ProcessCommands
 {
     public static void Shutdown(CommandContext context)
@@ -103,7 +103,7 @@ internal static class ProcessCommands
             return;
         }
 
-        // A transaction is not in the stream before its end, so a snapshot inside of one would belong to no offset.
+        // A transaction enters the replication stream only when it ends, so a snapshot taken inside it would match no offset.
         SaveKind kind = context.Args.Count == 2 ? SaveKind.BackgroundOrLater : SaveKind.Background;
         SaveResult result = context.Engine.Server.Save(context.IsInTransaction ? SaveKind.Later : kind);
         if (result.Error is { } error)

@@ -83,7 +83,7 @@ internal static class ReplicationCommands
         Answer(context, error);
     }
 
-    /// <summary>Why a node of a cluster may not follow this master: it belongs to another shard, or to none. Null: it may.</summary>
+    /// <summary>Returns an error if the master belongs to another shard or to none; null if this cluster node may follow it.</summary>
     private static string? WhyNotOf(CommandContext context, string host, int port)
     {
         if (context.Engine.Cluster is not { } cluster)
@@ -91,7 +91,7 @@ internal static class ReplicationCommands
             return null;
         }
 
-        // A sentinel that does not know yet that this node has lost its place would lead it back there.
+        // A sentinel that has not yet learned that this node is unassigned would attach it to its old shard again.
         if (cluster is { IsArranged: true, ShardName.Length: 0 })
         {
             return "ERR This node belongs to no shard; CLUSTER REPLICATE gives it a place in one";
@@ -103,7 +103,7 @@ internal static class ReplicationCommands
             : WhyNotOfOutsider(context, cluster, host, port);
     }
 
-    /// <summary>The sentinels would replace a master that follows an outside server, and what it had copied would be lost. They may know a node that this one does not.</summary>
+    /// <summary>The sentinels would replace a master that follows an outside server, and the copied data would be lost. The sentinels themselves may name a node that this node does not know yet.</summary>
     private static string? WhyNotOfOutsider(CommandContext context, ClusterState cluster, string host, int port) =>
         context.Engine.Replication.IsReplica || context.Session.IsSentinel || cluster.View.Find(cluster.ShardName)?.Master.Id != cluster.Self.Id
         || !cluster.View.HasOrAwaitsSlots(cluster.ShardName) || cluster.View.Shards.Any(shard => shard.Has(host, port))
@@ -188,7 +188,7 @@ internal static class ReplicationCommands
         ClientSession session = context.Session;
         long deadlineMs = timeoutMs == 0 || timeoutMs > long.MaxValue - context.NowMs ? long.MaxValue : context.NowMs + timeoutMs;
 
-        // What others have written since counts, too: the disk takes both together.
+        // Also wait for later writes of other clients, since one fsync covers them all.
         var wait = new BlockedForFsync(local > 0, (int)Math.Min(replicas, int.MaxValue), aof.EndOffset, session.WriteOffset) { DeadlineMs = deadlineMs };
         (int localNow, int replicasNow) = context.Engine.Waiting.CountFsyncs(wait);
         if ((localNow >= local && replicasNow >= replicas) || !context.MayWait)

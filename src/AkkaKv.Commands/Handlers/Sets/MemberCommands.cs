@@ -38,7 +38,7 @@ internal static class MemberCommands
         context.Reply.Integer(added);
     }
 
-    /// <summary>SREM key member…: how many there were.</summary>
+    /// <summary>SREM key member…: the number of members removed.</summary>
     public static void Remove(CommandContext context)
     {
         ReadOnlySpan<byte> key = context.Args[1];
@@ -85,7 +85,7 @@ internal static class MemberCommands
         context.LookupWrite(from);
         Entry target = context.LookupWrite(to);
 
-        // The second look-up may have removed an expired key, which ends the first entry's validity.
+        // The second lookup may have removed an expired key, which invalidates the first entry.
         Entry source = context.LookupQuiet(from);
         if (!source.Exists)
         {

@@ -7,7 +7,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Sets;
 
-/// <summary>SPOP key [count]. Replicas are told which members went: SREM for each, DEL for all.</summary>
+/// <summary>SPOP key [count]. Propagated as an SREM for each member, or as DEL if all are popped.</summary>
 internal static class PopCommand
 {
     /// <summary>Runs the command.</summary>
@@ -91,7 +91,7 @@ internal static class PopCommand
         context.SignalChanged(Math.Min(count, size) - 1);
     }
 
-    /// <summary>Answers a member, tells replicas that it goes, and removes it.</summary>
+    /// <summary>Pops one member: writes it to the reply and propagates its removal.</summary>
     private static void TakeOne(CommandContext context, ReadOnlySpan<byte> key, SetEditor set)
     {
         Element member = set.View.Random(context.Engine.Random.Next());

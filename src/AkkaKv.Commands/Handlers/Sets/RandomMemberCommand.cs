@@ -5,13 +5,10 @@ using AkkaKv.Keyspace.Values.Sets;
 
 namespace AkkaKv.Commands.Handlers.Sets;
 
-/// <summary>
-/// SRANDMEMBER key [count]: one member, or several: with a positive count different ones, as many as there are at most; with a negative count exactly that many,
-/// each drawn anew.
-/// </summary>
+/// <summary>SRANDMEMBER key [count]. A positive count returns up to that many distinct members. A negative count returns exactly that many, with repetition.</summary>
 internal static class RandomMemberCommand
 {
-    // From a large set few members are drawn one by one; a larger part is faster found by walking the set once.
+    // When at least 1/n of the set is wanted, one pass over it is faster than drawing members one by one.
     private const int WalkFromShare = 3;
 
     /// <summary>Runs the command.</summary>
@@ -102,7 +99,7 @@ internal static class RandomMemberCommand
         }
     }
 
-    /// <summary>Draws members until so many different ones have come; a set in the memory of the database remembers them.</summary>
+    /// <summary>Draws until it has enough distinct members, which it tracks in a temporary set in the database's memory.</summary>
     private static void DrawDifferent(CommandContext context, SetView set, long count)
     {
         using SetBuilder drawn = context.Database.BuildSet();

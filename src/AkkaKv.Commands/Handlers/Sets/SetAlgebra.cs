@@ -3,7 +3,7 @@ using AkkaKv.Keyspace.Values.Sets;
 
 namespace AkkaKv.Commands.Handlers.Sets;
 
-/// <summary>Union, intersection and difference, computed as Redis 7.0 does, because its way decides how a stored result is encoded.</summary>
+/// <summary>Union, intersection and difference, with Redis 7.0's algorithms, because they determine the encoding of a stored result.</summary>
 internal static class SetAlgebra
 {
     /// <summary>Adds all members of all sets to the result.</summary>
@@ -53,7 +53,7 @@ internal static class SetAlgebra
             }
         }
 
-        // Looking each member of the first set up in the others is faster per step, so it counts for half.
+        // The lookup algorithm is faster per step than the removal algorithm, so its cost is halved.
         long byLookup = 0;
         long byRemoval = 0;
         for (int i = 0; i < sets.Count; i++)

@@ -3,7 +3,7 @@ using AkkaKv.Keyspace.Values.Sets;
 
 namespace AkkaKv.Commands.Handlers.Sets;
 
-/// <summary>How commands come to a set.</summary>
+/// <summary>Looks up sets for commands.</summary>
 internal static class SetLookup
 {
     /// <summary>

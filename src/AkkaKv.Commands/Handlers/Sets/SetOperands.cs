@@ -7,7 +7,7 @@ namespace AkkaKv.Commands.Handlers.Sets;
 /// <summary>The sets that an operation on sets works with, in the order of its keys. A missing key is an empty set.</summary>
 internal readonly ref struct SetOperands
 {
-    /// <summary>So many sets need no memory but that of the caller's stack.</summary>
+    /// <summary>Up to this many sets are held on the caller's stack.</summary>
     public const int StackMax = 16;
 
     private readonly Database _database;
@@ -39,7 +39,7 @@ internal readonly ref struct SetOperands
         }
     }
 
-    /// <summary>Looks all keys up; false when one is no set, which is answered.</summary>
+    /// <summary>Looks up all keys. If one is not a set, writes the error and returns false.</summary>
     /// <param name="context">The running command.</param>
     /// <param name="firstKey">The first key's argument.</param>
     /// <param name="count">Number of keys.</param>
@@ -57,7 +57,7 @@ internal readonly ref struct SetOperands
             }
         }
 
-        // Only now, because a look-up that removes an expired key ends the validity of the entries before it.
+        // Fetch the entries in a second pass, because a lookup that removes an expired key invalidates earlier entries.
         for (int i = 0; i < count; i++)
         {
             entries[i] = context.LookupQuiet(context.Args[firstKey + i]);
@@ -67,7 +67,7 @@ internal readonly ref struct SetOperands
         return true;
     }
 
-    /// <summary>Whether a key was given that is missing.</summary>
+    /// <summary>Whether the key at this index is missing.</summary>
     public bool IsMissing(int index) => !_entries[index].Exists;
 
     /// <summary>A set that is not missing.</summary>
@@ -76,13 +76,13 @@ internal readonly ref struct SetOperands
     /// <summary>The number of members.</summary>
     public long SizeOf(int index) => IsMissing(index) ? 0 : Set(index).Count;
 
-    /// <summary>Whether two keys are one.</summary>
+    /// <summary>Whether two operands are the same key.</summary>
     public bool AreSame(int left, int right) => !IsMissing(left) && !IsMissing(right) && _entries[left].Key == _entries[right].Key;
 
     /// <summary>Sorts the sets from <paramref name="from"/> on by their size.</summary>
     public void SortBySize(int from, bool descending)
     {
-        // Seldom more than a handful.
+        // Insertion sort, since there are rarely more than a few sets.
         for (int i = from + 1; i < Count; i++)
         {
             for (int k = i; k > from && IsBefore(k, k - 1, descending); k--)

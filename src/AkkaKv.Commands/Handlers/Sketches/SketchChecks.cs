@@ -2,7 +2,7 @@ using AkkaKv.Keyspace;
 
 namespace AkkaKv.Commands.Handlers.Sketches;
 
-/// <summary>What the commands on count-min sketches, top-k lists and t-digests check alike. A check that returns false has written the error.</summary>
+/// <summary>Checks shared by the count-min sketch, top-k and t-digest commands. A check that returns false has written the error.</summary>
 internal static class SketchChecks
 {
     /// <summary>Writes <paramref name="error"/> unless the condition holds.</summary>
@@ -16,7 +16,7 @@ internal static class SketchChecks
         return condition;
     }
 
-    /// <summary>For a number of arguments that the row's arity cannot express.</summary>
+    /// <summary>Checks an argument count that the command table's arity cannot express.</summary>
     public static bool RequireArity(this CommandContext context, bool condition)
     {
         if (!condition)
@@ -27,7 +27,7 @@ internal static class SketchChecks
         return condition;
     }
 
-    /// <summary>Whether a merge may read sources of so many bytes. Other clients wait meanwhile, and a short request can name a large source many times.</summary>
+    /// <summary>Limits the total size of a merge's sources. Other clients wait during a merge, and a short request can name a large source many times.</summary>
     public static bool RequireMergeable(this CommandContext context, long bytes, int megabytesMax)
     {
         if (bytes <= megabytesMax * 1024L * 1024 || context.IsReplicated)

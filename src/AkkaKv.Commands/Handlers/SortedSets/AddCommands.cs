@@ -16,7 +16,7 @@ internal static class AddCommands
     /// <summary>ZINCRBY key increment member: the new score.</summary>
     public static void IncrementBy(CommandContext context) => Add(context, AddFlags.Increment);
 
-    /// <summary>Adds what was read, whatever command it came with, and answers as ZADD does. Returns whether anything changed.</summary>
+    /// <summary>Adds parsed elements for any command and replies like ZADD. Returns whether anything changed.</summary>
     public static bool Add(CommandContext context, AddFlags flags, ReadOnlySpan<AddedElement> elements)
     {
         if (!context.TryWrite(context.Args[1], DataType.ZSet, out Entry entry))
@@ -34,7 +34,7 @@ internal static class AddCommands
                 context.Touch(context.Database.Find(key));
             }
 
-            // Redis 8 converts by the number of arguments, even if few of them turn out to be new.
+            // Redis 8 converts the encoding based on the number of arguments, even if few members are new.
             if (elements.Length > context.Store.Limits.ZsetMaxListpackEntries && context.Settings.RepliesAsRedis8 && context.Database.Find(key).IsCompact)
             {
                 editor.Expand();
@@ -177,5 +177,5 @@ internal static class AddCommands
     }
 }
 
-/// <summary>What is to be added: a score, and the argument that is the member.</summary>
+/// <summary>A score and the argument index of its member.</summary>
 internal readonly record struct AddedElement(double Score, int MemberIndex);

@@ -3,14 +3,14 @@ using AkkaKv.Commands.Execution;
 
 namespace AkkaKv.Commands.Handlers.SortedSets;
 
-/// <summary>The words of ZADD before the first score.</summary>
+/// <summary>The options of ZADD.</summary>
 [Flags]
 internal enum AddFlags
 {
     /// <summary>None of the others.</summary>
     None = 0,
 
-    /// <summary>NX: scores of members that are there stay.</summary>
+    /// <summary>NX: existing members keep their scores.</summary>
     OnlyNew = 1,
 
     /// <summary>XX: nothing is added.</summary>
@@ -19,7 +19,7 @@ internal enum AddFlags
     /// <summary>GT: a score only grows.</summary>
     OnlyGreater = 4,
 
-    /// <summary>LT: a score only becomes less.</summary>
+    /// <summary>LT: a score only decreases.</summary>
     OnlyLess = 8,
 
     /// <summary>CH: changed scores are counted too.</summary>
@@ -29,10 +29,10 @@ internal enum AddFlags
     Increment = 32,
 }
 
-/// <summary>Reads and checks the words of ZADD.</summary>
+/// <summary>Parses and validates the options of ZADD.</summary>
 internal static class AddOptions
 {
-    /// <summary>Reads them; false when they were refused. <paramref name="first"/>: the argument that is the first score.</summary>
+    /// <summary>Parses the options; false if they are invalid. <paramref name="first"/> is the argument index of the first score.</summary>
     public static bool TryRead(CommandContext context, ref AddFlags flags, out int first)
     {
         first = 2;

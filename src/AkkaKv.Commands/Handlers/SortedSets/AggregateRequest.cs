@@ -4,7 +4,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.SortedSets;
 
-/// <summary>How the scores of one member in several inputs become one.</summary>
+/// <summary>How a member's scores from several inputs are combined.</summary>
 internal enum Aggregate
 {
     Sum,
@@ -15,7 +15,7 @@ internal enum Aggregate
     Count,
 }
 
-/// <summary>Which words the commands of the family know.</summary>
+/// <summary>The options that a command of the ZUNION family accepts.</summary>
 [Flags]
 internal enum AggregateWords
 {
@@ -31,7 +31,7 @@ internal enum AggregateWords
     Limit = 4,
 }
 
-/// <summary>The request of ZUNION, ZINTER, ZDIFF, their STORE forms, and ZINTERCARD: numkeys key [key ...] and words.</summary>
+/// <summary>The arguments of ZUNION, ZINTER, ZDIFF, their STORE forms and ZINTERCARD: numkeys key [key ...] and options.</summary>
 internal sealed class AggregateRequest
 {
     private AggregateRequest(AggregateSource[] sources)
@@ -92,10 +92,10 @@ internal sealed class AggregateRequest
         return request.TryReadWords(context, first + sources.Length, words) ? request : null;
     }
 
-    /// <summary>Puts the inputs in the order in which Redis adds scores up, which floating-point sums depend on: the smallest first.</summary>
+    /// <summary>Sorts the inputs by size, smallest first. Redis adds scores in this order, and floating-point sums depend on the order.</summary>
     public void SortByCount(Database database)
     {
-        // Few, and those of equal size stay in their order.
+        // Insertion sort: the inputs are few, and the sort must be stable.
         for (int i = 1; i < Sources.Length; i++)
         {
             AggregateSource source = Sources[i];
@@ -110,7 +110,7 @@ internal sealed class AggregateRequest
         }
     }
 
-    /// <summary>What a member's score in one input contributes. It is NaN for an infinite score with the weight 0.</summary>
+    /// <summary>A member's weighted score from one input. It is NaN for an infinite score with weight 0.</summary>
     public double Weigh(double weight, double score) => Aggregate == Aggregate.Count ? weight : weight * score;
 
     /// <summary>Combines a score with another one; infinities that cancel each other are 0.</summary>

@@ -7,7 +7,7 @@ namespace AkkaKv.Commands.Handlers.SortedSets;
 
 /// <summary>An input of ZUNION and its relatives: a sorted set, a set, whose members have the score 1, or a missing key.</summary>
 /// <param name="Entry">The key.</param>
-/// <param name="Weight">What scores are multiplied with.</param>
+/// <param name="Weight">The factor for its scores.</param>
 internal readonly record struct AggregateSource(Entry Entry, double Weight)
 {
     /// <summary>Number of members.</summary>
@@ -15,7 +15,7 @@ internal readonly record struct AggregateSource(Entry Entry, double Weight)
         : Entry.Type == DataType.Set ? database.ReadSet(Entry).Count
         : database.ReadSortedSet(Entry).Count;
 
-    /// <summary>The score of a member, not multiplied. False if there is no such member.</summary>
+    /// <summary>A member's unweighted score. False if there is no such member.</summary>
     public bool TryGetScore(Database database, ReadOnlySpan<byte> member, out double score)
     {
         score = 1;
@@ -29,7 +29,7 @@ internal readonly record struct AggregateSource(Entry Entry, double Weight)
             : database.ReadSortedSet(Entry).TryGetScore(member, out score);
     }
 
-    /// <summary>All members with their scores, not multiplied.</summary>
+    /// <summary>All members with their unweighted scores.</summary>
     public AggregateWalk GetMembers(Database database) => new(database, Entry);
 }
 
@@ -59,6 +59,6 @@ internal ref struct AggregateWalk
     /// <summary>Its score.</summary>
     public readonly double Score => _isSet ? 1 : _elements.Score;
 
-    /// <summary>To the next member, with the first call to the first.</summary>
+    /// <summary>Advances to the next member. The first call moves to the first member.</summary>
     public bool MoveNext() => _isSet ? _members.MoveNext() : _elements.MoveNext();
 }

@@ -3,7 +3,7 @@ using AkkaKv.Keyspace;
 
 namespace AkkaKv.Commands.Handlers.SortedSets;
 
-/// <summary>BZPOPMIN, BZPOPMAX and BZMPOP: as the commands without B, but they wait while there is nothing. Replicas receive those.</summary>
+/// <summary>BZPOPMIN, BZPOPMAX and BZMPOP, which block while the sets are empty. They are propagated as ZPOPMIN or ZPOPMAX.</summary>
 internal static class BlockingPopCommands
 {
     private static readonly PopWait LowestWait = new(fromTop: false);
@@ -65,7 +65,7 @@ internal static class BlockingPopCommands
         }
     }
 
-    /// <summary>BZMPOP: as many as are wanted of one key.</summary>
+    /// <summary>BZMPOP: pops the requested number of members from one key.</summary>
     private sealed class MultiPopWait(PopRequest request) : KeyWait
     {
         public override DataType Type => DataType.ZSet;

@@ -4,7 +4,7 @@ using AkkaKv.Keyspace.Values.SortedSets;
 
 namespace AkkaKv.Commands.Handlers.SortedSets;
 
-/// <summary>Questions with a number for an answer: ZCARD, ZSCORE, ZMSCORE, ZCOUNT, ZLEXCOUNT, ZRANK, ZREVRANK.</summary>
+/// <summary>The sorted set queries that return numbers: ZCARD, ZSCORE, ZMSCORE, ZCOUNT, ZLEXCOUNT, ZRANK, ZREVRANK.</summary>
 internal static class LookupCommands
 {
     /// <summary>ZCARD key.</summary>

@@ -35,7 +35,7 @@ internal static class PopCommands
         Propagate(context, context.Args[key], request.FromTop, taken);
     }
 
-    /// <summary>The first of some keys that exists. False: it holds no sorted set, and the error is written.</summary>
+    /// <summary>Finds the first existing key. If it is not a sorted set, writes the error and returns false.</summary>
     public static bool TryFindFirst(CommandContext context, int firstKey, int keyCount, out int key, out Entry entry)
     {
         entry = default;
@@ -62,15 +62,13 @@ internal static class PopCommands
         context.Reply.Bulk(key);
     }
 
-    /// <summary>
-    /// Takes members out and writes them, each as a pair or flat; returns how many. The key goes with its last member.
-    /// </summary>
+    /// <summary>Pops members, writes them to the reply and returns their number. Deletes the key if it becomes empty.</summary>
     /// <param name="context">The command.</param>
     /// <param name="key">The key.</param>
     /// <param name="entry">Its entry.</param>
     /// <param name="fromTop">Whether the highest are taken.</param>
-    /// <param name="count">How many, if there are so many; at least 1.</param>
-    /// <param name="asPairs">Whether each is an array of two.</param>
+    /// <param name="count">The maximum number of members to pop; at least 1.</param>
+    /// <param name="asPairs">Whether each member and its score are written as a nested array.</param>
     /// <param name="withHeader">Whether the array's header is written.</param>
     public static long Take(
         CommandContext context, ReadOnlySpan<byte> key, Entry entry, bool fromTop, long count, bool asPairs, bool withHeader)

@@ -3,11 +3,11 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.SortedSets;
 
-/// <summary>What ZMPOP and BZMPOP are asked for: numkeys key [key ...] MIN|MAX [COUNT count].</summary>
-/// <param name="FirstKey">The argument that is the first key.</param>
+/// <summary>The arguments of ZMPOP and BZMPOP: numkeys key [key ...] MIN|MAX [COUNT count].</summary>
+/// <param name="FirstKey">The argument index of the first key.</param>
 /// <param name="KeyCount">How many keys.</param>
 /// <param name="FromTop">Whether the highest are taken.</param>
-/// <param name="Count">How many are wanted.</param>
+/// <param name="Count">The number of members to pop.</param>
 internal readonly record struct PopRequest(int FirstKey, int KeyCount, bool FromTop, long Count)
 {
     /// <summary>Reads the arguments from the number of keys on; on failure the error is written.</summary>

@@ -4,10 +4,10 @@ using AkkaKv.Keyspace.Values.SortedSets;
 
 namespace AkkaKv.Commands.Handlers.SortedSets;
 
-/// <summary>ZRANDMEMBER key [count [WITHSCORES]]: with a negative count the same member may come more than once. Drawn are ranks, so each member is equally likely.</summary>
+/// <summary>ZRANDMEMBER key [count [WITHSCORES]]. A negative count allows repetition. It draws ranks, so each member is equally likely.</summary>
 internal static class RandomMemberCommand
 {
-    // From this part of the sorted set on it is cheaper to walk it once than to draw until enough different ranks have come.
+    // When at least 1/n of the sorted set is wanted, one pass over it is cheaper than drawing until enough distinct ranks are found.
     private const int WalkFromPart = 3;
 
     public static void Execute(CommandContext context)
@@ -77,7 +77,7 @@ internal static class RandomMemberCommand
         }
     }
 
-    /// <summary>Each member is taken with the probability that as many of the rest are wanted (selection sampling).</summary>
+    /// <summary>Selection sampling: each member is taken with probability (still wanted) / (still remaining).</summary>
     private static void WriteByWalk(CommandContext context, SortedSetView view, long wanted, bool withScores)
     {
         long left = view.Count;

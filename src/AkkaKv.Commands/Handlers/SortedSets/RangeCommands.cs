@@ -4,7 +4,7 @@ using AkkaKv.Keyspace.Values.SortedSets;
 
 namespace AkkaKv.Commands.Handlers.SortedSets;
 
-/// <summary>ZRANGE, ZRANGESTORE, and the elder commands that each know one kind of range and one direction.</summary>
+/// <summary>ZRANGE, ZRANGESTORE, and the older commands that each support one kind of range and one direction.</summary>
 internal static class RangeCommands
 {
     /// <summary>ZRANGE key start stop [BYSCORE | BYLEX] [REV] [LIMIT offset count] [WITHSCORES].</summary>
@@ -59,7 +59,7 @@ internal static class RangeCommands
         long left = request.Kind == RangeKind.Rank && range.Count > limits.ZsetMaxListpackEntries ? 0 : limits.ZsetMaxListpackEntries;
         for (SortedSetWalk walk = view.Walk(downwards ? range.First + range.Count - 1 : range.First, range.Count, downwards); walk.MoveNext();)
         {
-            // Redis begins with a compact one, in which the score -0 is 0, unless it knows beforehand that there are too many.
+            // Redis starts with a compact sorted set, which turns the score -0 into 0, unless it knows in advance that the result is too large.
             left = walk.Member.Length <= limits.ZsetMaxListpackValue ? left - 1 : -1;
             result.Add(walk.Member.AsBytes(scratch), left >= 0 ? walk.Score + 0.0 : walk.Score);
         }

@@ -3,10 +3,10 @@ using AkkaKv.Keyspace.Values.SortedSets;
 
 namespace AkkaKv.Commands.Handlers.SortedSets;
 
-/// <summary>What is compared with the ends of a range.</summary>
+/// <summary>Whether a range is by rank, score or member.</summary>
 internal enum RangeKind
 {
-    /// <summary>The rank, unless a word of the request says otherwise.</summary>
+    /// <summary>By rank, unless BYSCORE or BYLEX is given.</summary>
     Any,
 
     /// <summary>The rank.</summary>
@@ -22,17 +22,17 @@ internal enum RangeKind
 /// <summary>In which order a range is answered.</summary>
 internal enum RangeDirection
 {
-    /// <summary>Upwards, unless a word of the request says otherwise.</summary>
+    /// <summary>Ascending, unless REV is given.</summary>
     Any,
 
     /// <summary>The lowest first.</summary>
     Upwards,
 
-    /// <summary>The highest first; ends that are scores or members are then given the highest first.</summary>
+    /// <summary>Descending. Score and member bounds are then given highest first.</summary>
     Downwards,
 }
 
-/// <summary>The request of ZRANGE, ZRANGESTORE and their elder relatives: key, two ends, and words.</summary>
+/// <summary>The arguments of ZRANGE, ZRANGESTORE and their older forms: key, two bounds and options.</summary>
 internal ref struct RangeRequest
 {
     private ScoreRange _scores;
@@ -42,7 +42,7 @@ internal ref struct RangeRequest
     private long _offset;
     private long _limit;
 
-    /// <summary>What is compared.</summary>
+    /// <summary>Whether the range is by rank, score or member.</summary>
     public RangeKind Kind { get; private set; }
 
     /// <summary>Whether the highest comes first.</summary>
@@ -62,12 +62,12 @@ internal ref struct RangeRequest
         return start > stop ? default : new RankRange(start, stop - start + 1);
     }
 
-    /// <summary>Reads all arguments from the ends on; on failure the error is written.</summary>
+    /// <summary>Parses the bounds and options. On failure the error is written.</summary>
     /// <param name="context">The command.</param>
-    /// <param name="firstEnd">The argument that is the first end.</param>
-    /// <param name="kind">What the command's name says of the kind.</param>
-    /// <param name="direction">What the command's name says of the direction.</param>
-    /// <param name="mayWithScores">Whether WITHSCORES is known.</param>
+    /// <param name="firstEnd">The argument index of the first bound.</param>
+    /// <param name="kind">The kind of range that the command's name implies.</param>
+    /// <param name="direction">The direction that the command's name implies.</param>
+    /// <param name="mayWithScores">Whether WITHSCORES is allowed.</param>
     /// <param name="request">The request.</param>
     public static bool TryRead(
         CommandContext context, int firstEnd, RangeKind kind, RangeDirection direction, bool mayWithScores, out RangeRequest request)
@@ -112,7 +112,7 @@ internal ref struct RangeRequest
         return request.IsConsistent(context) && request.TryReadEnds(context, firstEnd);
     }
 
-    /// <summary>Which elements are asked for.</summary>
+    /// <summary>The ranks of the requested elements.</summary>
     public readonly RankRange In(SortedSetView view)
     {
         if (Kind == RangeKind.Rank)

@@ -5,11 +5,11 @@ namespace AkkaKv.Commands.Handlers.SortedSets;
 /// <summary>Writes members with or without their scores: with scores one flat array in RESP2, an array of pairs in RESP3.</summary>
 internal static class SortedSetReplies
 {
-    /// <summary>Begins an array of so many members.</summary>
+    /// <summary>Begins an array of <paramref name="count"/> members.</summary>
     public static void BeginMembers(this CommandContext context, long count, bool withScores) =>
         context.Reply.Array(withScores && context.Reply.RespVersion == 2 ? count * 2 : count);
 
-    /// <summary>The member at which a walk stands.</summary>
+    /// <summary>Writes the iterator's current member.</summary>
     public static void WriteMember(this CommandContext context, SortedSetWalk element, bool withScores)
     {
         if (withScores && context.Reply.RespVersion > 2)
@@ -24,7 +24,7 @@ internal static class SortedSetReplies
         }
     }
 
-    /// <summary>The whole array.</summary>
+    /// <summary>Writes a range of members as a complete array.</summary>
     public static void WriteMembers(this CommandContext context, SortedSetView view, RankRange range, bool downwards, bool withScores)
     {
         context.BeginMembers(range.Count, withScores);

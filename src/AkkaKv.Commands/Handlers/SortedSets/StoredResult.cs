@@ -12,19 +12,17 @@ internal static class StoredResult
     // Keeps each propagated command small, however large the result is.
     private const int MembersPerCommand = 512;
 
-    /// <summary>
-    /// Gives a key the sorted set, whatever it had before, or removes it if there are no elements. Answers with the number of elements.
-    /// </summary>
+    /// <summary>Stores the sorted set at a key, replacing any value, or deletes the key if the set is empty. Replies with the number of elements.</summary>
     /// <param name="context">The command.</param>
     /// <param name="key">The key.</param>
-    /// <param name="result">What was built.</param>
+    /// <param name="result">The sorted set to store.</param>
     /// <param name="name">The event's name.</param>
     public static void StoreSortedSet(this CommandContext context, ReadOnlySpan<byte> key, SortedSetBuilder result, ReadOnlySpan<byte> name)
     {
         long count = result.View.Count;
         if (count > 0)
         {
-            // An expired one is removed first, with its event.
+            // An expired key is removed first, with its event.
             context.LookupWrite(key);
             result.Store(key);
             context.Touch(context.Database.Find(key));

@@ -1,9 +1,9 @@
 namespace AkkaKv.Commands.Handlers.Sorting;
 
-/// <summary>A piece of a <see cref="SortBuffer"/>; <c>default</c> stands for nothing, which is not the same as no bytes.</summary>
+/// <summary>A slice of a <see cref="SortBuffer"/>. <c>default</c> means a missing value, which differs from an empty one.</summary>
 internal readonly struct SortText(byte[] chunk, int offset, int length)
 {
-    /// <summary>Whether there is something.</summary>
+    /// <summary>Whether the value is present.</summary>
     public bool Exists => chunk is not null;
 
     /// <summary>The bytes.</summary>

@@ -8,7 +8,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Sorting;
 
-/// <summary>SORT and SORT_RO: the elements of a list, set or sorted set in another order, or what patterns find for them.</summary>
+/// <summary>SORT and SORT_RO: sort the elements of a list, set or sorted set, and return them or the values that GET patterns find.</summary>
 internal static class SortCommands
 {
     /// <summary>SORT; see <see cref="SortRequest"/>.</summary>
@@ -62,7 +62,7 @@ internal static class SortCommands
         }
     }
 
-    /// <summary>Finds what the elements are compared by. False: a weight is no number.</summary>
+    /// <summary>Looks up each element's sort weight. Returns false if a weight is not a number.</summary>
     private static bool TryWeigh(CommandContext context, SortRequest request, SortItem[] items, SortBuffer buffer, ref bool hasOddWeight)
     {
         if (request.IsAlphabetic && request.WeightPattern == 0)
@@ -125,7 +125,7 @@ internal static class SortCommands
         }
     }
 
-    /// <summary>Makes the result a list; what GET does not find is an empty string in it. Everything is found before the target changes: it may be among what is looked up.</summary>
+    /// <summary>Stores the result as a list, with an empty string where GET finds nothing. All lookups come first, because they may read the target.</summary>
     private static void Store(CommandContext context, SortRequest request, ReadOnlySpan<SortItem> wanted, SortBuffer buffer, bool sendsResult)
     {
         ReadOnlySpan<byte> target = context.Args[request.Target];

@@ -2,9 +2,9 @@ namespace AkkaKv.Commands.Handlers.Sorting;
 
 /// <summary>An element to sort.</summary>
 /// <param name="Text">The element.</param>
-/// <param name="Number">Where it stood.</param>
-/// <param name="Score">What numbers are compared by.</param>
-/// <param name="Weight">With ALPHA and BY, what is compared; nothing if it was not found.</param>
+/// <param name="Number">Its original index.</param>
+/// <param name="Score">Its weight in a numeric sort.</param>
+/// <param name="Weight">Its weight with ALPHA and BY; missing if the lookup found nothing.</param>
 internal readonly record struct SortItem(SortText Text, int Number, double Score, SortText Weight);
 
 /// <summary>Redis's order of elements (sortCompare of sort.c).</summary>
@@ -16,7 +16,7 @@ internal sealed class SortOrder(SortRequest request) : IComparer<SortItem>
         int order = request.IsAlphabetic ? CompareTexts(left, right) : CompareScores(left, right);
         if (order == 0)
         {
-            // Equal ones stay as they stood, whichever direction.
+            // Equal elements keep their original order in both directions.
             return left.Number.CompareTo(right.Number);
         }
 
@@ -41,7 +41,7 @@ internal sealed class SortOrder(SortRequest request) : IComparer<SortItem>
             : left.Weight.Exists.CompareTo(right.Weight.Exists);
     }
 
-    /// <summary>What is answered is compared as C compares strings, up to a zero byte; what is stored, as a whole, so that replicas agree.</summary>
+    /// <summary>For a reply, texts are compared as C strings, up to a zero byte. For STORE they are compared in full, so that replicas agree.</summary>
     private int CompareTexts(ReadOnlySpan<byte> left, ReadOnlySpan<byte> right) => request.Target > 0
         ? left.SequenceCompareTo(right)
         : UpToZero(left).SequenceCompareTo(UpToZero(right));

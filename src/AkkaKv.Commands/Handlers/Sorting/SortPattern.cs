@@ -6,20 +6,15 @@ using AkkaKv.Keyspace.Values.Hashes;
 
 namespace AkkaKv.Commands.Handlers.Sorting;
 
-/// <summary>
-/// The patterns of SORT's BY and GET: a key with an asterisk where the element goes, and behind "->" the field of a hash. "#" is the element itself.
-/// </summary>
+/// <summary>The patterns of SORT's BY and GET: a key name in which the element replaces an asterisk, optionally followed by "->" and a hash field. "#" is the element itself.</summary>
 internal static class SortPattern
 {
     private const int ScratchSize = 256;
 
-    /// <summary>Whether there is a place for the element.</summary>
+    /// <summary>Whether the pattern contains an asterisk.</summary>
     public static bool HasPlace(ReadOnlySpan<byte> pattern) => PlaceOf(pattern) >= 0;
 
-    /// <summary>
-    /// Looks up what the pattern means for an element. False if there is no such key or field, if it holds another type, or if the pattern has no place for the element.
-    /// The value is valid until the next lookup.
-    /// </summary>
+    /// <summary>Looks up the pattern's value for an element. False if the key or field is missing, the key has another type, or the pattern has no asterisk. The value is valid until the next lookup.</summary>
     public static bool TryFind(CommandContext context, ReadOnlySpan<byte> pattern, ReadOnlySpan<byte> element, out Element value)
     {
         if (pattern is [(byte)'#'])
@@ -72,7 +67,7 @@ internal static class SortPattern
         return found;
     }
 
-    /// <summary>Where the element goes, or -1. A zero byte ends what is looked at, as in Redis.</summary>
+    /// <summary>The index of the asterisk, or -1. As in Redis, the search stops at a zero byte.</summary>
     private static int PlaceOf(ReadOnlySpan<byte> pattern) => UpToZero(pattern).IndexOf((byte)'*');
 
     private static ReadOnlySpan<byte> UpToZero(ReadOnlySpan<byte> text)

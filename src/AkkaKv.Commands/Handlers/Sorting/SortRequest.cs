@@ -107,9 +107,7 @@ internal sealed class SortRequest
         return request;
     }
 
-    /// <summary>
-    /// A set has no order that a replica or a script could rely on: where its own order would go into one of these, it is sorted by its members.
-    /// </summary>
+    /// <summary>A set's order is not deterministic. If that order would reach a stored result or a script, the members are sorted instead.</summary>
     public void SettleOrder(DataType type, bool isInScript)
     {
         if (IsUnsorted && type == DataType.Set && (Target > 0 || isInScript))

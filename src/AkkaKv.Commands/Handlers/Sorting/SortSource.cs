@@ -6,7 +6,7 @@ using AkkaKv.Keyspace.Values.SortedSets;
 
 namespace AkkaKv.Commands.Handlers.Sorting;
 
-/// <summary>Copies the elements to sort out of a list, set or sorted set: lookups of weights may remove keys that have expired, so that nothing may be read in place.</summary>
+/// <summary>Copies the elements to sort out of a list, set or sorted set. They cannot be read in place, because weight lookups may remove expired keys.</summary>
 internal ref struct SortSource
 {
     private readonly SortBuffer _buffer;
@@ -22,10 +22,7 @@ internal ref struct SortSource
     /// <summary>Whether values of a type can be sorted.</summary>
     public static bool IsSortable(DataType type) => type is DataType.List or DataType.Set or DataType.ZSet;
 
-    /// <summary>
-    /// The elements; those of a list or sorted set that are not to be sorted already in the direction and within the limits that the request wants. Then
-    /// <paramref name="window"/> is of what is returned.
-    /// </summary>
+    /// <summary>Returns the elements. If a list or sorted set needs no sorting, the request's direction and LIMIT are already applied. <paramref name="window"/> always refers to the returned array.</summary>
     public static SortItem[] Read(CommandContext context, Entry entry, SortRequest request, SortBuffer buffer, out (int First, int Count) window)
     {
         if (!entry.Exists)

@@ -3,7 +3,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Streams;
 
-/// <summary>The fields and values among a request's arguments, in turn from one on to the end.</summary>
+/// <summary>The alternating fields and values of a request, from a given argument to the end.</summary>
 internal readonly struct ArgumentFields(Arguments arguments, int first) : IStreamFields
 {
     /// <inheritdoc/>

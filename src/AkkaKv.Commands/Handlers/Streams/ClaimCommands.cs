@@ -5,16 +5,16 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Streams;
 
-/// <summary>XCLAIM and XAUTOCLAIM: consumers take over what is pending at others. Entries that are not there any more stop being pending.</summary>
+/// <summary>XCLAIM and XAUTOCLAIM, with which a consumer takes over other consumers' pending entries. Deleted entries are removed from the pending list.</summary>
 internal static class ClaimCommands
 {
     private const long DefaultCount = 100;
 
-    // Entries that are not old enough are passed over, but not without end.
+    // Limits how many pending entries XAUTOCLAIM examines per requested entry.
     private const long AttemptsPerEntry = 10;
     private const long CountMax = long.MaxValue / 16;
 
-    // Redis takes memory for as many ids beforehand, and has none for more than an address space.
+    // Redis preallocates COUNT ids, which exceeds the address space above this count.
     private const long CountWithMemory = 1L << 43;
 
     /// <summary>XCLAIM key group consumer min-idle-time id… [IDLE ms] [TIME ms] [RETRYCOUNT n] [FORCE] [JUSTID] [LASTID id].</summary>
@@ -30,7 +30,7 @@ internal static class ClaimCommands
         ReadOnlySpan<byte> key = context.Args[1];
         bool positionChanged = options.LastId > group.LastId;
 
-        // A replica may take the claim for a delivery and count it. At version 7.0 we propagate no more than Redis does.
+        // A replica may count the claim as a delivery. In Redis 7.0 mode we propagate only what Redis does.
         bool correctsCount = positionChanged && context.Settings.RepliesAsRedis8;
         if (positionChanged)
         {
@@ -92,7 +92,7 @@ internal static class ClaimCommands
         context.Reply.EndArray(array, written);
     }
 
-    /// <summary>XAUTOCLAIM key group consumer min-idle-time start [COUNT n] [JUSTID]: where to go on, the entries, and the ids of those that are not there any more.</summary>
+    /// <summary>XAUTOCLAIM key group consumer min-idle-time start [COUNT n] [JUSTID]: the next cursor, the claimed entries, and the ids of deleted entries.</summary>
     public static void ClaimNext(CommandContext context)
     {
         if (!TryReadNumber(context, 4, "ERR Invalid min-idle-time argument for XAUTOCLAIM"u8, out long minIdle)
@@ -173,11 +173,11 @@ internal static class ClaimCommands
         return false;
     }
 
-    /// <summary>Since Redis 7.2 a consumer is created and seen even if it claims nothing. Before, that waits for the first claim.</summary>
+    /// <summary>Since Redis 7.2 the consumer is created and marked as seen even if it claims nothing. Earlier versions do so at the first claim.</summary>
     private static StreamConsumer OpenEarly(CommandContext context, in StreamEditor stream, StreamGroup group) =>
         context.Settings.RepliesAsRedis8 ? context.OpenAndPropagateConsumer(stream, group, context.Args[1], context.Args[3]) : default;
 
-    /// <summary>An entry that is not there any more stops being pending; replicas find that out when they are told to claim it.</summary>
+    /// <summary>Removes a deleted entry from the pending list. Replicas do the same when they execute the propagated XCLAIM.</summary>
     private static void Forget(CommandContext context, in StreamEditor stream, StreamGroup group, PendingEntry pending, ReadOnlySpan<byte> idText)
     {
         if (pending.IsNacked)

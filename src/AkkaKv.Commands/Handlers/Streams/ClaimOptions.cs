@@ -2,28 +2,28 @@ using AkkaKv.Keyspace.Values.Streams;
 
 namespace AkkaKv.Commands.Handlers.Streams;
 
-/// <summary>What stands behind XCLAIM's ids.</summary>
+/// <summary>The options after XCLAIM's ids.</summary>
 internal struct ClaimOptions
 {
-    /// <summary>The argument behind the last id.</summary>
+    /// <summary>The argument index after the last id.</summary>
     public int FirstOption;
 
     /// <summary>When the entries count as delivered, Unix milliseconds.</summary>
     public long DeliveredAtMs;
 
-    /// <summary>How often they count as delivered, or null: once more.</summary>
+    /// <summary>The delivery count to set, or null to increment it.</summary>
     public long? Deliveries;
 
-    /// <summary>Entries that are pending nowhere are claimed too.</summary>
+    /// <summary>FORCE: also claims entries that are not pending.</summary>
     public bool Forces;
 
     /// <summary>Only ids are answered, and the deliveries are not counted.</summary>
     public bool JustIds;
 
-    /// <summary>What has at least been delivered to the group.</summary>
+    /// <summary>LASTID: the group's last delivered id is raised to at least this.</summary>
     public StreamId LastId;
 
-    /// <summary>Reads everything from the first id on; on failure the error is written. What is no id begins the options.</summary>
+    /// <summary>Parses the ids and options; on failure the error is written. Options start at the first argument that is not an id.</summary>
     public static bool TryRead(CommandContext context, out ClaimOptions options)
     {
         options = default;

@@ -18,7 +18,7 @@ internal sealed class ClaimWaits(CommandEngine engine)
     {
         _waits.RemoveAll(static waiting => (waiting.Session.Blocked as BlockedOnKeys)?.Wait != waiting.Wait);
 
-        // A claim is a write that no client's command brings about, so it is held back whenever expiry is, and while MIGRATE has keys under way.
+        // A claim is a write that no client command triggers. So it is paused whenever expiry is, and while MIGRATE is transferring keys.
         if (_waits.Count == 0 || !engine.ExpiresKeys(nowMs) || engine.MigratingKeys.Any)
         {
             return;

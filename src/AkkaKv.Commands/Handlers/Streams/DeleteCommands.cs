@@ -31,7 +31,7 @@ internal static class DeleteCommands
         }
     }
 
-    /// <summary>With a group, only entries that are pending in it are concerned.</summary>
+    /// <summary>If a group is given, only entries pending in it are affected.</summary>
     private static void DeleteAll(CommandContext context, Entry entry, StreamGroup group, ReferencePolicy policy, IdList ids)
     {
         if (!entry.Exists)

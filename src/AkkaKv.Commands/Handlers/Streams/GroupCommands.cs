@@ -108,7 +108,7 @@ internal static class GroupCommands
         context.SignalChanged();
         context.NotifyKeyspaceEvent(KeyspaceEvents.Stream, "xgroup-destroy"u8, context.Args[2]);
 
-        // Whoever waits for the group waits in vain.
+        // Wake the clients that are blocked on the destroyed group.
         context.Engine.AwaitedKeys.Signal(context.Database, context.Args[2]);
         context.Reply.Integer(1);
     }
@@ -130,7 +130,7 @@ internal static class GroupCommands
         context.Reply.Integer(isNew ? 1 : 0);
     }
 
-    /// <summary>XGROUP DELCONSUMER key group consumer: how many entries were pending at it.</summary>
+    /// <summary>XGROUP DELCONSUMER key group consumer: the number of pending entries that the consumer had.</summary>
     public static void DeleteConsumer(CommandContext context)
     {
         if (!TryFindGroup(context, isNeeded: true, out StreamEditor stream, out StreamGroup group))
@@ -194,7 +194,7 @@ internal static class GroupCommands
             $"ERR unknown subcommand or wrong number of arguments for '{StreamReplies.Shown(context.Args[1])}'. Try {container} HELP.");
     }
 
-    /// <summary>Redis 8 lets no group have read more entries than were ever added. Older replicas do not know that, so they are told the result.</summary>
+    /// <summary>Redis 8 caps a group's entries-read at the number of entries ever added. Older replicas do not, so the capped value is propagated.</summary>
     /// <remarks>A replica follows its master's rule, whatever version it reports itself.</remarks>
     private static long Limited(CommandContext context, StreamView stream, long entriesRead) =>
         (context.IsReplicated ? context.Session.IsFromRedis8 : context.Settings.RepliesAsRedis8) ? Math.Min(entriesRead, stream.EntriesAdded) : entriesRead;

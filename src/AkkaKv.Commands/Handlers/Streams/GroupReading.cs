@@ -3,10 +3,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Streams;
 
-/// <summary>How XREADGROUP answers one stream.</summary>
+/// <summary>Writes XREADGROUP's reply for one stream.</summary>
 internal static class GroupReading
 {
-    /// <summary>A count of deliveries, with one more if asked. It stays at the maximum, which XNACK FATAL sets.</summary>
+    /// <summary>The delivery count, incremented if the entry is delivered. It saturates at the maximum, which XNACK FATAL sets.</summary>
     public static long Counted(long deliveries, bool isDelivered = true) => isDelivered && deliveries < long.MaxValue ? deliveries + 1 : deliveries;
 
     /// <summary>Whether CLAIM finds an entry that was last delivered at a time or before.</summary>
@@ -69,7 +69,7 @@ internal static class GroupReading
         context.Reply.EndArray(array, written);
     }
 
-    /// <summary>Entries that are pending at the consumer, delivered once more; null instead of the fields of one that is not there any more.</summary>
+    /// <summary>Delivers the consumer's pending entries again. A deleted entry has null instead of its fields.</summary>
     public static void ReplyHistory(
         CommandContext context, ReadOnlySpan<byte> key, in StreamEditor stream, StreamGroup group, StreamConsumer consumer, StreamId start, long count)
     {

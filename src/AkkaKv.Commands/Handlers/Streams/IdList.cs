@@ -8,7 +8,7 @@ namespace AkkaKv.Commands.Handlers.Streams;
 /// <param name="Count">Number of ids.</param>
 internal readonly record struct IdList(int First, int Count)
 {
-    /// <summary>Reads the count behind the word IDS at <paramref name="index"/>, and moves that to the last id. On failure one of the errors is written.</summary>
+    /// <summary>Parses the count after IDS at <paramref name="index"/>, and advances the index to the last id. On failure one of the errors is written.</summary>
     public static bool TryRead(CommandContext context, ref int index, long countMax, ReadOnlySpan<byte> badCount, ReadOnlySpan<byte> tooFewIds, out IdList ids)
     {
         ids = default;
@@ -29,7 +29,7 @@ internal readonly record struct IdList(int First, int Count)
         return true;
     }
 
-    /// <summary>Whether all are ids; otherwise the error is written.</summary>
+    /// <summary>Whether all ids are valid. If not, the error is written.</summary>
     public bool TryCheck(CommandContext context)
     {
         for (int i = First; i < First + Count; i++)

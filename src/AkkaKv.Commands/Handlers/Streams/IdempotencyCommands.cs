@@ -80,7 +80,7 @@ internal static class IdempotencyCommands
     /// <summary>Answers a retry with the id of the entry that the first request added. False if the request is not a retry.</summary>
     public static bool TryReplyDuplicate(this CommandContext context, in StreamEditor stream, in TrimOptions options, scoped ReadOnlySpan<byte> name)
     {
-        // Redis propagates a retry as it came, with "*", and a new entry with its id. Its verdict holds even if the idempotent id expires earlier or later here.
+        // Redis propagates a retry unchanged, with "*", and a new entry with its id. The master's decision applies even if the idempotent id expires earlier or later here.
         IdempotentId known = stream.View.FindIdempotentId(context.Args[options.ProducerArgument], name);
         if (!(context.IsReplicated ? options.IsAutomatic : known.Exists))
         {

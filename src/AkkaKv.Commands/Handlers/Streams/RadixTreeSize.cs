@@ -3,10 +3,7 @@ using AkkaKv.Keyspace.Values.Streams;
 
 namespace AkkaKv.Commands.Handlers.Streams;
 
-/// <summary>
-/// How many nodes the radix tree would have in which Redis keeps a stream's nodes: XINFO tells it, and it is calculated because there is no such tree here. Keys are
-/// ids of 16 bytes; runs of bytes without a branch are one node (rax.c).
-/// </summary>
+/// <summary>Calculates the node count of the radix tree that Redis would use for a stream. XINFO reports it, but there is no such tree here. Keys are 16-byte ids, and a run of bytes without a branch is one node (rax.c).</summary>
 internal static class RadixTreeSize
 {
     private const int KeySize = 16;
@@ -14,7 +11,7 @@ internal static class RadixTreeSize
     /// <summary>The number of nodes; of an empty tree 1.</summary>
     public static long NodesFor(StreamNodes keys)
     {
-        // Each branch is known by the depth at which it stands; those on the way to the last key lie on the stack.
+        // A branch is identified by its depth. The stack holds the branches on the path to the last key.
         Span<int> branches = stackalloc int[KeySize + 1];
         int depth = 0;
         long nodes = 0;
@@ -25,7 +22,7 @@ internal static class RadixTreeSize
             StreamId key = keys.MasterId;
             if (!isFirst)
             {
-                // The keys part at this byte: what hangs below deeper branches is complete.
+                // The keys diverge at this byte, so the subtrees of deeper branches are complete.
                 int common = CommonBytes(previous, key);
                 int lower = KeySize;
                 while (depth > 0 && branches[depth - 1] > common)
@@ -63,7 +60,7 @@ internal static class RadixTreeSize
         return nodes + 1 + (end > 0 ? 1 : 0);
     }
 
-    /// <summary>What hangs at a branch on one of its bytes: a run if there is one, and the branch or leaf at its end.</summary>
+    /// <summary>The nodes on one edge of a branch: an optional run, and the branch or leaf at its end.</summary>
     private static int NodesBetween(int branch, int lower) => (lower > branch + 1 ? 1 : 0) + 1;
 
     private static int CommonBytes(StreamId left, StreamId right)

@@ -10,25 +10,25 @@ internal struct ReadRequest
     /// <summary>Whether it is XREADGROUP.</summary>
     public bool IsForGroup;
 
-    /// <summary>The argument with the group's name; the consumer's stands behind it. 0: none.</summary>
+    /// <summary>The argument index of the group's name, which the consumer's name follows; 0 if there is none.</summary>
     public int GroupArgument;
 
-    /// <summary>How many entries of each stream; 0: all.</summary>
+    /// <summary>The maximum number of entries per stream; 0 for all.</summary>
     public long Count;
 
-    /// <summary>Whether to wait if there is nothing.</summary>
+    /// <summary>Whether to block if there are no entries.</summary>
     public bool Waits;
 
-    /// <summary>Until when, Unix milliseconds.</summary>
+    /// <summary>The deadline for blocking, in Unix milliseconds.</summary>
     public long DeadlineMs;
 
-    /// <summary>What is delivered counts as acknowledged.</summary>
+    /// <summary>NOACK: delivered entries count as acknowledged.</summary>
     public bool NoAck;
 
     /// <summary>Pending entries are claimed before new ones are read.</summary>
     public bool Claims;
 
-    /// <summary>How long they must have been idle.</summary>
+    /// <summary>The minimum idle time of entries to claim.</summary>
     public long MinIdleMs;
 
     /// <summary>The argument with the first key.</summary>
@@ -37,7 +37,7 @@ internal struct ReadRequest
     /// <summary>How many keys, and as many ids.</summary>
     public int KeyCount;
 
-    /// <summary>Reads the arguments but the ids; on failure the error is written.</summary>
+    /// <summary>Parses all arguments except the ids. On failure the error is written.</summary>
     public static bool TryRead(CommandContext context, bool isForGroup, out ReadRequest request)
     {
         request = new ReadRequest { IsForGroup = isForGroup };
@@ -64,7 +64,7 @@ internal struct ReadRequest
         return true;
     }
 
-    /// <summary>Behind which entry of each stream reading begins: <see cref="StreamId.Max"/> for what the group has not seen. On failure the error is written.</summary>
+    /// <summary>Parses the id after which reading starts in each stream; <see cref="StreamId.Max"/> means the group's undelivered entries. On failure the error is written.</summary>
     /// <param name="context">The command.</param>
     /// <param name="ids">Gets the ids.</param>
     /// <param name="hasWaited">The ids were read before, and <c>$</c> still means what it meant then.</param>

@@ -10,7 +10,7 @@ internal ref struct ReferenceTrim : ITrimFilter
     private readonly ReferencePolicy _policy;
     private bool _hasKept;
 
-    // Entries that were removed behind one that stays.
+    // The number of entries removed after an entry that is kept.
     private long _gapCount;
     private StreamId _lastGap;
 
@@ -73,10 +73,7 @@ internal ref struct ReferenceTrim : ITrimFilter
         return TrimDecision.Remove;
     }
 
-    /// <summary>
-    /// XDEL raises the largest deleted id on replicas and a trim does not, so XSETID sets it back. XSETID cannot set 0-0. In its place the master and its replicas
-    /// both take 0-1, which gives the same lags.
-    /// </summary>
+    /// <summary>XDEL raises the largest deleted id on replicas and a trim does not, so XSETID resets it. XSETID cannot set 0-0, so the master and its replicas use 0-1 instead, which gives the same lags.</summary>
     private static void KeepMaxDeletedId(CommandContext context, in StreamEditor stream)
     {
         StreamView view = stream.View;

@@ -3,14 +3,14 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Streams;
 
-/// <summary>Reads ids of entries as Redis does: "ms-sequence", "ms" alone, in places "-" and "+" for the ends, "(" before an excluded one.</summary>
+/// <summary>Parses entry ids as Redis does: "ms-sequence", "ms" alone and, where allowed, "-" and "+" for the ends and "(" before an exclusive bound.</summary>
 internal static class StreamIdText
 {
     private const int LengthMax = 127;
 
     private static ReadOnlySpan<byte> Invalid => "ERR Invalid stream ID specified as stream command argument"u8;
 
-    /// <summary>An id that stands for itself; on failure the error is written.</summary>
+    /// <summary>Parses an explicit id. On failure the error is written.</summary>
     /// <param name="context">The command.</param>
     /// <param name="index">The argument.</param>
     /// <param name="id">The id; without a sequence number 0 is taken for it.</param>
@@ -85,7 +85,7 @@ internal static class StreamIdText
 
     /// <summary>Reads a whole text; as in C, a zero byte ends it.</summary>
     /// <param name="text">The text.</param>
-    /// <param name="isStrict">Whether "-" and "+" are no ids.</param>
+    /// <param name="isStrict">Whether "-" and "+" are refused.</param>
     /// <param name="missingSequence">The sequence number if there is none.</param>
     /// <param name="id">The id.</param>
     /// <param name="hasSequence">False if the sequence number is "*".</param>
@@ -141,7 +141,7 @@ internal static class StreamIdText
         return false;
     }
 
-    /// <summary>Redis's own form of a number first, then what C's strtoull takes: blanks before it, a sign, zeros.</summary>
+    /// <summary>Tries Redis's strict number format first, then that of C's strtoull, which allows leading blanks, a sign and leading zeros.</summary>
     private static bool TryParseNumber(ReadOnlySpan<byte> text, out ulong value)
     {
         value = 0;

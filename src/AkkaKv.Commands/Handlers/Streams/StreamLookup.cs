@@ -3,12 +3,10 @@ using AkkaKv.Keyspace.Values.Streams;
 
 namespace AkkaKv.Commands.Handlers.Streams;
 
-/// <summary>How commands come to a stream and a group of it.</summary>
+/// <summary>Looks up streams, groups and consumers for commands.</summary>
 internal static class StreamLookup
 {
-    /// <summary>
-    /// A group that must be there, its key the first argument and its name the second. False: it is not, or the key holds something else, and the error is written.
-    /// </summary>
+    /// <summary>Finds the group named by argument 2 in the stream at argument 1. If it is missing or the key has another type, writes the error and returns false.</summary>
     public static bool TryFindGroup(this CommandContext context, out StreamEditor stream, out StreamGroup group, bool countsAsRead = true)
     {
         stream = default;
@@ -34,7 +32,7 @@ internal static class StreamLookup
         return false;
     }
 
-    /// <summary>A consumer, which is created if it is not there, and heard of now.</summary>
+    /// <summary>Finds or creates a consumer, and updates its seen time.</summary>
     public static StreamConsumer OpenConsumer(
         this CommandContext context, in StreamEditor stream, StreamGroup group, ReadOnlySpan<byte> key, ReadOnlySpan<byte> name, out bool isNew)
     {
@@ -52,7 +50,7 @@ internal static class StreamLookup
         return consumer;
     }
 
-    /// <summary>As <see cref="OpenConsumer"/> where no delivery may follow to tell replicas of a new consumer.</summary>
+    /// <summary>Like <see cref="OpenConsumer"/>, but propagates a new consumer, because no delivery may follow to create it on replicas.</summary>
     public static StreamConsumer OpenAndPropagateConsumer(this CommandContext context, in StreamEditor stream, StreamGroup group, ReadOnlySpan<byte> key, ReadOnlySpan<byte> name)
     {
         StreamConsumer consumer = context.OpenConsumer(stream, group, key, name, out bool isNew);
@@ -64,7 +62,7 @@ internal static class StreamLookup
         return consumer;
     }
 
-    /// <summary>The first entry with an id, if it is there.</summary>
+    /// <summary>Finds the entry with this id.</summary>
     public static bool TryGetEntry(this StreamView stream, StreamId id, out StreamEntry entry)
     {
         StreamRange range = stream.Range(id, id);

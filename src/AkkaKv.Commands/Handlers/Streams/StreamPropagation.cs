@@ -4,13 +4,13 @@ using AkkaKv.Persistence.Rdb;
 
 namespace AkkaKv.Commands.Handlers.Streams;
 
-/// <summary>What replicas are told of deliveries: the results, in commands that do not depend on time or on who else reads.</summary>
+/// <summary>Propagates the results of deliveries, as commands that do not depend on the time or on other readers.</summary>
 internal static class StreamPropagation
 {
     /// <summary>A larger payload could overflow the output buffer of every replica.</summary>
     private const long RestoredSizeMax = 32 * 1024 * 1024;
 
-    /// <summary>An entry is pending at a consumer since a time, or is not there any more.</summary>
+    /// <summary>Propagates an entry's pending state: its consumer and delivery time, or its removal if the entry was deleted.</summary>
     public static void PropagatePending(
         this CommandContext context, ReadOnlySpan<byte> key, StreamGroup group, ReadOnlySpan<byte> consumer, StreamId id, long deliveredAtMs, long deliveries)
     {
@@ -39,7 +39,7 @@ internal static class StreamPropagation
         context.PropagateId(group.LastId);
     }
 
-    /// <summary>What was last delivered to a group.</summary>
+    /// <summary>Propagates a group's last delivered id.</summary>
     public static void PropagatePosition(this CommandContext context, ReadOnlySpan<byte> key, StreamGroup group)
     {
         context.PropagateInstead(7);
@@ -52,7 +52,7 @@ internal static class StreamPropagation
         context.PropagateArgument(group.EntriesRead);
     }
 
-    /// <summary>An entry was deleted from the stream whose key is the first argument.</summary>
+    /// <summary>Propagates the deletion of an entry from the stream at the first argument.</summary>
     public static void PropagateDeletion(this CommandContext context, StreamId id)
     {
         context.PropagateInstead(3);
@@ -90,7 +90,7 @@ internal static class StreamPropagation
         }
     }
 
-    /// <summary>A consumer was created.</summary>
+    /// <summary>Propagates the creation of a consumer.</summary>
     public static void PropagateConsumer(this CommandContext context, ReadOnlySpan<byte> key, StreamGroup group, ReadOnlySpan<byte> consumer)
     {
         context.PropagateInstead(5);

@@ -8,7 +8,7 @@ namespace AkkaKv.Commands.Handlers.Streams;
 /// <summary>XREAD and XREADGROUP.</summary>
 internal static class StreamReadCommands
 {
-    // As many streams are read without memory of their own for the ids.
+    // Up to this many streams, the ids need no heap allocation.
     private const int FewStreams = 16;
 
     /// <summary>XREAD [COUNT n] [BLOCK ms] STREAMS key… id….</summary>
@@ -17,7 +17,7 @@ internal static class StreamReadCommands
     /// <summary>XREADGROUP GROUP group consumer [COUNT n] [BLOCK ms] [CLAIM ms] [NOACK] STREAMS key… id….</summary>
     public static void ReadForGroup(CommandContext context) => Read(context, isForGroup: true);
 
-    /// <summary>Writes a stream's key and its entries behind one, and for a group notes who got them.</summary>
+    /// <summary>Writes a stream's key and its entries after an id. For a group, records the deliveries.</summary>
     internal static void ReplyStream(
         CommandContext context, in ReadRequest request, ReadOnlySpan<byte> key, Entry entry, StreamId behind, bool isHistory, long count)
     {
@@ -51,7 +51,7 @@ internal static class StreamReadCommands
         context.SignalChanged();
     }
 
-    /// <summary>Replies with what the streams have behind the ids. False: they have nothing, and no reply is written.</summary>
+    /// <summary>Replies with the entries after the ids. If there are none, writes nothing and returns false.</summary>
     internal static bool TryReply(CommandContext context, ReadRequest request, ReadOnlySpan<StreamId> ids)
     {
         OpenAggregate streams = default;
@@ -62,7 +62,7 @@ internal static class StreamReadCommands
             Entry entry = context.LookupRead(key);
             bool isHistory = request.IsForGroup && ids[i] != StreamId.Max;
 
-            // As in Redis, reading the history of one stream turns CLAIM off for the streams behind it too.
+            // As in Redis, reading the history of one stream also turns CLAIM off for the streams after it.
             request.Claims &= !isHistory;
             if (!entry.Exists || !HasSomething(context, request, key, entry, ids[i]))
             {
@@ -103,7 +103,7 @@ internal static class StreamReadCommands
     {
         if (isForGroup)
         {
-            // Replicas are told who got what.
+            // The deliveries are propagated instead of the command.
             context.PropagateNothing();
         }
 
@@ -120,7 +120,7 @@ internal static class StreamReadCommands
         }
     }
 
-    /// <summary>Whether a stream is answered at once. Since Redis 7.2 asking that creates the consumer.</summary>
+    /// <summary>Whether a stream can be answered without blocking. Since Redis 7.2 this check also creates the consumer.</summary>
     private static bool HasSomething(CommandContext context, in ReadRequest request, ReadOnlySpan<byte> key, Entry entry, StreamId behind)
     {
         StreamView view = context.Database.ReadStream(entry);

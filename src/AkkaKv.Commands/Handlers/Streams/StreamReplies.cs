@@ -7,7 +7,7 @@ namespace AkkaKv.Commands.Handlers.Streams;
 /// <summary>How ids, entries and the errors about groups are written.</summary>
 internal static class StreamReplies
 {
-    /// <summary>An id.</summary>
+    /// <summary>Writes an entry id.</summary>
     public static void Id(this ReplyWriter reply, StreamId id)
     {
         Span<byte> text = stackalloc byte[StreamId.MaxTextLength];
@@ -44,7 +44,7 @@ internal static class StreamReplies
         reply.EndArray(array, written);
     }
 
-    /// <summary>The next argument of what is propagated, an id.</summary>
+    /// <summary>Appends an id to the command being propagated.</summary>
     public static void PropagateId(this CommandContext context, StreamId id)
     {
         Span<byte> text = stackalloc byte[StreamId.MaxTextLength];

@@ -4,10 +4,10 @@ using AkkaKv.Keyspace.Values.Streams;
 
 namespace AkkaKv.Commands.Handlers.Streams;
 
-/// <summary>XREAD or XREADGROUP that waits for entries behind those that it knew when it came, or that its group has seen when the key is ready.</summary>
+/// <summary>A blocked XREAD or XREADGROUP. XREAD waits for entries after the ids resolved when it arrived, XREADGROUP for entries after the group's position when the key becomes ready.</summary>
 internal sealed class StreamWait(ReadRequest request, StreamId[] ids) : KeyWait
 {
-    // Who waits is meant to get what is new, not a whole stream because of an old id.
+    // The default COUNT for a woken client, so that an old id does not return the whole stream.
     private const long DefaultCount = 1000;
 
     public override DataType Type => DataType.Stream;

@@ -5,7 +5,7 @@ using AkkaKv.Keyspace.Values.Streams;
 
 namespace AkkaKv.Commands.Handlers.Streams;
 
-/// <summary>XADD, XTRIM, XDEL and XSETID: what changes the entries of a stream.</summary>
+/// <summary>XADD, XTRIM, XDEL and XSETID, which change a stream's entries.</summary>
 internal static class StreamWriteCommands
 {
     private static ReadOnlySpan<byte> IdTooSmall => "ERR The ID specified in XADD is equal or smaller than the target stream top item"u8;
@@ -89,7 +89,7 @@ internal static class StreamWriteCommands
         }
     }
 
-    /// <summary>XTRIM key MAXLEN | MINID [= | ~] threshold [LIMIT count] [KEEPREF | DELREF | ACKED]: how many entries went.</summary>
+    /// <summary>XTRIM key MAXLEN | MINID [= | ~] threshold [LIMIT count] [KEEPREF | DELREF | ACKED]: the number of entries removed.</summary>
     public static void Trim(CommandContext context)
     {
         ReadOnlySpan<byte> key = context.Args[1];
@@ -119,7 +119,7 @@ internal static class StreamWriteCommands
         context.Reply.Integer(deleted);
     }
 
-    /// <summary>XDEL key id…: how many entries there were.</summary>
+    /// <summary>XDEL key id…: the number of entries deleted.</summary>
     public static void Delete(CommandContext context)
     {
         ReadOnlySpan<byte> key = context.Args[1];
@@ -235,7 +235,7 @@ internal static class StreamWriteCommands
         return buffer;
     }
 
-    /// <summary>The entry without the command's options.</summary>
+    /// <summary>Propagates XADD without the command's options.</summary>
     private static void PropagatePlain(CommandContext context, StreamId id, int firstField)
     {
         context.PropagateInstead(3 + context.Args.Count - firstField);
@@ -267,7 +267,7 @@ internal static class StreamWriteCommands
         }
         else if (!options.HasSequence && id.Ms == lastId.Ms)
         {
-            // Not into the next millisecond, which is not the one that was asked for.
+            // The sequence must not overflow into the next millisecond, because the client specified this one.
             id = lastId.Sequence < ulong.MaxValue ? new StreamId(id.Ms, lastId.Sequence + 1) : lastId;
         }
 
@@ -280,7 +280,7 @@ internal static class StreamWriteCommands
         return false;
     }
 
-    /// <summary>The command as it came, with the id that was chosen, and what ~ came to.</summary>
+    /// <summary>Propagates the command with the chosen id, and with an approximate trim replaced by its exact result.</summary>
     private static void Propagate(CommandContext context, in TrimOptions options, StreamView stream, StreamId id)
     {
         context.PropagateInstead(context.Args.Count);

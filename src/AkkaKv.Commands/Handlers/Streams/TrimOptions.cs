@@ -3,10 +3,10 @@ using AkkaKv.Keyspace.Values.Streams;
 
 namespace AkkaKv.Commands.Handlers.Streams;
 
-/// <summary>What XADD and XTRIM have in common: MAXLEN | MINID [= | ~] threshold [LIMIT count], and for XADD what stands before and in the id.</summary>
+/// <summary>The options shared by XADD and XTRIM, MAXLEN | MINID [= | ~] threshold [LIMIT count], plus XADD's other options and its id.</summary>
 internal struct TrimOptions
 {
-    // What ~ may take out at most unless LIMIT says otherwise: as many nodes full of entries, but no more entries than this.
+    // The default LIMIT of an approximate trim: the entries of this many full nodes, capped at DefaultEntriesMax.
     private const long DefaultNodes = 100;
     private const long DefaultEntries = 10_000;
     private const long DefaultEntriesMax = 1_000_000;
@@ -14,7 +14,7 @@ internal struct TrimOptions
     /// <summary>The argument with the threshold; 0 if nothing is trimmed.</summary>
     public int ThresholdArgument;
 
-    /// <summary>How is trimmed.</summary>
+    /// <summary>The trim's strategy, threshold and limit.</summary>
     public StreamTrim Trim;
 
     /// <summary>What trimming does about entries that groups still need.</summary>
@@ -23,7 +23,7 @@ internal struct TrimOptions
     /// <summary>The argument with the producer of XADD's IDMP or IDMPAUTO; 0 if there is none.</summary>
     public int ProducerArgument;
 
-    /// <summary>IDMPAUTO: the idempotent id follows from the fields. With IDMP it stands behind the producer.</summary>
+    /// <summary>IDMPAUTO: the idempotent id is derived from the fields. With IDMP it is the argument after the producer.</summary>
     public bool DerivesIdempotentId;
 
     /// <summary>XADD's NOMKSTREAM.</summary>
@@ -210,7 +210,7 @@ internal struct TrimOptions
             return false;
         }
 
-        // A master has trimmed exactly what it tells its replicas to trim.
+        // A master propagates exactly the trim that it performed, so no default limit applies.
         if (context.IsReplicated)
         {
             return true;

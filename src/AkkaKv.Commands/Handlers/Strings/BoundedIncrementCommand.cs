@@ -129,7 +129,7 @@ internal static class BoundedIncrementCommand
         return false;
     }
 
-    /// <summary>The checks behind those of the bounds, in Redis's order, and the lookup. On failure the error is written and false returned.</summary>
+    /// <summary>Runs the checks that follow the bounds checks, in Redis's order, and looks up the key. On failure, writes the error and returns false.</summary>
     private static bool TryBegin(CommandContext context, IncrementRequest request, bool hasRange, out Entry entry, out long expireAtMs)
     {
         entry = default;

@@ -42,7 +42,7 @@ internal static class CounterCommands
         Add(context, -decrement);
     }
 
-    /// <summary>INCRBYFLOAT key increment. Replicas receive the result, so that no other arithmetic than the master's counts.</summary>
+    /// <summary>INCRBYFLOAT key increment. Replicas receive the result, because their floating-point arithmetic might differ.</summary>
     public static void IncrementByFloat(CommandContext context)
     {
         ReadOnlySpan<byte> key = context.Args[1];

@@ -5,7 +5,7 @@ using AkkaKv.Keyspace;
 
 namespace AkkaKv.Commands.Handlers.Strings;
 
-/// <summary>GETDEL and GETEX: reads that end in a change of the key.</summary>
+/// <summary>GETDEL and GETEX, which read a key and then change it.</summary>
 internal static class GetAndChangeCommands
 {
     /// <summary>GETDEL key: answers the value and removes the key.</summary>

@@ -30,7 +30,7 @@ internal struct IncrementRequest
     /// <summary>ENX: a key that has an expiry keeps it.</summary>
     public bool KeepsOldExpiry { get; private set; }
 
-    /// <summary>A time, PERSIST or nothing.</summary>
+    /// <summary>The expiry option: a time, PERSIST or none.</summary>
     public StringOptions Expiry { get; private set; }
 
     /// <summary>On failure the error is written and false returned.</summary>
@@ -77,7 +77,7 @@ internal struct IncrementRequest
         return true;
     }
 
-    /// <summary>Reads a word and its number. Returns the error, or nothing.</summary>
+    /// <summary>Parses an option and its number. Returns the error, or an empty span on success.</summary>
     private ReadOnlySpan<byte> ReadPair(CommandContext context, int i)
     {
         if (!_hasIncrement && (context.IsWord(i, "BYINT"u8) || context.IsWord(i, "BYFLOAT"u8)))

@@ -24,7 +24,7 @@ internal static class LcsCommand
             return;
         }
 
-        // The second look-up may have removed an expired key, which ends the first entry's validity.
+        // The second lookup may have removed an expired key, which invalidates the first entry.
         first = context.LookupQuiet(context.Args[1]);
         ReadOnlySpan<byte> left = first.Exists ? first.StringValue : default;
         ReadOnlySpan<byte> right = second.Exists ? second.StringValue : default;

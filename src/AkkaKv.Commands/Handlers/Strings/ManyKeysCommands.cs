@@ -8,7 +8,7 @@ namespace AkkaKv.Commands.Handlers.Strings;
 /// <summary>MSET, MSETNX and MSETEX.</summary>
 internal static class ManyKeysCommands
 {
-    /// <summary>MSET key value…: sets all, whatever they were.</summary>
+    /// <summary>MSET key value…: sets all keys, replacing values of any type.</summary>
     public static void MultiSet(CommandContext context)
     {
         if (IsComplete(context))
@@ -65,7 +65,7 @@ internal static class ManyKeysCommands
             PropagatedForm.Set(context, key, context.Args[i + 1], expireAtMs, keepsExpiry);
             if (options.HasExpiry)
             {
-                // Redis has this event first here, and last for SET.
+                // Redis publishes this event first for MSETEX, but last for SET.
                 context.NotifyKeyspaceEvent(KeyspaceEvents.Generic, "expire"u8, key);
             }
 
@@ -75,7 +75,7 @@ internal static class ManyKeysCommands
         context.Reply.Integer(1);
     }
 
-    /// <summary>Reads MSETEX's number and options; <paramref name="end"/> is the argument behind the last value. False when an error was answered.</summary>
+    /// <summary>Parses MSETEX's count and options; <paramref name="end"/> is the argument index after the last value. On failure, writes the error and returns false.</summary>
     private static bool TryReadOptions(CommandContext context, out int end, out StringOptions options)
     {
         (end, options) = (0, default);

@@ -4,12 +4,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Strings;
 
-/// <summary>
-/// How commands are propagated whose effect depends on the clock or on the processor: replicas receive the result, in absolute terms.
-/// </summary>
+/// <summary>Propagates commands whose effect depends on the clock or the processor as their results, with absolute times.</summary>
 internal static class PropagatedForm
 {
-    /// <summary>SET as Redis 7.0 knows it, for a value that a newer command or option has stored. With <paramref name="keepsExpiry"/> the time does not count.</summary>
+    /// <summary>Propagates a SET that Redis 7.0 understands, for a value stored by a newer command or option. With <paramref name="keepsExpiry"/> the time is ignored.</summary>
     public static void Set(CommandContext context, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, long expireAtMs, bool keepsExpiry)
     {
         if (keepsExpiry)
@@ -26,7 +24,7 @@ internal static class PropagatedForm
         }
     }
 
-    /// <summary>SET key value PXAT time: whatever set a value with an expiry.</summary>
+    /// <summary>Propagates SET key value PXAT time, for any command that set a value with an expiry.</summary>
     public static void SetWithExpiry(CommandContext context, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, long expireAtMs)
     {
         context.PropagateInstead(5);
@@ -37,7 +35,7 @@ internal static class PropagatedForm
         context.PropagateArgument(expireAtMs);
     }
 
-    /// <summary>SET key value KEEPTTL: the result of an arithmetic that another processor might do differently.</summary>
+    /// <summary>Propagates SET key value KEEPTTL, for a computed result that could differ on another processor.</summary>
     public static void SetKeepingExpiry(CommandContext context, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
         context.PropagateInstead(4);
@@ -47,7 +45,7 @@ internal static class PropagatedForm
         context.PropagateArgument("KEEPTTL"u8);
     }
 
-    /// <summary>HSET key field value: as for strings, the result of an arithmetic. HSET takes an expiry away, so one that the field keeps is set again.</summary>
+    /// <summary>Propagates a computed result as HSET key field value. HSET clears the field's expiry, so a kept expiry is set again.</summary>
     public static void SetField(CommandContext context, ReadOnlySpan<byte> key, ReadOnlySpan<byte> field, ReadOnlySpan<byte> value, long expireAtMs)
     {
         context.PropagateInstead(4);
@@ -77,7 +75,7 @@ internal static class PropagatedForm
     public static void Delete(CommandContext context, ReadOnlySpan<byte> key, bool lazily) =>
         context.PropagateInstead(lazily ? "UNLINK"u8 : "DEL"u8, key);
 
-    /// <summary>The command as it came, without any argument from <paramref name="first"/> on that is <paramref name="word"/>.</summary>
+    /// <summary>Propagates the command, omitting every <paramref name="word"/> from argument <paramref name="first"/> on.</summary>
     public static void WithoutWord(CommandContext context, ReadOnlySpan<byte> word, int first)
     {
         Arguments arguments = context.Args;

@@ -3,13 +3,13 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Strings;
 
-/// <summary>GET, MGET, STRLEN, GETRANGE and SUBSTR: what strings are read with.</summary>
+/// <summary>The commands that read strings: GET, MGET, STRLEN, GETRANGE and SUBSTR.</summary>
 internal static class ReadCommands
 {
     /// <summary>GET key.</summary>
     public static void Get(CommandContext context) => TryReplyValue(context);
 
-    /// <summary>MGET key…: null for what is missing or no string.</summary>
+    /// <summary>MGET key…: null for each key that is missing or not a string.</summary>
     public static void MultiGet(CommandContext context)
     {
         int count = context.Args.Count - 1;
@@ -58,7 +58,7 @@ internal static class ReadCommands
             : default);
     }
 
-    /// <summary>Answers the value of the first key, null if there is none; false when the key holds no string, which is answered too.</summary>
+    /// <summary>Replies with the first key's value, or null. If the key is not a string, writes the error and returns false.</summary>
     internal static bool TryReplyValue(CommandContext context)
     {
         if (!context.TryReadString(context.Args[1], out Entry entry))
@@ -78,7 +78,7 @@ internal static class ReadCommands
         return true;
     }
 
-    /// <summary>Answers a string value; a large one is sent from where it lies, so that nobody waits while it is copied. A script reads it at once.</summary>
+    /// <summary>Replies with a string value. A large value is sent without copying, which would delay other clients. A script reads it at once.</summary>
     internal static void Reply(CommandContext context, Entry entry)
     {
         if (!context.IsInScript && context.Database.Share(entry) is { } shared)

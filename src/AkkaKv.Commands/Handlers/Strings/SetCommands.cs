@@ -14,7 +14,7 @@ internal static class SetCommands
     {
         if (context.Args.Count == 3)
         {
-            // The plain form is most of all traffic: no options to weigh, no old value to keep.
+            // Fast path for plain SET, the most common form: no options to check and no old value to keep.
             ReadOnlySpan<byte> key = context.Args[1];
             context.OverwriteString(key, context.Args[2], Database.NoExpiry);
             context.NotifyKeyspaceEvent(KeyspaceEvents.String, "set"u8, key);

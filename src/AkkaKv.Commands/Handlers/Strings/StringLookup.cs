@@ -3,7 +3,7 @@ using AkkaKv.Keyspace;
 
 namespace AkkaKv.Commands.Handlers.Strings;
 
-/// <summary>What every command on strings does before it starts; each answers the error itself when it returns false.</summary>
+/// <summary>Lookup and storage helpers for the string commands. A method that returns false has written the error.</summary>
 internal static class StringLookup
 {
     /// <summary>The key for reading; it may be missing. False: it holds no string.</summary>
@@ -20,7 +20,7 @@ internal static class StringLookup
         return context.IsStringOrMissing(entry);
     }
 
-    /// <summary>The longest value in bytes: proto-max-bulk-len, because what is longer could not be sent. A master's word is not doubted.</summary>
+    /// <summary>The maximum value length in bytes: proto-max-bulk-len, because a longer value could not be sent. That setting does not limit a master's commands.</summary>
     public static long SizeLimit(this CommandContext context) =>
         context.IsReplicated ? Database.MaxLength : context.Settings.ProtoMaxBulkLength;
 
@@ -36,7 +36,7 @@ internal static class StringLookup
         return false;
     }
 
-    /// <summary>Gives a key a new value, as a whole: what all kinds of SET have in common.</summary>
+    /// <summary>Replaces a key's whole value. Shared by all forms of SET.</summary>
     public static Entry StoreString(this CommandContext context, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, long expireAtMs)
     {
         Entry entry = context.Database.SetString(key, value, expireAtMs);
@@ -58,7 +58,7 @@ internal static class StringLookup
         return found;
     }
 
-    /// <summary>As <see cref="StoreString"/> for a value that owes nothing to the old one, as SET's does and INCR's does not: the key counts as overwritten.</summary>
+    /// <summary>Like <see cref="StoreString"/> for a value that does not derive from the old one (SET, but not INCR). The key counts as overwritten.</summary>
     public static Entry ReplaceString(this CommandContext context, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, long expireAtMs)
     {
         DataType? before = context.TypeAt(context.Database, key);
@@ -67,9 +67,7 @@ internal static class StringLookup
         return entry;
     }
 
-    /// <summary>
-    /// As <see cref="ReplaceString"/> for a key that was not looked up before: if it has expired, its removal is told first, as for any other access.
-    /// </summary>
+    /// <summary>Like <see cref="ReplaceString"/> for a key that was not looked up yet. If it has expired, its removal is published first, as for any other access.</summary>
     public static Entry OverwriteString(this CommandContext context, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, long expireAtMs)
     {
         if (context.Database.ExpiringCount > 0 || context.Engine.KeyChanges.AnnouncesOverwrites)
@@ -89,10 +87,7 @@ internal static class StringLookup
         return entry;
     }
 
-    /// <summary>
-    /// A string value of <paramref name="length"/> bytes to be changed in place, created if the key is missing; what is added is zero. The handler says
-    /// afterwards whether that is a change.
-    /// </summary>
+    /// <summary>Opens a string of <paramref name="length"/> bytes for editing in place. A missing key is created, and added bytes are zero. The handler must signal the change itself.</summary>
     public static Span<byte> OpenString(this CommandContext context, ReadOnlySpan<byte> key, int length)
     {
         Span<byte> value = context.Database.ResizeString(key, length);

@@ -50,10 +50,10 @@ public enum StringFlags
     IfDigestNotEqual = 4096,
 }
 
-/// <summary>The options of SET (from argument 3), GETEX (from argument 2) and MSETEX (behind its values).</summary>
-/// <param name="Flags">Which words were there.</param>
+/// <summary>The options of SET (from argument 3), GETEX (from argument 2) and MSETEX (after its values).</summary>
+/// <param name="Flags">The options that were given.</param>
 /// <param name="ExpiryArgument">The index of the expiry's number; 0 when there is none.</param>
-/// <param name="ComparedArgument">The index of the value or digest behind IFEQ and its relatives; 0 when there is none.</param>
+/// <param name="ComparedArgument">The index of the value or digest after IFEQ and its relatives; 0 if there is none.</param>
 public readonly record struct StringOptions(StringFlags Flags, int ExpiryArgument, int ComparedArgument = 0)
 {
     private const StringFlags AnyComparison =
@@ -84,9 +84,9 @@ public readonly record struct StringOptions(StringFlags Flags, int ExpiryArgumen
 
     /// <summary>Reads MSETEX's options, which are SET's without GET and comparisons; false is Redis's "syntax error".</summary>
     /// <param name="arguments">The request.</param>
-    /// <param name="first">The argument behind the last value.</param>
+    /// <param name="first">The argument index after the last value.</param>
     /// <param name="mixesTimes">Whether PXAT may follow another time. Of a repeated EX, Redis and Valkey propagate only the last one as PXAT.</param>
-    /// <param name="options">What was read.</param>
+    /// <param name="options">The parsed options.</param>
     public static bool TryParseMultiSet(in Arguments arguments, int first, bool mixesTimes, out StringOptions options) =>
         TryParse(arguments, first, forSet: true, mixesTimes, out options) && !options.Has(StringFlags.ReturnOld | AnyComparison);
 
@@ -120,7 +120,7 @@ public readonly record struct StringOptions(StringFlags Flags, int ExpiryArgumen
         return true;
     }
 
-    /// <summary>One word, and the words that may not have been there before it.</summary>
+    /// <summary>Parses one option, and returns the options that conflict with it if they came earlier.</summary>
     private static bool TryReadWord(ReadOnlySpan<byte> text, bool forSet, out StringFlags word, out StringFlags conflicts)
     {
         conflicts = StringFlags.None;
@@ -150,7 +150,7 @@ public readonly record struct StringOptions(StringFlags Flags, int ExpiryArgumen
                 : Ascii.EqualsIgnoreCase(text, "KEEPTTL"u8) ? StringFlags.KeepExpiry
                 : ValueCondition.Of(text);
 
-            // As in Redis, NX and XX are refused before a comparison, but not behind it.
+            // As in Redis, NX and XX are refused before a comparison, but not after it.
             conflicts = word == StringFlags.KeepExpiry ? AnyTime
                 : word == StringFlags.ReturnOld ? StringFlags.None
                 : (AnyComparison | StringFlags.IfAbsent | StringFlags.IfPresent) & ~word;

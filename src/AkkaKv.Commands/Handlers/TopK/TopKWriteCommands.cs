@@ -79,7 +79,7 @@ internal static class TopKWriteCommands
             end += 2;
         }
 
-        // A replica would take the error for a sign that it has diverged.
+        // A replica would treat the error as divergence.
         bool reportsError = end < args.Count && !context.IsReplicated;
         var list = new TopKEditor(context.Database, entry);
         context.Reply.Array(((end - FirstItem) / 2) + (reportsError ? 1 : 0));

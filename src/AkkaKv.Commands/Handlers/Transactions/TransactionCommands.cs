@@ -66,7 +66,7 @@ internal static class TransactionCommands
             return;
         }
 
-        // What is dirty already stays dirty: another key cannot save the transaction.
+        // Once a watched key has changed, the transaction will fail, so watching more keys is pointless.
         if (!context.Session.Watched.IsDirty)
         {
             for (int i = 1; i < context.Args.Count; i++)

@@ -69,7 +69,7 @@ internal static class AddCommand
             }
             else
             {
-                // CAS only chooses a thread in Redis.
+                // In Redis, CAS only selects a thread, so it is ignored here.
                 isValid = context.Require(context.IsWord(index, "CAS"u8), "ERR invalid option after element"u8);
             }
         }
@@ -153,6 +153,6 @@ internal static class AddCommand
         context.Reply.Boolean(isAdded);
     }
 
-    /// <summary>What follows the element. <paramref name="AttributesAt"/> is the argument behind SETATTR, or 0.</summary>
+    /// <summary>The options after the element. <paramref name="AttributesAt"/> is the argument index after SETATTR, or 0.</summary>
     private readonly record struct Options(Quantization Quantization, int M, int Ef, int AttributesAt);
 }

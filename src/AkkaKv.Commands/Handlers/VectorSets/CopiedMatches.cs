@@ -3,13 +3,13 @@ using AkkaKv.Keyspace.Values.VectorSets;
 
 namespace AkkaKv.Commands.Handlers.VectorSets;
 
-/// <summary>An element as it was when a search met it.</summary>
+/// <summary>A copy of an element, taken when a search visited it.</summary>
 internal readonly record struct CopiedMatch(byte[] Name, float Distance, byte[] Attributes);
 
-/// <summary>The nearest elements that a search in steps has met, each once. They are copies, because the set may change before the reply is written.</summary>
+/// <summary>The nearest elements that an incremental search has found, without duplicates. They are copies, because the set may change before the reply is written.</summary>
 internal sealed class CopiedMatches(int countMax, SimilarityOptions options) : IMatchCollector
 {
-    // By the complements of their ranks, so that the farthest is first. Both have their full size from the start: growing would be a long step.
+    // Ordered by the complement of the rank, so that the farthest match is first. Both collections are preallocated, because growing them would make a step too slow.
     private readonly PriorityQueue<CopiedMatch, long> _matches = new(countMax);
     private readonly HashSet<byte[]> _names = new(countMax, ByteKeyComparer.Instance);
 

@@ -8,10 +8,7 @@ using AkkaKv.Search.Execution;
 
 namespace AkkaKv.Commands.Handlers.VectorSets;
 
-/// <summary>
-/// A VSIM that runs in steps between other requests, and looks up its key before each. If the set is no longer there, the request is executed anew, and so gets
-/// whatever is right by then: the result of another set, an empty one, or a redirection.
-/// </summary>
+/// <summary>A VSIM that runs in steps between other requests, and looks up its key before each step. If the set is gone, the request is executed again, and gets the reply that is correct by then: another set's result, an empty result or a redirection.</summary>
 internal sealed class LongSimilaritySearch
 {
     // A filter can cost much more than a comparison, and so can an element that is copied.
@@ -87,7 +84,7 @@ internal sealed class LongSimilaritySearch
         }
     }
 
-    /// <summary>The thread's program belongs to other commands between the steps.</summary>
+    /// <summary>Compiles a private copy of the filter, because other commands reuse the thread's program between steps.</summary>
     private FilterEvaluator? CreateFilter()
     {
         if (_filter is null)

@@ -43,14 +43,14 @@ internal static class SimilarityCommand
         var limits = new SearchLimits(
             count, (int)Math.Clamp(options.Ef, count, set.Count), !options.HasFilter ? long.MaxValue : options.Effort > 0 ? options.Effort : (long)count * EffortPerResult, options.IsExact);
 
-        // The invalidation of a key that changes during a search in steps would reach a caching client before the reply that it is meant for.
+        // Clients with tracking are answered at once. If the key changed during an incremental search, the invalidation would arrive before the reply that it invalidates.
         if (!TryAnswerAtOnce(context, set, query, limits, options, mustBeShort: context.MayWait && context.Session.Tracking is null))
         {
             LongSimilaritySearch.Start(context, set, query, limits, options);
         }
     }
 
-    /// <summary>False if the search must be short and is not. What a filter costs shows only in the attempt.</summary>
+    /// <summary>Returns false if the search must be short but is not. A filter's cost is known only by trying.</summary>
     private static bool TryAnswerAtOnce(CommandContext context, VectorSetView set, ReadOnlySpan<float> query, SearchLimits limits, in SimilarityOptions options, bool mustBeShort)
     {
         long comparisonsMax = mustBeShort ? ShortSearchSteps * set.ComparisonsPerStep : long.MaxValue;
@@ -149,7 +149,7 @@ internal static class SimilarityCommand
         return isScores || isAttributes || isTruth || context.IsWord(index, "NOTHREAD"u8);
     }
 
-    /// <summary>Reads an option with the value behind it. False: the error is written.</summary>
+    /// <summary>Parses an option and its value. On failure, writes the error and returns false.</summary>
     private static bool TryReadValue(CommandContext context, int index, ref SimilarityOptions options)
     {
         if (context.IsOption(index, "COUNT"u8))

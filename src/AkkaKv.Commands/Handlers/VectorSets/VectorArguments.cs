@@ -5,7 +5,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.VectorSets;
 
-/// <summary>What VADD and VSIM read and check alike. A method that returns false has written the error.</summary>
+/// <summary>Parsing and checks shared by VADD and VSIM. A method that returns false has written the error.</summary>
 internal static class VectorArguments
 {
     private const int EfMax = 1_000_000;
@@ -15,7 +15,7 @@ internal static class VectorArguments
 
     public static ReadOnlySpan<byte> InvalidVector => "ERR invalid vector specification"u8;
 
-    /// <summary>Reads <c>FP32 bytes</c> or <c>VALUES count number…</c> into the thread's buffer, and moves <paramref name="index"/> behind it.</summary>
+    /// <summary>Reads <c>FP32 bytes</c> or <c>VALUES count number…</c> into the thread's buffer, and advances <paramref name="index"/> past it.</summary>
     public static bool TryReadVector(this CommandContext context, scoped ref int index, out Span<float> vector)
     {
         vector = default;
@@ -37,7 +37,7 @@ internal static class VectorArguments
         return squaredLength <= SquaredLengthMax;
     }
 
-    /// <summary>Whether the argument is this option and has a value behind it.</summary>
+    /// <summary>Whether the argument is this option and a value follows it.</summary>
     public static bool IsOption(this CommandContext context, int index, ReadOnlySpan<byte> name) => index + 1 < context.Args.Count && context.IsWord(index, name);
 
     public static bool TryReadBetween(this CommandContext context, int index, long least, long most, ReadOnlySpan<byte> error, out long value) =>

@@ -3,7 +3,7 @@ using AkkaKv.Keyspace.Values.VectorSets;
 
 namespace AkkaKv.Commands.Handlers.VectorSets;
 
-/// <summary>The buffers of the vector set commands. Each thread has its own, and between two commands they hold nothing that affects the second.</summary>
+/// <summary>Per-thread buffers for the vector set commands. No state carries over from one command to the next.</summary>
 internal sealed class VectorWorkspace
 {
     private float[] _input = [];

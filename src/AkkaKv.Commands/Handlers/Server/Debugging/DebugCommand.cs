@@ -3,10 +3,7 @@ using AkkaKv.Commands.Execution;
 
 namespace AkkaKv.Commands.Handlers.Server.Debugging;
 
-/// <summary>
-/// DEBUG: what tests of servers and clients use, with the names and replies of Redis 7.0.15 and STRINGMATCH-LEN of later versions. Those of Redis that end or damage its process, and those
-/// that ask its allocator or the bus of Redis Cluster, are not here.
-/// </summary>
+/// <summary>The DEBUG subcommands that server and client tests use, as in Redis 7.0.15, plus STRINGMATCH-LEN from later versions. Those that crash or corrupt the process, or query Redis's allocator or cluster bus, are omitted.</summary>
 internal static class DebugCommand
 {
     private static readonly DebugSubcommand[] All =

@@ -7,7 +7,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Server.Debugging;
 
-/// <summary>The subcommands of DEBUG that concern all data, or make some.</summary>
+/// <summary>The DEBUG subcommands that digest, reload or generate data.</summary>
 internal static class DebugData
 {
     /// <summary>DIGEST.</summary>

@@ -12,7 +12,7 @@ internal static class DebugSwitches
 
     private const double SleepMaxSeconds = 86400;
 
-    /// <summary>SLEEP seconds. As in Redis what is no number is 0.</summary>
+    /// <summary>SLEEP seconds. As in Redis, a non-numeric argument means 0.</summary>
     public static void Sleep(CommandContext context)
     {
         if (Utf8Parser.TryParse(context.Args[2], out double seconds, out _) && seconds > 0)
@@ -71,7 +71,7 @@ internal static class DebugSwitches
         context.Reply.Ok();
     }
 
-    /// <summary>REPLICATE command [argument ...]: whatever it is, in the database that the stream has selected.</summary>
+    /// <summary>REPLICATE command [argument ...]: propagates the command unchecked, in the replication stream's current database.</summary>
     public static void Replicate(CommandContext context)
     {
         Execution.Propagation propagation = context.Engine.Propagation;
@@ -104,6 +104,6 @@ internal static class DebugSwitches
         context.Reply.Ok();
     }
 
-    /// <summary>As C's atoi has it: what does not begin with a number is 0.</summary>
+    /// <summary>As with C's atoi, an argument that does not start with a number is 0.</summary>
     private static bool IsOn(CommandContext context, int index) => Utf8Parser.TryParse(context.Args[index], out long value, out _) && value != 0;
 }

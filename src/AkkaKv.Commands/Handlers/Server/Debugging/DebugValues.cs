@@ -123,7 +123,7 @@ internal static class DebugValues
         context.Reply.Ok();
     }
 
-    /// <summary>STRINGMATCH-LEN length pattern: matches with a text of so many letters x; patterns of many stars must not take forever.</summary>
+    /// <summary>STRINGMATCH-LEN length pattern: matches the pattern against a string of x's of that length, to test that patterns with many stars stay fast.</summary>
     public static void MatchLongText(CommandContext context)
     {
         if (!context.TryReadInteger(2, out long length))
@@ -142,7 +142,7 @@ internal static class DebugValues
         context.Reply.Integer(GlobPattern.IsMatch(context.Args[3], text) ? 1 : 0);
     }
 
-    /// <summary>What Redis tells of a list's nodes: how many there are, how many elements each has, and what they take before they are compressed.</summary>
+    /// <summary>Redis's fields for a list's nodes: their number, average element count and uncompressed size.</summary>
     private static string DescribeNodes(CommandContext context, Entry entry)
     {
         ListView list = context.Database.ReadList(entry);

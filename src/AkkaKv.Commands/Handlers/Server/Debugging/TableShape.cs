@@ -3,14 +3,14 @@ using System.Text;
 
 namespace AkkaKv.Commands.Handlers.Server.Debugging;
 
-/// <summary>How many elements lie in each bucket of a hash table, told as Redis tells it.</summary>
+/// <summary>The distribution of a hash table's bucket sizes, in Redis's format.</summary>
 internal sealed class TableShape
 {
     private readonly SortedDictionary<int, long> _buckets = [];
     private long _count;
     private long _elements;
 
-    /// <summary>Counts one bucket with so many elements.</summary>
+    /// <summary>Counts one bucket of the given size.</summary>
     public void Add(int elements)
     {
         _buckets[elements] = _buckets.GetValueOrDefault(elements) + 1;

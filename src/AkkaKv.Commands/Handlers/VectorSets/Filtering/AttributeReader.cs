@@ -3,10 +3,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.VectorSets.Filtering;
 
-/// <summary>
-/// Finds values in an element's attributes. These are any bytes, since nothing checks them when they are set. As in Redis, they are read only as far as the wanted field, and what comes
-/// before it only as closely as is needed to pass over it. A position of -1 means that the text is malformed.
-/// </summary>
+/// <summary>Finds values in an element's attributes, which may be any bytes because they are not validated when set. As in Redis, parsing stops at the wanted field, and earlier fields are parsed only enough to skip them. A position of -1 means that the text is malformed.</summary>
 internal static class AttributeReader
 {
     private static readonly SearchValues<byte> NumberBytes = SearchValues.Create("0123456789+-.eE"u8);
@@ -42,7 +39,7 @@ internal static class AttributeReader
         return end;
     }
 
-    /// <summary>The position behind a punctuation mark and the blanks around it.</summary>
+    /// <summary>The position after a punctuation mark and its surrounding blanks.</summary>
     public static int AfterMark(ReadOnlySpan<byte> json, int at, char mark)
     {
         at = at < 0 ? at : AfterBlanks(json, at);
@@ -61,7 +58,7 @@ internal static class AttributeReader
 
     public static int After(ReadOnlySpan<byte> text, int at, SearchValues<byte> bytes) => text[at..].IndexOfAnyExcept(bytes) is >= 0 and var length ? at + length : text.Length;
 
-    /// <summary>The position behind the quote that closes the one at <paramref name="at"/>.</summary>
+    /// <summary>The position after the quote that closes the one at <paramref name="at"/>.</summary>
     public static int EndOfString(ReadOnlySpan<byte> text, int at)
     {
         byte quote = text[at++];
@@ -79,7 +76,7 @@ internal static class AttributeReader
         return -1;
     }
 
-    /// <summary>Returns the new length. Like Redis it knows only <c>\n</c>, <c>\r</c> and <c>\t</c>; any other escape stands for the character behind the backslash.</summary>
+    /// <summary>Unescapes a string and returns its new length. As in Redis, only <c>\n</c>, <c>\r</c> and <c>\t</c> are special; any other escape stands for the character after the backslash.</summary>
     public static int Unescape(ReadOnlySpan<byte> text, Span<byte> room)
     {
         int length = 0;

@@ -10,7 +10,7 @@ internal sealed class FilterEvaluator(FilterProgram program) : IAttributeFilter
 
     private const int KeptLength = 4096;
 
-    /// <summary>A longer string is 0 as a number, as in Redis.</summary>
+    /// <summary>As in Redis, a longer string converts to the number 0.</summary>
     private const int NumberLengthMax = 255;
 
     // There is an operator between any two operands.
@@ -30,10 +30,10 @@ internal sealed class FilterEvaluator(FilterProgram program) : IAttributeFilter
     /// <summary>Whether the search has used up its steps. No element has been accepted since, so its result is wrong.</summary>
     public bool IsExhausted => _stepsLeft < 0;
 
-    /// <summary>Begins a search in a set of so many elements, with no more steps than <paramref name="stepsMax"/>.</summary>
+    /// <summary>Begins a search in a set of the given size, with a budget of at most <paramref name="stepsMax"/> steps.</summary>
     public void Begin(long elements, long stepsMax = long.MaxValue) => _stepsLeft = Math.Min(StepsBase + (elements * StepsPerElement), stepsMax);
 
-    /// <summary>Whether the filter is true of these attributes. It never is if one of its fields is missing or an object, even behind an <c>or</c>.</summary>
+    /// <summary>Whether the attributes match the filter. They never do if a field that the filter uses is missing or an object, even after an <c>or</c>.</summary>
     public bool Accepts(ReadOnlySpan<byte> attributes)
     {
         if (!TrySpend(program.Steps.Length * (1L + (attributes.Length / BytesPerStep / BytesPerStep))) || !TryReadFields(attributes))
@@ -140,7 +140,7 @@ internal sealed class FilterEvaluator(FilterProgram program) : IAttributeFilter
         return left.Kind == FilterValueKind.Null || right.Kind == FilterValueKind.Null ? left.Kind == right.Kind : NumberOf(left, json) == NumberOf(right, json);
     }
 
-    /// <summary>An item of a list, or a part of a string.</summary>
+    /// <summary>Whether a value is an item of a list, or a substring of a string.</summary>
     private bool IsIn(in FilterValue wanted, in FilterValue whole, ReadOnlySpan<byte> json) => whole.Kind switch
     {
         FilterValueKind.LiteralList => TrySpend(whole.Length) && IsAmong(wanted, program.Items.Slice(whole.Start, whole.Length), json),
@@ -179,7 +179,7 @@ internal sealed class FilterEvaluator(FilterProgram program) : IAttributeFilter
         return false;
     }
 
-    /// <summary>What is neither a number nor a string that spells one counts as 0.</summary>
+    /// <summary>A value that is neither a number nor a numeric string counts as 0.</summary>
     private double NumberOf(in FilterValue value, ReadOnlySpan<byte> json) =>
         value is { IsText: true, Length: <= NumberLengthMax } && DoubleReader.TryParseLimit(TextOf(value, json), out double number) ? number : value.Number;
 

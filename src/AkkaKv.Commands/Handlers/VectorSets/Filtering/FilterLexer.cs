@@ -14,7 +14,7 @@ internal ref struct FilterLexer(ReadOnlySpan<byte> text, List<FilterValue> items
     // No sign in an exponent: Redis has none.
     private static readonly SearchValues<byte> NumberBytes = Bytes("0123456789.eE");
 
-    /// <summary>A spelling stands before those that it begins with.</summary>
+    /// <summary>Longer operators come before their prefixes.</summary>
     private static readonly (byte[] Spelling, FilterSymbol Symbol)[] Words =
     [
         ([.. "null"u8], FilterSymbol.Literal), ([.. "("u8], FilterSymbol.Open), ([.. ")"u8], FilterSymbol.Close),
@@ -28,7 +28,7 @@ internal ref struct FilterLexer(ReadOnlySpan<byte> text, List<FilterValue> items
     private readonly ReadOnlySpan<byte> _text = text;
     private bool _isAfterOperand;
 
-    /// <summary>How far it has read; after a failure, the place that Redis names in its error.</summary>
+    /// <summary>The current offset. After a failure, the offset that Redis reports in its error.</summary>
     public int Position { get; private set; }
 
     private readonly int Current => At(Position);

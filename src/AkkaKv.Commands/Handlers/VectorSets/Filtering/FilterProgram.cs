@@ -17,7 +17,7 @@ internal sealed class FilterProgram
 {
     public const int LengthMax = 64 * 1024;
 
-    /// <summary>Operands, operators and parentheses. A list counts as one.</summary>
+    /// <summary>The maximum number of operands, operators and parentheses. A list counts as one.</summary>
     public const int TokensMax = 1024;
 
     /// <summary>How deep parentheses, negations and powers may be nested.</summary>
@@ -35,7 +35,7 @@ internal sealed class FilterProgram
 
     public ReadOnlySpan<byte> Text => CollectionsMarshal.AsSpan(_text);
 
-    /// <summary>The instructions. That of a field has an index into <see cref="Fields"/> as its value's start.</summary>
+    /// <summary>The instructions. In a field instruction, the value's start is an index into <see cref="Fields"/>.</summary>
     public ReadOnlySpan<FilterToken> Steps => CollectionsMarshal.AsSpan(_steps);
 
     /// <summary>The items of all literal lists.</summary>
@@ -116,7 +116,7 @@ internal sealed class FilterProgram
         {
             FilterToken operation = _tokens[_next++];
 
-            // Only powers group from the right.
+            // Only the power operator is right-associative.
             if (!(found == PowerLevel ? TryParse(found, depth + 1) : TryParse(found + 1, depth)))
             {
                 return false;
