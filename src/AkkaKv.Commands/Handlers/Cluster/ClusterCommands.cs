@@ -234,8 +234,8 @@ internal static class ClusterCommands
 
     /// <summary>Refuses a command that is meant for assembling a Redis Cluster by hand.</summary>
     internal static void RefuseAsDeclared(CommandContext context) => context.Reply.Error(context.Engine.Cluster!.IsArranged
-        ? "ERR The sentinels arrange the shards and their slots; this command changes nothing here"u8
-        : "ERR The shards and their nodes are declared in akkakv.shards, and the sentinels look after them; this command changes nothing here"u8);
+        ? "ERR The sentinels manage the shards and their slots, so this command is not supported"u8
+        : "ERR The shards and their nodes are declared in akkakv.shards, and the sentinels manage them, so this command is not supported"u8);
 
     public static void ReadOnly(CommandContext context) => SetReadsReplicas(context, true);
 

@@ -22,7 +22,7 @@ internal static class FailoverCommand
         }
         else if (master.State != "connected")
         {
-            context.Reply.Error("ERR The master is down or failed; the sentinels replace it as soon as they know which replica has everything"u8);
+            context.Reply.Error("ERR The master is down or failed; the sentinels will replace it once they know which replica is up to date"u8);
         }
         else
         {

@@ -109,7 +109,7 @@ internal static class SetSlotCommand
         }
         else
         {
-            context.Reply.Error("ERR A slot changes its shard with its keys: CLUSTER SETSLOT MIGRATING at the master that has it, or CLUSTER MIGRATESLOTS"u8);
+            context.Reply.Error("ERR A slot can only be moved together with its keys. Run CLUSTER SETSLOT MIGRATING or CLUSTER MIGRATESLOTS on the master that owns it"u8);
         }
     }
 

@@ -162,7 +162,7 @@ internal static class SlotMoveCommands
         // Without a lease the slot map may be stale, and the keys may belong to an import.
         if (context.Engine.Replication.IsReplica || context.Engine.Replication.IsFenced)
         {
-            context.Reply.Error("ERR Stray keys are removed by the serving master of a shard"u8);
+            context.Reply.Error("ERR Only a master that holds its lease can remove stray keys. Run this command on the shard's current master"u8);
             return;
         }
 

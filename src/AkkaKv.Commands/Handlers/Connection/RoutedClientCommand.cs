@@ -82,7 +82,7 @@ internal static class RoutedClientCommand
         session.RouterChallenge = null;
         if (challenge is null || !RouterProof.IsValid(args[3], engine.Settings.ClusterSecret.Value, challenge))
         {
-            context.Reply.Error("WRONGPASS The router has another cluster secret"u8);
+            context.Reply.Error("WRONGPASS The router's cluster secret differs from this node's"u8);
             return;
         }
 
@@ -95,7 +95,7 @@ internal static class RoutedClientCommand
         {
             if (engine.Sessions.Find(id) is { IsRouted: true } former)
             {
-                engine.Closing.Abort(former, "its router has given it up");
+                engine.Closing.Abort(former, "its router has replaced the connection");
             }
 
             context.Reply.Error("TRYAGAIN The client's former connection is being closed"u8);

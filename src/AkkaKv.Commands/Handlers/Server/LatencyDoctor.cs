@@ -12,13 +12,13 @@ internal static class LatencyDoctor
     {
         if (context.Settings.LatencyMonitorThresholdMs == 0)
         {
-            return "Nothing is observed: latency-monitor-threshold is 0. CONFIG SET latency-monitor-threshold <milliseconds> starts it.\n";
+            return "Latency monitoring is off. Turn it on with CONFIG SET latency-monitor-threshold <milliseconds>.\n";
         }
 
         IReadOnlyCollection<LatencyEvent> events = context.Engine.LatencyMonitor.Events;
         if (events.Count == 0)
         {
-            return string.Create(CultureInfo.InvariantCulture, $"Nothing took {context.Settings.LatencyMonitorThresholdMs} ms or longer since the observation began.\n");
+            return string.Create(CultureInfo.InvariantCulture, $"Nothing took {context.Settings.LatencyMonitorThresholdMs} ms or longer since monitoring began.\n");
         }
 
         var text = new StringBuilder();
@@ -28,7 +28,7 @@ internal static class LatencyDoctor
             long span = Math.Max(1, (happened.Samples[^1].TimeSeconds - happened.Samples[0].TimeSeconds) / happened.Samples.Count);
             text.Append(
                 CultureInfo.InvariantCulture,
-                $"{happened.Name}: {happened.Samples.Count} samples, {average:0.#} ms on average, one in about {span} s, the longest {happened.LongestMs} ms.\n");
+                $"{happened.Name}: {happened.Samples.Count} samples, {average:0.#} ms on average, about one every {span} s, the longest {happened.LongestMs} ms.\n");
             text.Append("  ").Append(AdviceOn(happened.Name)).Append('\n');
         }
 
@@ -37,9 +37,9 @@ internal static class LatencyDoctor
 
     private static string AdviceOn(string name) => name switch
     {
-        LatencyMonitor.Command => "SLOWLOG GET tells which commands these were. Those that go through whole collections (KEYS, SMEMBERS, LRANGE, SORT) have counterparts that go in steps.",
-        LatencyMonitor.FastCommand => "Commands that cost constant time are slow only if the machine is busy with something else: look at its processors, its memory and swapping.",
-        LatencyMonitor.ExpireCycle => "Many keys expire at the same moment. Expiries that differ by a random part spread the work.",
-        _ => "The figures of INFO that belong to it may tell more.",
+        LatencyMonitor.Command => "Use SLOWLOG GET to find these commands. Replace those that read whole collections (KEYS, SMEMBERS, LRANGE, SORT) with scans or smaller ranges.",
+        LatencyMonitor.FastCommand => "Constant-time commands are slow only if the machine is overloaded. Check its processor load, memory and swapping.",
+        LatencyMonitor.ExpireCycle => "Many keys expire at the same moment. Add random jitter to their expiry times to spread the work.",
+        _ => "Check the related INFO fields for details.",
     };
 }

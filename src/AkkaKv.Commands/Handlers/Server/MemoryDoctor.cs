@@ -28,7 +28,7 @@ internal static class MemoryDoctor
 
         string state = string.Create(
             CultureInfo.InvariantCulture,
-            $"{memory.Keys} keys; {HumanSize.Format(memory.Used)} used, of it {HumanSize.Format(memory.DataSet)} keys and values; {HumanSize.Format(memory.Resident)} resident.\n");
+            $"{memory.Keys} keys; {HumanSize.Format(memory.Used)} used, including {HumanSize.Format(memory.DataSet)} for keys and values; {HumanSize.Format(memory.Resident)} resident.\n");
         return findings.Count == 0
             ? state + "No problem found.\n"
             : state + string.Concat(findings.Select(finding => "* " + finding + "\n"));
@@ -43,7 +43,7 @@ internal static class MemoryDoctor
         {
             if (engine.Server.Facts.SystemMemory > 0 && memory.Resident > engine.Server.Facts.SystemMemory * 3 / 4)
             {
-                findings.Add("The process has more than three quarters of the machine's memory and no limit: set maxmemory, or the system will end it one day.");
+                findings.Add("The process has more than three quarters of the machine's memory and no limit: set maxmemory, or the operating system may kill it.");
             }
         }
         else if (engine.MemoryLimit.IsOutOfMemory)
@@ -72,14 +72,14 @@ internal static class MemoryDoctor
         if (memory.Fragmentation > 1.4 && memory.Store.Active - memory.Store.Used > 10 * Mega)
         {
             findings.Add(
-                $"{HumanSize.Format(memory.Store.Active - memory.Store.Used)} lie in gaps between keys: many keys were removed among others that stayed. "
-                + (engine.Settings.ActiveDefrag ? "They are being closed." : "CONFIG SET activedefrag yes closes them."));
+                $"{HumanSize.Format(memory.Store.Active - memory.Store.Used)} are lost to fragmentation, because many keys were removed. "
+                + (engine.Settings.ActiveDefrag ? "Defragmentation is reclaiming them." : "Reclaim them with CONFIG SET activedefrag yes."));
         }
 
         if (memory.Store.Resident - memory.Store.Active > Math.Max(10 * Mega, memory.Store.Active / 10))
         {
             findings.Add(
-                $"{HumanSize.Format(memory.Store.Resident - memory.Store.Active)} are free and kept for reuse; they go back to the system by and by, or at once with MEMORY PURGE.");
+                $"{HumanSize.Format(memory.Store.Resident - memory.Store.Active)} are free and kept for reuse; they go back to the system gradually, or at once with MEMORY PURGE.");
         }
 
         if (memory.ReplicaClients > 10 * Mega && memory.ReplicaClients > memory.Used / 10)
@@ -90,7 +90,7 @@ internal static class MemoryDoctor
         if (memory.NormalClients > 10 * Mega && memory.NormalClients > memory.Used / 10)
         {
             findings.Add(
-                $"The connections of clients take {HumanSize.Format(memory.NormalClients)}: CLIENT LIST shows in tot-mem which; a client that does not read its replies is bounded by client-output-buffer-limit.");
+                $"Client connections use {HumanSize.Format(memory.NormalClients)}. Check tot-mem in CLIENT LIST, and use client-output-buffer-limit to limit clients that do not read their replies.");
         }
 
         if (memory.Snapshots > memory.Used / 4)

@@ -94,7 +94,7 @@ internal static class ReplicationCommands
         // A sentinel that has not yet learned that this node is unassigned would attach it to its old shard again.
         if (cluster is { IsArranged: true, ShardName.Length: 0 })
         {
-            return "ERR This node belongs to no shard; CLUSTER REPLICATE gives it a place in one";
+            return "ERR This node belongs to no shard; use CLUSTER REPLICATE to assign it to one";
         }
 
         return cluster.View is { Map: { } map } view
