@@ -2,7 +2,7 @@ using AkkaKv.Keyspace.Values.Streams;
 
 namespace AkkaKv.Commands.Handlers.Streams;
 
-/// <summary>What a deletion does about consumer groups that still need an entry.</summary>
+/// <summary>How a deletion treats an entry that consumer groups still need.</summary>
 internal enum ReferencePolicy
 {
     /// <summary>No option was given, which means <see cref="Keep"/>.</summary>

@@ -17,7 +17,7 @@ internal struct TrimOptions
     /// <summary>The trim's strategy, threshold and limit.</summary>
     public StreamTrim Trim;
 
-    /// <summary>What trimming does about entries that groups still need.</summary>
+    /// <summary>How trimming treats entries that consumer groups still need.</summary>
     public ReferencePolicy Policy;
 
     /// <summary>The argument with the producer of XADD's IDMP or IDMPAUTO; 0 if there is none.</summary>

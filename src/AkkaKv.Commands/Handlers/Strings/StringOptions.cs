@@ -3,7 +3,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Strings;
 
-/// <summary>What the options of SET, MSETEX and GETEX ask for.</summary>
+/// <summary>The options of SET, MSETEX and GETEX, as flags.</summary>
 [Flags]
 public enum StringFlags
 {

@@ -1,6 +1,6 @@
 namespace AkkaKv.Commands.Handlers.VectorSets.Filtering;
 
-/// <summary>What a token of a filter is.</summary>
+/// <summary>The kind of a filter token.</summary>
 internal enum FilterSymbol
 {
     End,
@@ -27,6 +27,6 @@ internal enum FilterSymbol
 }
 
 /// <summary>A token of a filter, and an instruction of its program.</summary>
-/// <param name="Symbol">What it is.</param>
+/// <param name="Symbol">The token's kind.</param>
 /// <param name="Value">A literal's value, or a field's name.</param>
 internal readonly record struct FilterToken(FilterSymbol Symbol, FilterValue Value = default);
