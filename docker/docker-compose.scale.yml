@@ -1,9 +1,9 @@
-# As many data nodes as you start. They find their places by themselves, and the keys their way to them, while clients go on:
+# Any number of data nodes. The sentinels assign them to shards and move slots to them, while clients keep working:
 #   docker compose -f docker/docker-compose.scale.yml up --build -d                # one master with two replicas
 #   redis-cli -p 7000 set greeting hello
 #   docker compose -f docker/docker-compose.scale.yml up -d --scale data=6         # another master takes half of the keys
 #   docker compose -f docker/docker-compose.scale.yml up -d --scale data=3         # and gives them back before it stops
-# http://127.0.0.1:7040/ shows it. Works with docker-compose 1.29 as well. What all containers share is in hocon/scale.conf.
+# http://127.0.0.1:7040/ is the status page. Works with docker-compose 1.29 as well. The shared settings are in hocon/scale.conf.
 
 # Export CLUSTER_SECRET before you start anything but a trial.
 x-secret: &secret
@@ -42,10 +42,10 @@ services:
       AKKAKV_ROLES: data
     # Six, if you want to begin with two masters.
     scale: 3
-    # Every container has a directory of its own there, by its address.
+    # Every container has its own directory there, named after its address.
     volumes: ["data:/data"]
     networks: [akkakv]
-    # So long a node may take to give its keys to others, before it is killed.
+    # Time for a node to move its slots to other shards before it is killed.
     stop_grace_period: 5m
     healthcheck:
       <<: *health
@@ -90,6 +90,6 @@ networks:
   akkakv:
     ipam:
       config:
-        # Sentinels and router have fixed addresses, data nodes those of the range.
+        # Sentinels and router have fixed addresses, data nodes get theirs from this range.
         - subnet: 172.30.71.0/24
           ip_range: 172.30.71.128/25

@@ -2,10 +2,10 @@
 #   docker compose -f docker/docker-compose.yml up --build
 #   redis-cli -p 7000 set greeting hello
 #   docker compose -f docker/docker-compose.yml stop data-1      # the master; writing through port 7000 goes on
-#   http://127.0.0.1:7040/ shows what goes on; /metrics there and at port 8080 of every container is for Prometheus
+#   http://127.0.0.1:7040/ is the status page; /metrics there and at port 8080 of every container is for Prometheus
 #
-# What all of them share is in hocon/compose.conf; what each one is, its environment says. Addresses are fixed, because a sentinel tells clients
-# addresses and they must mean the same to everybody.
+# The shared settings are in hocon/compose.conf; each container's environment sets its role. Addresses are fixed, because sentinels give clients
+# addresses, which must be the same for all of them.
 
 # Export CLUSTER_SECRET before you start anything but a trial.
 x-secret: &secret
@@ -38,7 +38,7 @@ x-sentinel: &sentinel
 services:
   data-1:
     <<: *data
-    # One service builds the image that all of them use: Compose v2 builds side by side, and seven would take each other's name away.
+    # One service builds the image that all of them use: Compose v2 builds in parallel, and seven builds would compete for the same tag.
     build:
       context: ..
       dockerfile: docker/Dockerfile

@@ -1,4 +1,4 @@
-// Testcontainers with the image in place of redis, as tests have it: dotnet run docker/drop-in/with-testcontainers.cs akkakv
+// Testcontainers with this image instead of redis, as in an application's tests: dotnet run docker/drop-in/with-testcontainers.cs akkakv
 #:package Testcontainers.Redis@4.17.0
 #:package StackExchange.Redis@3.4.35
 #:property ManagePackageVersionsCentrally=false

@@ -1,6 +1,6 @@
 namespace AkkaKv.Backup;
 
-/// <summary>How far a job is. The job writes it on its loop, and the command line reads it there for the terminal, JSON and metrics.</summary>
+/// <summary>The progress of a job. The job writes it on its loop, and the command line reads it there for the terminal, JSON and metrics.</summary>
 internal sealed class JobProgress
 {
     /// <summary>One lower-case word, such as "verifying" or "following".</summary>

@@ -51,7 +51,7 @@ internal sealed class ToolLoop(Machine machine, ILog log) : SynchronizationConte
 
     public Task DelayAsync(long delayMs, CancellationToken stop) => new Signal(this).WaitAsync(delayMs, stop);
 
-    /// <summary>Runs work that blocks on the disk or computes for long beside the loop.</summary>
+    /// <summary>Runs disk I/O or a long computation on a worker thread, outside the loop.</summary>
     public Task<T> OffloadAsync<T>(Func<T> work)
     {
         var outcome = new TaskCompletionSource<T>();

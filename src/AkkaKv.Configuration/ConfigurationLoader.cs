@@ -9,10 +9,10 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Configuration;
 
-/// <summary>A configuration that was read: either <see cref="Problems"/> is empty and the rest may be used, or it says all that is wrong.</summary>
+/// <summary>The result of loading a configuration. The other properties may be used only if <see cref="Problems"/> is empty.</summary>
 internal sealed record LoadedConfiguration
 {
-    /// <summary>One line for each thing that is wrong: where it stands, the setting's path, what was expected.</summary>
+    /// <summary>One line for each error: where the setting was given, its path, and the expected value.</summary>
     public required IReadOnlyList<string> Problems { get; init; }
 
     /// <summary>The typed settings.</summary>
@@ -27,14 +27,14 @@ internal sealed record LoadedConfiguration
     /// <summary>Every setting under <c>akkakv</c> with its value and where it was given.</summary>
     public required SettingsLayer Effective { get; init; }
 
-    /// <summary>Settings that CONFIG REWRITE had kept, and that the configuration has changed since: it holds.</summary>
+    /// <summary>Settings saved by CONFIG REWRITE that have since been changed in the configuration, which takes precedence.</summary>
     public IReadOnlyList<string> Overruled { get; init; } = [];
 }
 
 /// <summary>Reads the configuration of one process: reference.conf, files, environment, command line; the later wins.</summary>
 internal static partial class ConfigurationLoader
 {
-    /// <summary>Loads and checks everything. Never throws for what a user wrote: that is in <see cref="LoadedConfiguration.Problems"/>.</summary>
+    /// <summary>Loads and validates the configuration. User errors never throw; they are in <see cref="LoadedConfiguration.Problems"/>.</summary>
     /// <param name="disk">Holds the files, and the node's directory.</param>
     /// <param name="files">HOCON files, in the order of the command line.</param>
     /// <param name="sets">The values of --set: <c>path=value</c>.</param>
@@ -60,7 +60,7 @@ internal static partial class ConfigurationLoader
         return Complete(disk, effective, AkkaSettings(fromCommandLine).OverFallback(akka), problems) with { CutByComment = cut };
     }
 
-    /// <summary>Loads and checks what a program gives instead of files, environment and command line.</summary>
+    /// <summary>Loads and validates settings that a host application passes instead of files, environment and command line.</summary>
     /// <param name="disk">Holds the files, and the node's directory.</param>
     /// <param name="given">Path and text of each setting, and where it was given.</param>
     public static LoadedConfiguration Load(IDisk disk, IEnumerable<(string Path, string? Text, string Where)> given)
@@ -72,10 +72,10 @@ internal static partial class ConfigurationLoader
         return Complete(disk, effective, AkkaSettings(layer), problems);
     }
 
-    /// <summary>Loads what a configuration of Redis amounts to. The environment stands below it: it is the image's, and who writes a file means it.</summary>
+    /// <summary>Loads the settings translated from a Redis configuration. They override the environment, which usually comes from the container image rather than from the user.</summary>
     /// <param name="disk">Holds the files, and the node's directory.</param>
-    /// <param name="defaults">What holds where nobody says anything.</param>
-    /// <param name="given">What the configuration says.</param>
+    /// <param name="defaults">The values for settings that are given nowhere else.</param>
+    /// <param name="given">The settings from the Redis configuration.</param>
     /// <param name="environment">Names and values of the environment.</param>
     public static LoadedConfiguration Load(IDisk disk, SettingsLayer defaults, SettingsLayer given, IDictionary environment)
     {
@@ -139,7 +139,7 @@ internal static partial class ConfigurationLoader
         }
     }
 
-    /// <summary>What would be wrong with a configuration of these settings alone.</summary>
+    /// <summary>Returns the errors of a configuration that has only these settings.</summary>
     public static IReadOnlyList<string> Check(IDisk disk, SettingsLayer given)
     {
         var problems = new List<string>();
@@ -205,7 +205,7 @@ internal static partial class ConfigurationLoader
         return (document, layer, places);
     }
 
-    /// <summary>Parses a file; a file that it includes is looked for beside it and must exist.</summary>
+    /// <summary>Parses a file. Included files are resolved relative to its directory, and must exist.</summary>
     private static HoconRoot Parse(IDisk disk, string file, SettingPlaces? places, ImmutableHashSet<string> including)
     {
         string path = Path.GetFullPath(file);
@@ -253,7 +253,7 @@ internal static partial class ConfigurationLoader
         return HoconParser.Parse(string.Join('\n', lines)).Value.GetObject()!;
     }
 
-    /// <summary>The section <c>akka</c> as the actor system wants it. It goes there as text without substitutions, because that has a HOCON parser of its own.</summary>
+    /// <summary>Converts the <c>akka</c> section for the actor system. It is passed as text without substitutions, because Akka.NET has its own HOCON parser.</summary>
     private static Config ForActorSystem(HoconObject given) =>
         given.GetKey("akka") is { } akka ? ConfigurationFactory.ParseString($"akka {{\n{akka}\n}}") : ConfigurationFactory.Empty;
 
@@ -261,7 +261,7 @@ internal static partial class ConfigurationLoader
         .Where(setting => setting.Key.StartsWith("akkakv.", StringComparison.Ordinal))
         .ToDictionary(setting => setting.Key, setting => setting.Value.Entry, StringComparer.Ordinal);
 
-    /// <summary>A problem as one line, with the place where its setting was given.</summary>
+    /// <summary>Formats a problem as one line, with the location where its setting was given.</summary>
     public static string Describe(SettingsProblem problem, SettingsLayer effective)
     {
         string? where = effective.Settings.TryGetValue(problem.Path, out (SettingEntry Entry, SettingSource Source) setting)

@@ -3,7 +3,7 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Configuration;
 
-/// <summary>Writes the merged configuration as HOCON that could be given back; secrets are masked, and what is no default says where it was given.</summary>
+/// <summary>Writes the merged configuration as HOCON that can be loaded again. Secrets are masked, and each non-default value has a comment with its source.</summary>
 internal static class EffectiveConfiguration
 {
     /// <summary>Writes the section <c>akkakv</c>.</summary>

@@ -18,7 +18,7 @@ internal static partial class EnvironmentLayer
     /// <summary>Reads the variables that start with AKKAKV_; one that names no setting is a problem.</summary>
     /// <param name="environment">Names and values, as of <see cref="Environment.GetEnvironmentVariables()"/>.</param>
     /// <param name="known">The settings of reference.conf and of the files.</param>
-    /// <param name="problems">What is wrong is added here.</param>
+    /// <param name="problems">Receives the errors.</param>
     public static SettingsLayer Read(IDictionary environment, SettingsLayer known, List<string> problems)
     {
         var layer = new SettingsLayer();

@@ -2,12 +2,10 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Configuration;
 
-/// <summary>Values given outside of HOCON, by a variable or on the command line: taken as they are, without quotes or escapes.</summary>
+/// <summary>Parses values from a variable or the command line. They are taken literally, without HOCON's quotes or escapes.</summary>
 internal static class GivenText
 {
-    /// <summary>
-    /// A list is written with commas, where the setting's default is a list; the empty text is the empty list. With brackets and quotes, as in a file, it is the same.
-    /// </summary>
+    /// <summary>If the setting's default is a list, splits the text at commas; an empty text is the empty list. Brackets and quotes, as in a file, are accepted too.</summary>
     public static SettingEntry Entry(string text, SettingEntry? defaultValue)
     {
         if (defaultValue?.Items is null)

@@ -2,10 +2,7 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Configuration;
 
-/// <summary>
-/// Finds the line on which each setting of a HOCON text is given, which the parser's result no longer tells. The text must be one that the
-/// parser accepts; here only keys and nesting are followed, values are skipped.
-/// </summary>
+/// <summary>Finds the line of each setting in a HOCON text, which the parser's result does not keep. The text must be valid HOCON: only keys and nesting are tracked, and values are skipped.</summary>
 internal sealed class HoconLocator
 {
     private readonly string _text;
@@ -95,7 +92,7 @@ internal sealed class HoconLocator
         while (!AtEnd && Current is not ('.' or '=' or ':' or '{' or '"' or '\n' or ',' or '}') && !Ahead("+=") && !char.IsWhiteSpace(Current))
             Advance();
         if (_position == start)
-            Advance(); // cannot be in a text that was parsed; go on all the same
+            Advance(); // impossible in valid HOCON; advance anyway, so that the scan ends
         return _text[start.._position];
     }
 

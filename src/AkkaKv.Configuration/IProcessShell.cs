@@ -5,23 +5,23 @@ using Microsoft.Extensions.Logging;
 
 namespace AkkaKv.Configuration;
 
-/// <summary>What surrounds a <see cref="NodeProcess"/>: the command line and the operating system, or the simulator. Calls come one at a time.</summary>
+/// <summary>The environment of a <see cref="NodeProcess"/>: the command line and the operating system, or the simulator. Calls come one at a time.</summary>
 internal interface IProcessShell
 {
-    /// <summary>Reads the configuration, before each life of the node. Returns null if it is wrong, after reporting why.</summary>
+    /// <summary>Reads the configuration, before each run of the node. Returns null if it is invalid, after reporting why.</summary>
     LoadedConfiguration? LoadConfiguration();
 
-    /// <summary>Opens the log for one life, after which it is disposed.</summary>
+    /// <summary>Opens the log for one run of the node, after which it is disposed.</summary>
     ILoggerFactory OpenLog(NodeSettings settings);
 
-    /// <summary>The source of the actor systems for one life.</summary>
+    /// <summary>Creates the provider of actor systems for one run of the node.</summary>
     IActorSystems CreateActorSystems(LoadedConfiguration configuration, ILoggerFactory loggers);
 
-    /// <summary>Opens the HTTP port for one life, before the node starts, so that a node that loads for long is seen to be alive. Returns null if there is none.</summary>
+    /// <summary>Opens the HTTP port for one run of the node. This happens before the node starts, so that liveness probes succeed during a long load. Returns null if there is none.</summary>
     /// <exception cref="NodeStartException">The port cannot be opened.</exception>
     IDisposable? OpenOperationsPort(NodeSettings settings, RunningNode node);
 
-    /// <summary>The node's ports are open and its data are loaded. Called once in each life.</summary>
+    /// <summary>The node's ports are open and its data are loaded. Called once in each run of the node.</summary>
     void OnServing();
 
     /// <summary>The node keeps serving after a signal, because data would be lost.</summary>

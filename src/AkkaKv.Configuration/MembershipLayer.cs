@@ -5,17 +5,15 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Configuration;
 
-/// <summary>
-/// The settings of a node of a cluster that was put together by hand (<c>akkakv.cluster.config-file</c>). Who writes a redis.conf says nothing of sentinels and seeds: all of that follows from who the nodes are.
-/// </summary>
+/// <summary>Derives the settings of a node whose cluster was created by hand, as with redis-cli (<c>akkakv.cluster.config-file</c>). A redis.conf names no sentinels or seeds, so they follow from the list of nodes.</summary>
 internal static class MembershipLayer
 {
     private const string FileAt = "akkakv.cluster.config-file";
 
-    /// <summary>A port of Redis and that of its sentinel, and so of any data node and its own.</summary>
+    /// <summary>The distance from a data node's port to its sentinel's port, as with Redis's 6379 and 26379.</summary>
     private const int ToSentinelPort = 20_000;
 
-    /// <summary>Lays them over what was given. Both results are null where no such file is named.</summary>
+    /// <summary>Overrides the given settings with the derived ones. Both results are null if no cluster config file is set.</summary>
     public static (ClusterMembership? Member, AwaitedCluster? Awaited) Lay(IDisk disk, SettingsLayer effective, List<string> problems)
     {
         if (TextOf(effective, FileAt) is not { Length: > 0 } name || problems.Count > 0)
@@ -37,7 +35,7 @@ internal static class MembershipLayer
 
         _ = int.TryParse(TextOf(effective, "akkakv.cluster.port"), NumberStyles.None, CultureInfo.InvariantCulture, out var busPort);
 
-        // Until then it speaks to nobody there.
+        // Keep the cluster port closed until the node has joined a cluster.
         effective.Set("akkakv.cluster.port", new SettingEntry("0"), new SettingSource(FileAt));
         return (null, new AwaitedCluster(path, busPort));
     }
@@ -51,7 +49,7 @@ internal static class MembershipLayer
 
         var (host, port, cluster) = (member.Self.Host, member.Self.Port, member.Cluster);
 
-        // An address that is announced may be one of another machine, which passes on what it gets.
+        // An announced address may belong to another machine that forwards the traffic, so listen on all addresses.
         var ownHost = TextOf(effective, "akkakv.gateway.announce-host") is { Length: > 0 } ? "0.0.0.0" : host;
         SetList("akkakv.roles", member.IsVoter ? ["data", "sentinel"] : ["data"]);
         Set("akkakv.own-data-dir", "off");
@@ -64,7 +62,7 @@ internal static class MembershipLayer
         if (effective.Settings["akkakv.sentinel.port"].Source.Where is null)
             SetNumber("akkakv.sentinel.port", port + ToSentinelPort <= ushort.MaxValue ? port + ToSentinelPort : port - ToSentinelPort);
 
-        // Who has no other port is reached by that with TLS alone.
+        // A node without a plain port can only be reached over TLS.
         if (TextOf(effective, "akkakv.gateway.port") == "0")
             Set("akkakv.sentinel.tls-links", "on");
         SetList("akkakv.sentinel.voters", cluster.Voters.Select(voter => voter.Name));
@@ -81,7 +79,7 @@ internal static class MembershipLayer
         Set("akkakv.cluster.secret-file", "");
     }
 
-    /// <summary>Where nodes have a password, they have it for each other, too.</summary>
+    /// <summary>The password that nodes use for each other: the master password, or else the clients' password.</summary>
     private static (string Text, string File) PasswordOf(SettingsLayer effective) =>
         SecretOf(effective, "akkakv.replication.master-password") is not ("", "") and var password ? password : SecretOf(effective, "akkakv.gateway.password");
 

@@ -5,47 +5,47 @@ namespace AkkaKv.Configuration;
 /// <summary>The log lines of the process itself.</summary>
 internal static partial class NodeLog
 {
-    /// <summary>A signal has come.</summary>
+    /// <summary>The process has received a stop signal.</summary>
     [LoggerMessage(1, LogLevel.Information, "{Name} was asked to stop")]
     public static partial void Stopping(ILogger log, string name);
 
-    /// <summary>The last line.</summary>
+    /// <summary>The last line that a node logs.</summary>
     [LoggerMessage(2, LogLevel.Information, "{Name} has stopped")]
     public static partial void Stopped(ILogger log, string name);
 
-    /// <summary>The process ends because of an error that it did not expect.</summary>
+    /// <summary>The process ends because of an unexpected error.</summary>
     [LoggerMessage(3, LogLevel.Critical, "{Name} ends because of an error")]
     public static partial void Failed(ILogger log, string name, Exception error);
 
-    /// <summary>It was asked to stop, and would lose data by that.</summary>
+    /// <summary>A stop was refused, because it would lose data.</summary>
     [LoggerMessage(6, LogLevel.Error, "{Name} goes on serving, because {Reason}. A second signal ends it without them")]
     public static partial void GoesOn(ILogger log, string name, string reason);
 
-    /// <summary>A backup was put where a Redis would have its files.</summary>
+    /// <summary>Data files were found directly in the data directory, where Redis would keep them, and are loaded.</summary>
     [LoggerMessage(7, LogLevel.Information, "{Names} in {DataDir} is loaded. From now on this node's files are in {Directory}")]
     public static partial void DataTaken(ILogger log, string names, string dataDir, string directory);
 
-    /// <summary>The same, where other data are loaded.</summary>
+    /// <summary>Data files were found directly in the data directory, but are not loaded.</summary>
     [LoggerMessage(8, LogLevel.Warning, "{Names} in {DataDir} is not loaded: this node's files are in {Directory}. To load it, stop the node and put it there")]
     public static partial void DataNotLoaded(ILogger log, string names, string dataDir, string directory);
 
-    /// <summary>The node has no data, and there are some beside it.</summary>
+    /// <summary>The node has no data, but other nodes' directories in the same data directory do.</summary>
     [LoggerMessage(9, LogLevel.Warning, "There are no data in {Directory}. There are some in {DataDir}, of: {Others}. A node has them whose akkakv.name is the name of their directory")]
     public static partial void DataOfOthers(ILogger log, string directory, string dataDir, string others);
 
-    /// <summary>An append-only file lies there, and the settings do not want it.</summary>
+    /// <summary>An append-only file exists, but is disabled in the settings.</summary>
     [LoggerMessage(10, LogLevel.Warning, "The append-only file in {Directory} is not loaded, because akkakv.persistence.appendonly is off")]
     public static partial void AppendOnlyNotLoaded(ILogger log, string directory);
 
-    /// <summary>Settings that do not go together, and are taken as they are.</summary>
+    /// <summary>A warning about settings that are valid but probably unintended.</summary>
     [LoggerMessage(11, LogLevel.Warning, "{Doubt}")]
     public static partial void Doubt(ILogger log, string doubt);
 
-    /// <summary>An operator has changed in the configuration what CONFIG REWRITE had kept.</summary>
+    /// <summary>An operator has changed a setting in the configuration after CONFIG REWRITE saved it.</summary>
     [LoggerMessage(5, LogLevel.Information, "{Path} was changed in the configuration since CONFIG REWRITE kept it: the configuration holds")]
     public static partial void RewriteOverruled(ILogger log, string path);
 
-    /// <summary>The overruled values are still in the file.</summary>
+    /// <summary>The overridden values could not be removed from the file of CONFIG REWRITE.</summary>
     [LoggerMessage(14, LogLevel.Warning, "Cannot remove outdated settings from {File}: {Reason}. Send CONFIG REWRITE when the disk works again")]
     public static partial void RewriteNotDropped(ILogger log, string file, string reason);
 
@@ -53,11 +53,11 @@ internal static partial class NodeLog
     [LoggerMessage(12, LogLevel.Warning, "Another server has its files in {Directory}, too. Of two that save {FileName} there the last one wins: give each a dir or a dbfilename of its own")]
     public static partial void DirectoryShared(ILogger log, string directory, string fileName);
 
-    /// <summary>The sentinels have given a data node another place.</summary>
+    /// <summary>A data node has a new shard assignment.</summary>
     [LoggerMessage(13, LogLevel.Information, "{Name} belongs to {Shard} from now on")]
     public static partial void HasPlace(ILogger log, string name, string shard);
 
-    /// <summary>EVAL, FCALL and their like are answered with this reason.</summary>
+    /// <summary>Scripting is unavailable. EVAL, FCALL and similar commands are answered with this reason.</summary>
     [LoggerMessage(6, LogLevel.Warning, "{Reason}")]
     public static partial void NoScripts(ILogger log, string reason);
 }

@@ -140,7 +140,7 @@ internal sealed class NodeProcess : INodeListener
         life?.Dispose();
     }
 
-    /// <summary>What the process holds for one life of the node, in the order in which it gets it.</summary>
+    /// <summary>The resources of one run of the node, in the order in which they are acquired.</summary>
     private sealed class Life(NodeSettings settings, ILoggerFactory loggers) : IDisposable
     {
         public NodeSettings Settings => settings;

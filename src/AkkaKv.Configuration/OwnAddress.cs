@@ -5,9 +5,7 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Configuration;
 
-/// <summary>
-/// What <c>announce-host = auto</c> stands for: the address of this machine from which it reaches the cluster's first seed. So containers that are all started alike each tell their own.
-/// </summary>
+/// <summary>Resolves <c>announce-host = auto</c> to the local address from which this machine reaches the cluster's first seed. Containers with identical settings thus each announce their own address.</summary>
 internal static class OwnAddress
 {
     private const string Auto = "auto";
@@ -15,7 +13,7 @@ internal static class OwnAddress
     private static readonly string[] Paths =
         ["akkakv.gateway.announce-host", "akkakv.sentinel.announce-host", "akkakv.cluster.announce-host", "akkakv.replication.announce-host"];
 
-    /// <summary>Puts the address where it is asked for.</summary>
+    /// <summary>Replaces each <c>auto</c> with this machine's address.</summary>
     public static void Fill(SettingsLayer effective)
     {
         string? address = null;
@@ -46,12 +44,12 @@ internal static class OwnAddress
         }
         catch (SocketException)
         {
-            // The name is not known, or not yet: another seed may do.
+            // The name does not resolve, or not yet. Try another seed.
             return [];
         }
     }
 
-    /// <summary>A UDP socket that is connected sends nothing; the system only chooses the way.</summary>
+    /// <summary>The local address that leads to a seed. Connecting a UDP socket sends nothing; the system only chooses the route.</summary>
     private static string? Towards(HostPort seed)
     {
         foreach (IPAddress address in AddressesOf(seed.Host))
@@ -65,7 +63,7 @@ internal static class OwnAddress
             }
             catch (SocketException)
             {
-                // There is no way to this one.
+                // There is no route to this address.
             }
         }
 

@@ -4,18 +4,15 @@ using Microsoft.Extensions.Logging;
 
 namespace AkkaKv.Configuration;
 
-/// <summary>What CONFIG REWRITE has kept, as the last layer of a data node's configuration.</summary>
+/// <summary>The settings that CONFIG REWRITE has saved, as the last layer of a data node's configuration.</summary>
 internal static class RewrittenLayer
 {
-    /// <summary>
-    /// Lays it over the other layers where these still say what they said when it was kept. Damage is a problem, not a loss: nothing starts with settings other than those
-    /// that somebody asked to keep.
-    /// </summary>
+    /// <summary>Applies each saved setting, unless the configuration's value has changed since it was saved. A damaged file is an error, so that a node never starts without settings that an operator has saved.</summary>
     /// <param name="disk">The disk.</param>
     /// <param name="directory">The node's own directory.</param>
-    /// <param name="effective">The configuration; what was kept is laid over it.</param>
-    /// <param name="problems">Takes what is wrong.</param>
-    /// <returns>The paths that were kept, and those of them that stand; the others were changed in the configuration since.</returns>
+    /// <param name="effective">The configuration; the saved settings are applied to it.</param>
+    /// <param name="problems">Receives the errors.</param>
+    /// <returns>The paths of the saved settings that were applied, and of those that a changed configuration has overridden.</returns>
     public static (IReadOnlySet<string> Standing, IReadOnlyList<string> Overruled) Lay(IDisk disk, string directory, SettingsLayer effective, List<string> problems)
     {
         var standing = new HashSet<string>(StringComparer.Ordinal);

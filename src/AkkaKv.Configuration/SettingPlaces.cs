@@ -5,13 +5,13 @@ namespace AkkaKv.Configuration;
 /// <summary>Where the settings of a HOCON file and of its included files are given, as <c>file:line</c>.</summary>
 internal sealed class SettingPlaces(IDisk disk)
 {
-    /// <summary>The place of each setting and section, by path.</summary>
+    /// <summary>The location of each setting and section, by path.</summary>
     public Dictionary<string, string> Lines { get; } = new(StringComparer.Ordinal);
 
     /// <summary>The unquoted values that run into a comment without a space.</summary>
     public List<(string Path, string Where)> CutByComment { get; } = [];
 
-    /// <summary>Adds the places of a text that the parser has accepted.</summary>
+    /// <summary>Adds the locations in a text that the parser has accepted.</summary>
     public void Locate(string file, string text, string prefix = "")
     {
         var cut = HoconLocator.Locate(text, (path, line) => Add(Join(prefix, path), $"{file}:{line}"), (at, name) =>
@@ -26,7 +26,7 @@ internal sealed class SettingPlaces(IDisk disk)
 
     private void Add(string path, string where)
     {
-        // a.b.c { … } gives a and a.b on the same line; what is said about them later in the file wins.
+        // a.b.c { … } also defines a and a.b on this line. A later explicit definition of them replaces that location.
         for (int dot = path.IndexOf('.'); dot >= 0; dot = path.IndexOf('.', dot + 1))
             Lines.TryAdd(path[..dot], where);
         Lines[path] = where;

@@ -5,7 +5,7 @@ namespace AkkaKv.Configuration;
 /// <summary>Where a value was given: a file with a line, a variable, the command line; null for the defaults of reference.conf.</summary>
 internal sealed record SettingSource(string? Where);
 
-/// <summary>Settings of one origin, laid over those of the origins before it.</summary>
+/// <summary>The settings from one source, which override those of earlier sources.</summary>
 internal sealed class SettingsLayer
 {
     private readonly Dictionary<string, (SettingEntry Entry, SettingSource Source)> _settings = new(StringComparer.Ordinal);
@@ -16,10 +16,10 @@ internal sealed class SettingsLayer
     /// <summary>Gives one setting a value; a later value replaces an earlier one.</summary>
     public void Set(string path, SettingEntry entry, SettingSource source) => _settings[FormerPaths.Resolve(path)] = (entry, source);
 
-    /// <summary>Takes a setting away.</summary>
+    /// <summary>Removes a setting.</summary>
     public void Remove(string path) => _settings.Remove(path);
 
-    /// <summary>Lays another layer's settings over this one's.</summary>
+    /// <summary>Overrides this layer's settings with those of another.</summary>
     /// <remarks>A secret replaces the file that this layer names for it, and the reverse. An empty one does not, so an unset variable cannot remove a password file.</remarks>
     public void Lay(SettingsLayer over)
     {

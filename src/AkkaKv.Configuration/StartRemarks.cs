@@ -4,7 +4,7 @@ using Microsoft.Extensions.Logging;
 
 namespace AkkaKv.Configuration;
 
-/// <summary>What the log says of a configuration before the node starts: all that is not wrong, and may not be what was meant.</summary>
+/// <summary>The log lines about the configuration before a node starts: settings that are valid but may be unintended.</summary>
 internal static class StartRemarks
 {
     /// <summary>The warnings that <c>akkakv check</c> prints too.</summary>
@@ -14,7 +14,7 @@ internal static class StartRemarks
         return [.. SecretDoubts.Of(loaded), .. LoginDoubts.Of(settings), .. settings.Has(RoleSet.Data) ? ReplicationSettings.Doubts(settings.Values) : []];
     }
 
-    /// <summary>Writes them.</summary>
+    /// <summary>Logs the warnings.</summary>
     public static void Write(LoadedConfiguration loaded, ILogger log)
     {
         NodeSettings settings = loaded.Settings!;

@@ -1,9 +1,9 @@
 namespace AkkaKv.Hocon;
 
-/// <summary>What the elements of a value are.</summary>
+/// <summary>The type of a value's elements.</summary>
 internal enum HoconKind
 {
-    /// <summary>There are none.</summary>
+    /// <summary>The value has no elements.</summary>
     Nothing,
 
     /// <summary>Texts.</summary>
@@ -15,6 +15,6 @@ internal enum HoconKind
     /// <summary>Objects.</summary>
     Object,
 
-    /// <summary>Several of these, which is an error.</summary>
+    /// <summary>Elements of different types, which is an error.</summary>
     Mixture,
 }

@@ -6,7 +6,7 @@ public class HoconObject : IHoconElement, IMightBeAHoconObject
     /// <summary>The keys with their values, in the order of the text.</summary>
     public Dictionary<string, HoconValue> Items { get; } = [];
 
-    /// <summary>The same as plain dictionaries and values.</summary>
+    /// <summary>The fields as plain dictionaries and values.</summary>
     public IDictionary<string, object?> Unwrapped =>
         Items.ToDictionary(item => item.Key, item => item.Value.GetObject() is { } child ? child.Unwrapped : (object?)item.Value);
 

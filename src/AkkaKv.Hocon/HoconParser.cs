@@ -4,12 +4,10 @@ namespace AkkaKv.Hocon;
 /// Reads HOCON: JSON with comments, optional quotes, commas and outer braces, dotted keys, merging objects, concatenation,
 /// substitutions, <c>+=</c> and includes. Rules from the HOCON specification (lightbend/config, HOCON.md).
 /// </summary>
-/// <remarks>
-/// Akka.NET's reader knows no lines, loses blanks at the ends of texts, and a value that refers to itself (<c>path = ${path}":/more"</c>) ends the process.
-/// </remarks>
+/// <remarks>Akka.NET's own parser reports no line numbers, drops blanks at the ends of strings, and crashes the process on a value that refers to itself (<c>path = ${path}":/more"</c>).</remarks>
 public sealed class HoconParser
 {
-    /// <summary>So many objects and arrays may be inside of each other.</summary>
+    /// <summary>The maximum nesting depth of objects and arrays.</summary>
     private const int NestingMax = 100;
 
     private readonly HoconReader _in;
@@ -53,7 +51,7 @@ public sealed class HoconParser
     /// <summary>Fields up to the closing brace, or up to the end of the text if no brace was opened.</summary>
     private void ParseFields(HoconObject owner, IReadOnlyList<string>? path, int? opened)
     {
-        var comma = true; // before the first field no comma may stand
+        var comma = true; // no comma is allowed before the first field
         while (true)
         {
             _in.SkipToContent();

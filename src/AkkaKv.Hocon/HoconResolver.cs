@@ -6,7 +6,7 @@ namespace AkkaKv.Hocon;
 /// </summary>
 internal sealed class HoconResolver(HoconValue root, IReadOnlyList<HoconSubstitution> substitutions)
 {
-    /// <summary>So many values may refer to the next one in a row; a list that is built by <c>+=</c> does so with every element.</summary>
+    /// <summary>The maximum length of a chain of references. A list built with <c>+=</c> adds one reference per element.</summary>
     private const int DepthMax = 500;
 
     private readonly HashSet<HoconSubstitution> _started = [];
@@ -52,13 +52,13 @@ internal sealed class HoconResolver(HoconValue root, IReadOnlyList<HoconSubstitu
         if (value is null && !substitution.IsOptional)
             throw At(substitution, $"${{{substitution.Path}}} is neither set here nor an environment variable");
         if (value is not null && LeadsTo(value, substitution.Equals)) throw RefersToItself(substitution);
-        // What only refers to another value is passed over, so that a long row of references costs nothing later.
+        // Skip values that only refer to another one, so that later reads need not follow a long chain of references.
         while (value is { Prior: null, Values: [HoconSubstitution { ResolvedValue: { } next }] }) value = next;
         substitution.ResolvedValue = value;
         _unfinished.Remove(substitution);
     }
 
-    /// <summary>Whether a value consists of such a substitution, by whatever others. The fields of objects do not count: they may refer to each other.</summary>
+    /// <summary>Whether a value refers, directly or indirectly, to a matching substitution. The fields of objects do not count: they may refer to each other.</summary>
     private static bool LeadsTo(HoconValue value, Predicate<HoconSubstitution> isIt)
     {
         var seen = new HashSet<HoconValue>();
@@ -76,7 +76,7 @@ internal sealed class HoconResolver(HoconValue root, IReadOnlyList<HoconSubstitu
         return false;
     }
 
-    /// <summary>A reference of a field to itself means what the field was before.</summary>
+    /// <summary>Resolves a field's reference to itself, which means the field's previous value.</summary>
     private HoconValue? FindForItself(HoconSubstitution substitution, List<string> path) =>
         IsItself(substitution, path) && substitution.Field!.Prior is { } prior ? Find(prior, path.Skip(substitution.FieldPath!.Count)) : null;
 
@@ -116,7 +116,7 @@ internal sealed class HoconResolver(HoconValue root, IReadOnlyList<HoconSubstitu
                     break;
             }
         }
-        // What stood there before shows through where nothing was found, and between the fields of an object.
+        // Also check the field's previous value: it applies if the substitutions found nothing, and an object merges with it.
         if (value is { OnlyFoundNothing: true, Prior: { } hidden }) Check(hidden, via ?? First(value));
         var parts = value.Meaning().ToList();
         var isObject = parts.TrueForAll(p => p is IMightBeAHoconObject o && o.IsObject());

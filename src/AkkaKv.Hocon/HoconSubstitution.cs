@@ -1,9 +1,6 @@
 namespace AkkaKv.Hocon;
 
-/// <summary>
-/// <c>${path}</c> or <c>${?path}</c>. It stands for the value at the path in the finished document, or for the environment
-/// variable of that name; an optional one that finds neither stands for nothing.
-/// </summary>
+/// <summary><c>${path}</c> or <c>${?path}</c>. It resolves to the value at that path in the finished document, or to the environment variable of that name. An optional one that finds neither is dropped.</summary>
 public class HoconSubstitution : IHoconElement, IMightBeAHoconObject
 {
     /// <summary>Creates a substitution without a path.</summary>
@@ -19,7 +16,7 @@ public class HoconSubstitution : IHoconElement, IMightBeAHoconObject
     /// <summary>The path, without the question mark.</summary>
     public string Path { get; set; }
 
-    /// <summary>What the substitution stands for; null before resolution and for an optional one that found nothing.</summary>
+    /// <summary>The resolved value; null before resolution and for an optional substitution that found nothing.</summary>
     public HoconValue? ResolvedValue { get; set; }
 
     /// <summary>True for <c>${?path}</c>.</summary>

@@ -19,13 +19,13 @@ public class HoconValue : IMightBeAHoconObject
     /// <summary>True if there is no element.</summary>
     public bool IsEmpty => Values.Count == 0 || (Values is [HoconObject { Items.Count: 0 }]);
 
-    /// <summary>The value that this field had above this one in the text: what a reference to itself means, and what an object merges with.</summary>
+    /// <summary>The field's previous value in the text. A self-reference resolves to it, and an object merges with it.</summary>
     internal HoconValue? Prior { get; set; }
 
     /// <summary>True if an element is a substitution.</summary>
     internal bool HasSubstitution => Values.Exists(v => v is HoconSubstitution);
 
-    /// <summary>What its elements are, each looked at once: values that refer to each other in a row would otherwise take twice as long with every one more.</summary>
+    /// <summary>The type of the elements. Each is evaluated only once; otherwise a chain of references would take exponential time.</summary>
     internal HoconKind Kind
     {
         get
@@ -82,7 +82,7 @@ public class HoconValue : IMightBeAHoconObject
             if ((part as IMightBeAHoconObject)?.GetObject() is not { } next) return null;
             merged = merged is null ? next : next.OverFallback(merged);
         }
-        // A value that refers to what it was before has that in it.
+        // A value that refers to its previous value already includes it.
         return merged is not null && !Values.Exists(v => v is HoconSubstitution s && s.ResolvedValue == Prior) && Prior?.GetObject() is { } prior
             ? merged.OverFallback(prior)
             : merged;
@@ -168,7 +168,7 @@ public class HoconValue : IMightBeAHoconObject
     /// <summary>The value in a few words, for errors.</summary>
     public string Describe() => IsObject() ? "an object" : IsArray() ? $"the array {this}" : IsString() ? $"'{GetString()}'" : "nothing";
 
-    /// <summary>The object at the end of this value, added if the last element is none; new fields of it win over everything before.</summary>
+    /// <summary>The object at the end of this value, appended if the last element is not one. Its new fields override all earlier ones.</summary>
     internal HoconObject OwnObject()
     {
         if (Values.Count > 0 && Values[^1] is HoconObject last) return last;
@@ -182,17 +182,14 @@ public class HoconValue : IMightBeAHoconObject
         return added;
     }
 
-    /// <summary>True if it consists of optional substitutions that found nothing, and no value above it in the text stands instead.</summary>
+    /// <summary>True if it consists of optional substitutions that found nothing, and there is no previous value to fall back on.</summary>
     internal bool IsNothing => OnlyFoundNothing && (Prior is null || Prior.IsNothing);
 
     /// <summary>True if it consists of optional substitutions that found nothing.</summary>
     internal bool OnlyFoundNothing =>
         HasSubstitution && Values.TrueForAll(v => v is HoconSubstitution { ResolvedValue: null } or HoconLiteral { IsSeparator: true });
 
-    /// <summary>
-    /// The elements that count: no substitution that found nothing, and no white space next to arrays and objects. A value of optional
-    /// substitutions that found nothing leaves the field as it was above it in the text.
-    /// </summary>
+    /// <summary>The effective elements: without substitutions that found nothing, and without white space next to arrays and objects. If there are only optional substitutions that found nothing, those of the field's previous value.</summary>
     internal IEnumerable<IHoconElement> Meaning()
     {
         if (OnlyFoundNothing) return Prior?.Meaning() ?? [];

@@ -20,6 +20,6 @@ internal sealed class AkkaKvHostedService(AkkaKvServer server) : IHostedLifecycl
     /// <inheritdoc/>
     public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    /// <summary>Past the host's patience the node goes on stopping by itself.</summary>
+    /// <summary>If the host's shutdown timeout expires, the node goes on stopping in the background.</summary>
     public Task StoppedAsync(CancellationToken cancellationToken) => server.DisposeAsync().AsTask().WaitAsync(cancellationToken);
 }

@@ -10,10 +10,7 @@ namespace AkkaKv.Hosting;
 /// <summary>A node as a part of an application on the Generic Host.</summary>
 public static class AkkaKvHostingExtensions
 {
-    /// <summary>
-    /// Runs a node with the application: it serves clients before the application's other services start, and stops after them. <see cref="AkkaKvServer"/>, which services can ask for, tells where it is.
-    /// An application has one such node; calling this again changes its options.
-    /// </summary>
+    /// <summary>Runs a node with the application: it serves clients before the application's other services start, and stops after them. Inject <see cref="AkkaKvServer"/> to get its address. An application has one such node; calling this again changes its options.</summary>
     /// <param name="services">The application's services.</param>
     /// <param name="configure">Sets the options.</param>
     public static IServiceCollection AddAkkaKv(this IServiceCollection services, Action<AkkaKvOptions>? configure = null)
@@ -28,7 +25,7 @@ public static class AkkaKvHostingExtensions
     /// <summary>Adds a health check of the application's node: healthy while it answers and has its data.</summary>
     /// <param name="builder">The application's health checks.</param>
     /// <param name="name">The name of the check.</param>
-    /// <param name="failureStatus">What is reported when it fails; null: unhealthy.</param>
+    /// <param name="failureStatus">The status to report when the check fails; null: unhealthy.</param>
     /// <param name="tags">Tags to choose checks by.</param>
     public static IHealthChecksBuilder AddAkkaKv(
         this IHealthChecksBuilder builder, string name = "akkakv", HealthStatus? failureStatus = null, IEnumerable<string>? tags = null)

@@ -15,26 +15,23 @@ public sealed class AkkaKvServer : IAsyncDisposable, IDisposable
 
     internal AkkaKvServer(AkkaKvOptions options, ILoggerFactory? loggers) => (_options, _loggers) = (options, new NodeLoggers(loggers ?? NullLoggerFactory.Instance));
 
-    /// <summary>Where clients of this machine connect to, with the real port.</summary>
+    /// <summary>The address and actual port that local clients connect to.</summary>
     /// <exception cref="InvalidOperationException">The node has not started yet.</exception>
     public IPEndPoint EndPoint => Node.EndPoint;
 
-    /// <summary>
-    /// What StackExchange.Redis connects with: the address, and the password if there is one. Options may be appended: <c>server.ConnectionString + ",allowAdmin=true"</c>.
-    /// That form has no way to write a comma in a password.
-    /// </summary>
+    /// <summary>The connection string for StackExchange.Redis: the address, and the password if there is one. Options may be appended: <c>server.ConnectionString + ",allowAdmin=true"</c>. This format cannot represent a comma in a password.</summary>
     /// <exception cref="InvalidOperationException">The node has not started yet.</exception>
     public string ConnectionString => Node.Settings.Get(Setting.RequirePass) is { Length: > 0 } password ? $"{EndPoint},password={password}" : EndPoint.ToString();
 
-    /// <summary>Whether it has run, and does no more.</summary>
+    /// <summary>Whether the node was started and has stopped since.</summary>
     internal bool HasStopped => Node.HasStopped;
 
     private EmbeddedNode Node => Volatile.Read(ref _node) ?? throw new InvalidOperationException("The node has not started yet.");
 
     /// <summary>Starts a node; completes when it serves clients, with its data loaded.</summary>
-    /// <param name="options">What it is told; null: all as it is in <see cref="AkkaKvOptions"/>.</param>
+    /// <param name="options">The options; null: the defaults of <see cref="AkkaKvOptions"/>.</param>
     /// <param name="loggerFactory">Where its log goes, in categories that begin with <c>AkkaKv</c>; null: nowhere.</param>
-    /// <param name="cancellationToken">Calls the start off.</param>
+    /// <param name="cancellationToken">Cancels the start.</param>
     /// <exception cref="AkkaKvException">It cannot run with these options.</exception>
     public static async Task<AkkaKvServer> StartAsync(AkkaKvOptions? options = null, ILoggerFactory? loggerFactory = null, CancellationToken cancellationToken = default)
     {
@@ -43,24 +40,21 @@ public sealed class AkkaKvServer : IAsyncDisposable, IDisposable
         return server;
     }
 
-    /// <summary>
-    /// Stops the node, having saved its data if they have a directory; completes when its port and its files are free. What stays is a sleeping thread for every two processors, which serves the sockets
-    /// of all nodes that the process ever has.
-    /// </summary>
+    /// <summary>Stops the node, after saving its data if it has a data directory; completes when its port and files are released. The socket threads, one for every two processors, remain idle: all nodes of the process share them.</summary>
     public async ValueTask DisposeAsync()
     {
         if (Volatile.Read(ref _node) is { } node)
             await node.StopAsync().ConfigureAwait(false);
     }
 
-    /// <summary>The same, for who cannot wait otherwise.</summary>
+    /// <summary>Stops the node like <see cref="DisposeAsync"/>, but blocks.</summary>
     public void Dispose() => DisposeAsync().AsTask().GetAwaiter().GetResult();
 
-    /// <summary>Starts the node of a host. On the pool: most of a start is work, and nodes may start side by side.</summary>
+    /// <summary>Starts the node on the thread pool, because a start is mostly CPU work and several nodes may start in parallel.</summary>
     internal async Task StartAsync(CancellationToken cancellationToken) => Volatile.Write(
         ref _node, await Task.Run(() => EmbeddedNode.StartAsync(_options, _loggers, cancellationToken), cancellationToken).ConfigureAwait(false));
 
-    /// <summary>What the node is doing now.</summary>
+    /// <summary>Returns a report of the node's current state.</summary>
     internal Task<NodeReport> InspectAsync() => Node.InspectAsync();
 
     /// <summary>Why the node cannot serve clients now, or null.</summary>

@@ -4,10 +4,8 @@ using Microsoft.Extensions.Logging;
 
 namespace AkkaKv.Hosting;
 
-/// <summary>
-/// A master, its replicas, a sentinel and a router inside of this process, for tests of what happens to an application when its master goes. All are in memory, on free loopback ports.
-/// </summary>
-/// <remarks>There is one sentinel: several would agree over a cluster, which takes a process that stands at a breakpoint for dead.</remarks>
+/// <summary>A master, its replicas, a sentinel and a router inside this process, for testing how an application handles a failover. All are in memory, on free loopback ports.</summary>
+/// <remarks>There is only one sentinel. Several would need cluster membership, which treats a process paused at a breakpoint as dead.</remarks>
 public sealed class AkkaKvTopology : IAsyncDisposable
 {
     private const string MasterName = "mymaster";
@@ -26,13 +24,13 @@ public sealed class AkkaKvTopology : IAsyncDisposable
     /// <summary>The sentinel's connection string, for clients that ask it for the master and connect there.</summary>
     public string SentinelConnectionString => $"{_sentinel.ConnectionString},serviceName={MasterName}";
 
-    /// <summary>The data nodes, those that were stopped, too. The first one began as the master.</summary>
+    /// <summary>The data nodes, including stopped ones. The first one started as the master.</summary>
     public IReadOnlyList<AkkaKvServer> DataNodes { get; }
 
-    /// <summary>Starts a topology; completes when the replicas have their master's data and one could take its place.</summary>
+    /// <summary>Starts a topology; completes when the replicas have their master's data and one could be promoted.</summary>
     /// <param name="replicas">How many replicas the master has, at least 1.</param>
-    /// <param name="loggerFactory">Where the log of all goes; null: nowhere.</param>
-    /// <param name="cancellationToken">Calls the start off.</param>
+    /// <param name="loggerFactory">Receives the logs of all nodes; null: no logging.</param>
+    /// <param name="cancellationToken">Cancels the start.</param>
     /// <exception cref="TimeoutException">It was not ready within 30 seconds.</exception>
     public static async Task<AkkaKvTopology> StartAsync(int replicas = 2, ILoggerFactory? loggerFactory = null, CancellationToken cancellationToken = default)
     {
@@ -56,7 +54,7 @@ public sealed class AkkaKvTopology : IAsyncDisposable
             AkkaKvServer master = await Start("data-1").ConfigureAwait(false);
             AkkaKvServer[] followers = await Task.WhenAll(Enumerable.Range(2, replicas).Select(number =>
                 Start($"data-{number}", ("replication.replicaof", master.EndPoint.ToString())))).ConfigureAwait(false);
-            // The sentinel learns of replicas when it asks the master: at once for those that are there, and else ten seconds later.
+            // Wait for the replicas first. The sentinel discovers those that are attached at once, and later ones only after ten seconds.
             foreach (AkkaKvServer follower in followers)
                 await WaitAsync(follower, report => NodeHealth.Problem(report) is null, deadline.Token).ConfigureAwait(false);
 
@@ -85,11 +83,8 @@ public sealed class AkkaKvTopology : IAsyncDisposable
         }
     }
 
-    /// <summary>
-    /// Stops the data node that is the master now, without a word to the others, as if its process had ended. Completes when the router forwards to the replica that has taken its place, if one is left.
-    /// What an application sends meanwhile waits, but a write that was on its way gets the error <c>UNKNOWNOUTCOME</c>: nobody knows whether it was executed.
-    /// </summary>
-    /// <exception cref="TimeoutException">No replica has taken its place within 30 seconds.</exception>
+    /// <summary>Stops the current master without notifying the other nodes, as if its process had died. Completes when the router forwards to the promoted replica, if one is left. Requests sent meanwhile wait, but a write in flight gets the error <c>UNKNOWNOUTCOME</c>: it may or may not have been executed.</summary>
+    /// <exception cref="TimeoutException">No replica was promoted within 30 seconds.</exception>
     public async Task StopMasterAsync()
     {
         int port = await FindMasterPortAsync().ConfigureAwait(false) ?? throw new InvalidOperationException("There is no master at this moment.");
@@ -107,14 +102,14 @@ public sealed class AkkaKvTopology : IAsyncDisposable
         }
     }
 
-    /// <summary>Stops all.</summary>
+    /// <summary>Stops all nodes.</summary>
     public async ValueTask DisposeAsync() => await StopAsync([_router, _sentinel, .. DataNodes]).ConfigureAwait(false);
 
     private async Task<int?> FindMasterPortAsync() => (await _router.InspectAsync().ConfigureAwait(false)).Router?.Master?.Port;
 
     private static Task StopAsync(IEnumerable<AkkaKvServer> servers) => Task.WhenAll(servers.Select(server => server.DisposeAsync().AsTask()));
 
-    /// <summary>Nobody tells when a node knows of another; it is asked.</summary>
+    /// <summary>Polls a node's report, because there is no event for discovering another node.</summary>
     private static async Task WaitAsync(AkkaKvServer node, Func<NodeReport, bool> isReady, CancellationToken cancellationToken)
     {
         while (!isReady(await node.InspectAsync().ConfigureAwait(false)))

@@ -8,7 +8,7 @@ using Microsoft.Extensions.Logging;
 
 namespace AkkaKv.Hosting;
 
-/// <summary>A node that has started, and what goes when it stops, for whatever reason: its files and its metrics.</summary>
+/// <summary>A started node with the resources that are released when it stops for any reason: its files and its metrics.</summary>
 internal sealed class EmbeddedNode
 {
     private readonly NodeHost _host;
@@ -33,14 +33,14 @@ internal sealed class EmbeddedNode
     /// <summary>Its settings.</summary>
     public NodeSettings Settings => _files.Configuration.Settings!;
 
-    /// <summary>Whether it has stopped, for whatever reason, and nothing is left of it.</summary>
+    /// <summary>Whether the node has stopped, for any reason, and its resources are released.</summary>
     public bool HasStopped => _ended.IsCompleted;
 
     /// <summary>Starts a node.</summary>
     /// <exception cref="AkkaKvException">It cannot run with these options.</exception>
-    /// <exception cref="OperationCanceledException">It was called off, and nothing is left of it.</exception>
+    /// <exception cref="OperationCanceledException">The start was cancelled, and all resources are released.</exception>
     public static Task<EmbeddedNode> StartAsync(AkkaKvOptions options, ILoggerFactory loggers, CancellationToken cancellationToken) =>
-        // With a port for TLS, 0 means that there is no plain one.
+        // With a TLS port, port 0 means that there is no plain port.
         options.Port == 0 && !options.Settings.ContainsKey("akkakv.gateway.tls-port")
             ? FreePort.StartAsync(port => StartAsync(options, port, loggers, cancellationToken))
             : StartAsync(options, options.Port, loggers, cancellationToken);
@@ -54,7 +54,7 @@ internal sealed class EmbeddedNode
             files = NodeFiles.Open(options, port, log);
             var host = new NodeHost(files.Configuration.Settings!, loggers, files.Configuration.Akka);
             Task start = host.StartAsync();
-            // Its data may take long to load.
+            // Allow cancellation, because loading the data may take a long time.
             await using (cancellationToken.Register(() => _ = host.StopAsync()).ConfigureAwait(false))
                 await start.ConfigureAwait(false);
             cancellationToken.ThrowIfCancellationRequested();
@@ -69,13 +69,13 @@ internal sealed class EmbeddedNode
         }
     }
 
-    /// <summary>What the node is doing now.</summary>
+    /// <summary>Returns a report of the node's current state.</summary>
     public Task<NodeReport> InspectAsync() => _host.Queries.InspectAsync();
 
     /// <summary>Why the node cannot serve clients now, or null.</summary>
     public async Task<string?> FindProblemAsync() => HasStopped ? "has stopped" : NodeHealth.Problem(await InspectAsync().ConfigureAwait(false));
 
-    /// <summary>Stops the node; completes when nothing is left of it.</summary>
+    /// <summary>Stops the node; completes when its resources are released.</summary>
     public Task StopAsync()
     {
         _ = _host.StopAsync();

@@ -4,15 +4,12 @@ using AkkaKv.Node.LifeCycle;
 
 namespace AkkaKv.Hosting;
 
-/// <summary>
-/// Chooses a port before a node starts, because a node tells others which one it has been given: its replicas' sentinels, and clients that ask INFO. Somebody else may take the port before the node
-/// does; then another one is tried.
-/// </summary>
+/// <summary>Chooses a port before a node starts, because a node reports its configured port to sentinels and in INFO. If another process takes the port first, another one is tried.</summary>
 internal static class FreePort
 {
     private const int Attempts = 10;
 
-    /// <summary>Starts something on a free port.</summary>
+    /// <summary>Calls a start function with a free port.</summary>
     public static async Task<T> StartAsync<T>(Func<int, Task<T>> start)
     {
         for (int attempt = 1; ; attempt++)
@@ -23,7 +20,7 @@ internal static class FreePort
             }
             catch (AkkaKvException e) when (attempt < Attempts && IsPortTaken(e))
             {
-                // Another one.
+                // Try another port.
             }
         }
     }
@@ -35,7 +32,7 @@ internal static class FreePort
         return ((IPEndPoint)socket.LocalEndPoint!).Port;
     }
 
-    /// <summary>The reason is below a <see cref="NodeStartException"/>, as the actor that listens has told it.</summary>
+    /// <summary>Whether the port was in use. The socket error is an inner exception of a <see cref="NodeStartException"/>.</summary>
     private static bool IsPortTaken(Exception? e)
     {
         for (; e is not null; e = e.InnerException)

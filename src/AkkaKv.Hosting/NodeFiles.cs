@@ -8,10 +8,7 @@ using Microsoft.Extensions.Logging;
 
 namespace AkkaKv.Hosting;
 
-/// <summary>
-/// A node's configuration and its directory: the one that it was given, held against other nodes, or one in the system's temporary directory, which is made only if a client has something saved, and
-/// goes with the node.
-/// </summary>
+/// <summary>A node's configuration and its directory. That is either the configured one, locked against other nodes, or a temporary one, which is created only if a client saves and is deleted when the node stops.</summary>
 internal sealed class NodeFiles : IDisposable
 {
     private readonly StateDirectory? _held;
@@ -19,13 +16,13 @@ internal sealed class NodeFiles : IDisposable
 
     private NodeFiles(LoadedConfiguration configuration, StateDirectory? held, string? temporary) => (Configuration, _held, _temporary) = (configuration, held, temporary);
 
-    /// <summary>What the options say, checked.</summary>
+    /// <summary>The validated configuration.</summary>
     public LoadedConfiguration Configuration { get; }
 
-    /// <summary>Reads the options and takes the directory.</summary>
+    /// <summary>Loads the options and locks the directory.</summary>
     /// <param name="options">The options.</param>
-    /// <param name="port">The port, which they may have left open.</param>
-    /// <param name="log">For what may not be meant so.</param>
+    /// <param name="port">The port, which replaces a 0 in the options.</param>
+    /// <param name="log">Receives warnings about the configuration.</param>
     /// <exception cref="AkkaKvException">The options are wrong.</exception>
     /// <exception cref="NodeStartException">The directory cannot be used.</exception>
     public static NodeFiles Open(AkkaKvOptions options, int port, ILogger log)
@@ -77,7 +74,7 @@ internal sealed class NodeFiles : IDisposable
         }
     }
 
-    /// <summary>The options as settings. The name is fixed, so that a node finds its files also where its port is another one each time.</summary>
+    /// <summary>The options as settings. The name is fixed, so that a node finds its files even if its port changes at each start.</summary>
     private static IEnumerable<(string Path, string? Text, string Where)> Given(AkkaKvOptions options, int port, string? temporary)
     {
         yield return ("akkakv.name", "akkakv", nameof(AkkaKvOptions));

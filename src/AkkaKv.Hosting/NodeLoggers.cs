@@ -2,10 +2,10 @@ using Microsoft.Extensions.Logging;
 
 namespace AkkaKv.Hosting;
 
-/// <summary>The application's loggers, with all categories of a node below <c>AkkaKv</c>, so that one filter holds for them.</summary>
+/// <summary>Wraps the application's loggers and puts all of a node's categories below <c>AkkaKv</c>, so that one filter covers them.</summary>
 internal sealed class NodeLoggers(ILoggerFactory loggers) : ILoggerFactory
 {
-    /// <summary>The category of what the node says of itself.</summary>
+    /// <summary>The category of the node's own log lines.</summary>
     public const string Category = "AkkaKv";
 
     /// <inheritdoc/>
@@ -14,7 +14,7 @@ internal sealed class NodeLoggers(ILoggerFactory loggers) : ILoggerFactory
     /// <inheritdoc/>
     public void AddProvider(ILoggerProvider provider) => loggers.AddProvider(provider);
 
-    /// <summary>Nothing: they are the application's.</summary>
+    /// <summary>Does nothing, because the application owns the loggers.</summary>
     public void Dispose()
     {
     }

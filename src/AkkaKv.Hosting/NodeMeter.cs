@@ -6,7 +6,7 @@ using AkkaKv.Node.Operations;
 
 namespace AkkaKv.Hosting;
 
-/// <summary>The meter <c>AkkaKv</c> of one node. Its values are those of INFO; all that are read together come from one look.</summary>
+/// <summary>The meter <c>AkkaKv</c> of one node. Its values come from INFO; those that are collected together share one INFO call.</summary>
 internal sealed class NodeMeter : IDisposable
 {
     private static readonly TimeSpan LookAge = TimeSpan.FromMilliseconds(100);
@@ -18,7 +18,7 @@ internal sealed class NodeMeter : IDisposable
     private InfoLines? _info;
     private long _lookedAt;
 
-    /// <summary>Begins to offer the metrics of a node; its address tells it from others of the process.</summary>
+    /// <summary>Publishes the metrics of a node, tagged with its address to distinguish it from other nodes in the process.</summary>
     public NodeMeter(NodeQueries node, IPEndPoint endPoint)
     {
         _node = node;
@@ -35,10 +35,10 @@ internal sealed class NodeMeter : IDisposable
     /// <inheritdoc/>
     public void Dispose() => _meter.Dispose();
 
-    /// <summary>No value where the node does not answer.</summary>
+    /// <summary>Reads one INFO field; no measurement if the node does not answer.</summary>
     private Measurement<long>[] Read(string field) => Look() is { } info ? [new Measurement<long>((long)info.Number(field), _tags)] : [];
 
-    /// <summary>Whoever collects metrics has a thread for that, and wants the value when this returns.</summary>
+    /// <summary>Blocks for the node's INFO. Metric collectors have a thread of their own, and need the value synchronously.</summary>
     private InfoLines? Look()
     {
         lock (_gate)

@@ -2,7 +2,7 @@ using System.Net.Sockets;
 
 namespace AkkaKv.Network;
 
-/// <summary>Accepts what connects to a listening socket, and hands it on.</summary>
+/// <summary>Accepts connections on a listening socket, and passes each to a callback.</summary>
 internal static class AcceptLoop
 {
     /// <summary>Runs until the listener is closed.</summary>

@@ -4,7 +4,7 @@ using System.Net.Sockets;
 
 namespace AkkaKv.Network;
 
-/// <summary>Questions about names and addresses of hosts.</summary>
+/// <summary>Compares host names and addresses.</summary>
 public static class Addresses
 {
     private static readonly TimeSpan TryAgainAfter = TimeSpan.FromMilliseconds(250);
@@ -12,7 +12,7 @@ public static class Addresses
     /// <summary>Whether two names or addresses lead to the same host: they have an address in common.</summary>
     /// <param name="a">One of them.</param>
     /// <param name="b">The other one.</param>
-    /// <param name="patience">For how long a name is asked for again that cannot be resolved, because name servers fail for moments, most of all while containers start. Then the answer is no.</param>
+    /// <param name="patience">How long to retry a name that does not resolve, after which the result is false. Name servers fail briefly, especially while containers start.</param>
     public static Task<bool> AreSameHost(string a, string b, TimeSpan patience) =>
         AreSameHost(a, b, patience, NameServer.AskAsync);
 

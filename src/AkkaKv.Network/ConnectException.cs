@@ -2,9 +2,9 @@ using System.Net.Sockets;
 
 namespace AkkaKv.Network;
 
-/// <summary>There is no connection; the message names the host and what has failed.</summary>
-/// <param name="code">What the system calls it.</param>
-/// <param name="message">What has failed, in a sentence without its end.</param>
+/// <summary>A connection attempt has failed; the message names the host and the cause.</summary>
+/// <param name="code">The socket error code.</param>
+/// <param name="message">The cause, as a sentence without a full stop.</param>
 public sealed class ConnectException(SocketError code, string message) : SocketException((int)code)
 {
     /// <inheritdoc/>

@@ -20,6 +20,6 @@ public sealed record ConnectRequest(string Host, int Port, TlsContext? Tls = nul
     /// </summary>
     public bool SharesAcceptedThreads { get; init; }
 
-    /// <summary>The same for a rare connection that is worth a thread of its own while it is made. It also works with names and a <see cref="Source"/>.</summary>
+    /// <summary>Like <see cref="SharesAcceptedThreads"/>, for a rare connection that justifies a dedicated thread while connecting. It also works with names and a <see cref="Source"/>.</summary>
     public bool IsLongLived { get; init; }
 }

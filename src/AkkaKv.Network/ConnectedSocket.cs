@@ -7,7 +7,7 @@ namespace AkkaKv.Network;
 /// <summary>One end of a connection, accepted or outgoing. A <see cref="TcpConnection"/> takes it over; otherwise it must be disposed. No member throws because the peer has gone.</summary>
 public abstract class ConnectedSocket : IDisposable
 {
-    /// <summary>Stands for the address of a Unix socket, or of a connection that has ended already.</summary>
+    /// <summary>The placeholder address of a Unix socket, or of a connection that has already ended.</summary>
     protected static readonly IPEndPoint Nowhere = new(IPAddress.None, 0);
 
     /// <summary>The peer's address.</summary>
@@ -31,10 +31,10 @@ public abstract class ConnectedSocket : IDisposable
     /// <summary>Whether bytes have arrived that were not received yet.</summary>
     internal abstract bool HasInput { get; }
 
-    /// <summary>Whether the system holds output that the peer has not acknowledged; false where it does not tell.</summary>
+    /// <summary>Whether the system holds output that the peer has not acknowledged; false if the system does not report that.</summary>
     internal virtual bool HasUndeliveredOutput => false;
 
-    /// <summary>Where a busy connection continues after it has let others run.</summary>
+    /// <summary>The workers on which a busy connection continues after it has yielded its thread.</summary>
     internal abstract IWorkers Workers { get; }
 
     /// <summary>Has the system probe a peer that has been silent for this many seconds; 0: never.</summary>
@@ -50,7 +50,7 @@ public abstract class ConnectedSocket : IDisposable
         GC.SuppressFinalize(this);
     }
 
-    /// <summary>Creates what moves the bytes. Called once at most.</summary>
+    /// <summary>Creates the I/O implementation for this socket. Called at most once.</summary>
     internal abstract SocketIo CreateIo(ISocketIoOwner owner);
 
     /// <summary>Holds back further output, so that it arrives together with the end of the stream.</summary>

@@ -6,7 +6,7 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Network;
 
-/// <summary>Outgoing TCP connections: looking the name up, connecting and the handshake of TLS have a limit each.</summary>
+/// <summary>Opens outgoing TCP connections. The name lookup, the connect and the TLS handshake each have a timeout.</summary>
 public static class Connector
 {
     /// <summary>The longest that one address may take to answer: a host that drops packets must not hold anything up.</summary>
@@ -15,16 +15,16 @@ public static class Connector
     /// <summary>The longest a handshake of TLS may take: both sides compute, maybe on a busy machine.</summary>
     public static readonly TimeSpan HandshakeTimeout = TimeSpan.FromSeconds(3);
 
-    /// <summary>An address of a name that has not answered for so long is no longer waited for alone: the next one is tried beside it, as in RFC 8305.</summary>
+    /// <summary>The delay after which a name's next address is tried in parallel, as in RFC 8305.</summary>
     private static readonly TimeSpan HeadStart = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>Whether an exception says that there is no connection, and not that this program has a defect.</summary>
+    /// <summary>Whether an exception is a connection failure rather than a bug in this program.</summary>
     public static bool IsFailure(Exception e) => e is SocketException or OperationCanceledException or IOException or AuthenticationException;
 
     /// <summary>Connects to a host name or address; all addresses of a name are tried.</summary>
     /// <param name="host">The name or address.</param>
     /// <param name="port">The port.</param>
-    /// <param name="tls">With TLS, by these certificates; null: without.</param>
+    /// <param name="tls">The TLS certificates; null: without TLS.</param>
     /// <param name="source">The address of this machine to connect from, if it has it; null: the system's choice.</param>
     /// <exception cref="ConnectException">The name cannot be looked up, or no address of it answers in time.</exception>
     /// <exception cref="AuthenticationException">The host is not trusted.</exception>
@@ -43,7 +43,7 @@ public static class Connector
         return await SecureAsync(socket, host, port, tls, timeout).ConfigureAwait(false);
     }
 
-    /// <summary>Without TLS. A caller's own bound holds for the look-up and all addresses together, and in the place of <see cref="Timeout"/>.</summary>
+    /// <summary>Connects without TLS. The caller's deadline covers the lookup and all addresses together, and replaces <see cref="Timeout"/>.</summary>
     public static async Task<Socket> ConnectAsync(string host, int port, CancellationToken deadline, IPAddress? source = null, bool isUnwatched = false)
     {
         var addresses = await KnownAddresses.Shared.FindAsync(host, deadline).ConfigureAwait(false);
@@ -150,7 +150,7 @@ public static class Connector
         }
     }
 
-    /// <summary>When the task of .NET fails at once, it reads the program's symbols for a stack trace. That takes milliseconds, just when a master has died.</summary>
+    /// <summary>Avoids .NET's task-based connect: on an immediate failure it loads debug symbols for a stack trace. That takes milliseconds, just when a master has died.</summary>
     private static Task ConnectWatchedAsync(Socket socket, IPEndPoint endPoint)
     {
         var done = new TaskCompletionSource();
@@ -175,7 +175,7 @@ public static class Connector
     {
         attempt.SetException(failure);
 
-        // After a timeout nothing else observes it.
+        // Mark the exception as observed; after a timeout nothing awaits this task.
         _ = attempt.Task.Exception;
     }
 
@@ -219,14 +219,11 @@ public static class Connector
         }
         catch (SocketException)
         {
-            // It has failed by itself.
+            // The attempt has failed, so there is no socket to close.
         }
     }
 
-    /// <summary>
-    /// Which failure speaks for the host: that one of its addresses does not exist here says nothing about it, a refusal proves that nobody listens at one, and silence at another
-    /// leaves open whether somebody does.
-    /// </summary>
+    /// <summary>Ranks the errors of a host's addresses; the highest is reported. An unusable address says nothing about the host, a refusal shows that one address has no listener, and a timeout leaves open whether the host is up.</summary>
     private static int Weight(SocketException e) => e.SocketErrorCode switch
     {
         SocketError.AddressNotAvailable or SocketError.AddressFamilyNotSupported or SocketError.NetworkUnreachable => 0,

@@ -3,7 +3,7 @@ using System.Net.Sockets;
 
 namespace AkkaKv.Network;
 
-/// <summary>From what a setting says to addresses that sockets can bind.</summary>
+/// <summary>Resolves a configured host to addresses that sockets can bind.</summary>
 public static class Endpoints
 {
     /// <summary>An address literal, <c>*</c> for all, or a name of this machine with all its addresses.</summary>

@@ -1,25 +1,22 @@
 namespace AkkaKv.Network;
 
-/// <summary>
-/// What the buffers of one connection hold, told to the node's counters so that their sum is right at every moment, also right after a connection has ended. Who sends what the network takes at
-/// once has told nothing and costs nothing. To be used under the connection's lock.
-/// </summary>
+/// <summary>The buffer memory of one connection, reported to the node's counters so that their sum is always exact, even just after a close. Output that the network takes at once is never reported, and costs nothing. Use it under the connection's lock.</summary>
 internal struct HeldMemory(TrafficCounters counters)
 {
     private TrafficCounters _counters = counters;
     private long _told;
     private bool _hasEnded;
 
-    /// <summary>Bytes received that wait.</summary>
+    /// <summary>Received bytes that wait to be processed.</summary>
     public int Input;
 
     /// <summary>Memory of the output that is being sent.</summary>
     public long Sending;
 
-    /// <summary>Memory of the output behind it.</summary>
+    /// <summary>Memory of the output that is queued behind the current send.</summary>
     public long Queued;
 
-    /// <summary>Tells what is held now.</summary>
+    /// <summary>Reports the current total to the counters.</summary>
     public void Tell()
     {
         var held = _hasEnded ? 0 : Input + Sending + Queued;
@@ -29,14 +26,14 @@ internal struct HeldMemory(TrafficCounters counters)
         _told = held;
     }
 
-    /// <summary>As <see cref="Tell"/>, but what was not told yet may be gone before anybody has to know.</summary>
+    /// <summary>Like <see cref="Tell"/>, but only if memory is already reported. Unreported memory may be freed before it needs counting.</summary>
     public void TellLess()
     {
         if (_told > 0)
             Tell();
     }
 
-    /// <summary>Others count from now on.</summary>
+    /// <summary>Moves this connection's memory to other counters.</summary>
     public void Move(TrafficCounters other)
     {
         var told = _told;
@@ -47,7 +44,7 @@ internal struct HeldMemory(TrafficCounters counters)
             Tell();
     }
 
-    /// <summary>The connection is closed: whatever a thread still has in hand of it, it holds nothing any more.</summary>
+    /// <summary>Marks the connection as closed. It counts as holding nothing, even if a thread still uses its buffers.</summary>
     public void End()
     {
         _hasEnded = true;

@@ -3,18 +3,15 @@ using System.Net.Sockets;
 
 namespace AkkaKv.Network;
 
-/// <summary>
-/// Addresses of host names. A name server that does not answer takes seconds, and who wants to connect often gives up before: a look-up goes on without him, is shared by
-/// all who want the same name, and its result waits a while for who comes back.
-/// </summary>
+/// <summary>Resolves host names. An unresponsive name server takes seconds, and the caller often gives up earlier. The lookup then continues, is shared by all callers for that name, and its result is cached briefly for a retry.</summary>
 /// <param name="resolve">Asks the system.</param>
 /// <param name="time">The clock.</param>
 internal sealed class HostLookups(Func<string, Task<IPAddress[]>> resolve, TimeProvider time)
 {
-    /// <summary>The longest that anybody waits for one: the system asks each name server for five seconds, and then once more.</summary>
+    /// <summary>The longest wait for a lookup: the system asks each name server for five seconds, and then once more.</summary>
     public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(15);
 
-    /// <summary>A look-up that took so long has a result that is worth keeping; others are made anew, as names move.</summary>
+    /// <summary>Only lookups that took at least this long are cached. Faster ones are repeated, because addresses change.</summary>
     private static readonly TimeSpan SlowFrom = TimeSpan.FromMilliseconds(500);
 
     private static readonly TimeSpan KeptFor = TimeSpan.FromSeconds(5);
@@ -22,8 +19,8 @@ internal sealed class HostLookups(Func<string, Task<IPAddress[]>> resolve, TimeP
     private readonly Lock _lock = new();
     private readonly Dictionary<string, Lookup> _lookups = new(StringComparer.OrdinalIgnoreCase);
 
-    /// <summary>All addresses of a host, in the order in which they are to be tried; of an address that one.</summary>
-    /// <exception cref="ConnectException">There are none, or nobody says so in time.</exception>
+    /// <summary>All addresses of a host, in the order in which to try them. An address literal is returned as it is.</summary>
+    /// <exception cref="ConnectException">The name has no addresses, or the lookup has timed out.</exception>
     public async Task<IPAddress[]> FindAsync(string host, CancellationToken cancel)
     {
         if (IPAddress.TryParse(host, out var literal))
@@ -51,7 +48,7 @@ internal sealed class HostLookups(Func<string, Task<IPAddress[]>> resolve, TimeP
         }
     }
 
-    /// <summary>Nobody was reached at the addresses of a host: the next look-up is a new one.</summary>
+    /// <summary>Drops a host's cached result, after none of its addresses could be reached.</summary>
     public void Forget(string host)
     {
         lock (_lock)
@@ -80,7 +77,7 @@ internal sealed class HostLookups(Func<string, Task<IPAddress[]>> resolve, TimeP
 
     private async Task<IPAddress[]> Run(string host)
     {
-        // Off the caller's thread and lock: the beginning of a look-up may wait, too.
+        // Leave the caller's thread and lock, because starting a lookup may block too.
         await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         try
         {

@@ -5,7 +5,7 @@ namespace AkkaKv.Network;
 /// <summary>A machine's network. Safe from any thread. Callbacks run on threads of the network, never inside the call that they answer, and must be quick.</summary>
 public interface INetwork
 {
-    /// <summary>The longest time, in milliseconds, for which one of the threads that serve sockets has been kept from them by now. It is 0 for a network without such threads.</summary>
+    /// <summary>The longest time, in milliseconds, for which a socket thread has currently been busy without polling its sockets. It is 0 for a network without such threads.</summary>
     long LongestStallMs => 0;
 
     /// <summary>How many threads serve accepted sockets.</summary>

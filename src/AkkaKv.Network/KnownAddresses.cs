@@ -14,7 +14,7 @@ internal sealed class KnownAddresses(HostLookups lookups, TimeSpan patience)
 
     private readonly ConcurrentDictionary<string, IPAddress[]> _known = new(StringComparer.OrdinalIgnoreCase);
 
-    /// <summary>Those of this process.</summary>
+    /// <summary>The instance that this process shares.</summary>
     public static KnownAddresses Shared { get; } = new(new HostLookups(NameServer.AskAsync, TimeProvider.System), TimeSpan.FromMilliseconds(200));
 
     /// <inheritdoc cref="HostLookups.FindAsync"/>

@@ -4,11 +4,11 @@ using System.Net.Sockets;
 namespace AkkaKv.Network;
 
 /// <summary>One of the addresses that a server listens on, as Redis's <c>bind</c> names them: <c>127.0.0.1 -::1 192.168.1.5</c>.</summary>
-/// <param name="Host">An address, a name of this machine, or a sign for all of them: <c>0.0.0.0</c> or <c>*</c> of IPv4, <c>::</c> or <c>::*</c> of IPv6.</param>
+/// <param name="Host">An address, a name of this machine, or a wildcard: <c>0.0.0.0</c> or <c>*</c> for IPv4, <c>::</c> or <c>::*</c> for IPv6.</param>
 /// <param name="IsOptional">Whether the server goes on without it where this machine does not have it; written as <c>-</c> before it.</param>
 public sealed record ListenAddress(string Host, bool IsOptional = false)
 {
-    /// <summary>Whether it stands for every address that the machine has.</summary>
+    /// <summary>Whether it is a wildcard for all of the machine's addresses.</summary>
     public bool IsEveryAddress =>
         Host is "*" or "::*" || (IPAddress.TryParse(Host, out var address) && (address.Equals(IPAddress.Any) || address.Equals(IPAddress.IPv6Any)));
 
@@ -19,7 +19,7 @@ public sealed record ListenAddress(string Host, bool IsOptional = false)
     /// <summary>The first address of those that <see cref="ParseAll"/> reads: the one by which the others know the server.</summary>
     public static string FirstHost(string text) => ParseAll(text) is [var first, ..] ? first.Host : "";
 
-    /// <summary>What sockets can bind for it.</summary>
+    /// <summary>The IP addresses to bind.</summary>
     /// <param name="isAlone">Whether it is the server's only one: then <c>*</c> means all of IPv6, too.</param>
     /// <exception cref="SocketException">The name is not known.</exception>
     internal IReadOnlyList<IPAddress> Resolve(bool isAlone) => Host switch

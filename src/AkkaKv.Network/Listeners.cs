@@ -20,7 +20,7 @@ internal sealed class Listeners : IListener
     /// <param name="hosts">The addresses to listen on, as <see cref="ListenAddress.ParseAll"/> reads them.</param>
     /// <param name="port">The plain port; 0: none if there is a TLS port, else the system chooses.</param>
     /// <param name="tlsPort">The port with TLS; 0: none.</param>
-    /// <param name="backlog">Connections not yet accepted that the system keeps.</param>
+    /// <param name="backlog">How many connections may wait to be accepted.</param>
     /// <param name="tls">The certificates of the TLS port.</param>
     /// <param name="accepted">Gets each accepted socket, with the certificates if it is the TLS port's. Runs on the accepting thread.</param>
     /// <exception cref="PortException">A port cannot be opened; then none is.</exception>
@@ -71,12 +71,12 @@ internal sealed class Listeners : IListener
 }
 
 /// <summary>A port cannot be opened.</summary>
-/// <param name="setting">The setting's last name: <c>port</c>, <c>tls-port</c>.</param>
+/// <param name="setting">The last part of the setting's path: <c>port</c> or <c>tls-port</c>.</param>
 /// <param name="port">The port.</param>
-/// <param name="inner">Why.</param>
+/// <param name="inner">The cause.</param>
 public sealed class PortException(string setting, int port, ListenException inner) : Exception(inner.Message, inner)
 {
-    /// <summary>The setting's last name.</summary>
+    /// <summary>The last part of the setting's path.</summary>
     public string Setting => setting;
 
     /// <summary>The port.</summary>

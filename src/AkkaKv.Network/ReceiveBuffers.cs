@@ -2,10 +2,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Network;
 
-/// <summary>
-/// The buffers that connections receive into. Connections that wait have none, so a thread needs one, and it stays in the cache. A batch that another thread
-/// finishes carries its buffer there; a common stock brings it back.
-/// </summary>
+/// <summary>A pool of receive buffers. Idle connections hold none, so each thread needs only one, which stays in the CPU cache. A batch that another thread finishes takes its buffer there; a shared pool brings it back.</summary>
 internal static class ReceiveBuffers
 {
     /// <summary>The size of a buffer, in bytes.</summary>
@@ -37,7 +34,7 @@ internal static class ReceiveBuffers
         return GC.AllocateUninitializedArray<byte>(Size);
     }
 
-    /// <summary>Gives a buffer back, also a larger one from <see cref="LargeArrays"/>; one too many is left to the garbage collector.</summary>
+    /// <summary>Returns a buffer, or a larger one from <see cref="LargeArrays"/>. If the pool is full, the buffer is left to the garbage collector.</summary>
     public static void Return(byte[] buffer)
     {
         if (buffer.Length != Size)

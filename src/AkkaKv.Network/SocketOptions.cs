@@ -2,22 +2,20 @@ using System.Net.Sockets;
 
 namespace AkkaKv.Network;
 
-/// <summary>
-/// Options that make a connection better and that it can do without: one that the system refuses is left as it is. A peer that has gone already is noticed by the first receive.
-/// </summary>
+/// <summary>Sets optional socket options, and ignores those that the system refuses. A peer that has already disconnected is noticed by the first receive.</summary>
 public static class SocketOptions
 {
-    /// <summary>Linux takes no longer pauses between probes (MAX_TCP_KEEPIDLE and MAX_TCP_KEEPINTVL); other systems take this as well.</summary>
+    /// <summary>The longest keepalive interval that Linux accepts (MAX_TCP_KEEPIDLE and MAX_TCP_KEEPINTVL); other systems accept it as well.</summary>
     private const int KeepaliveSecondsMax = 32_767;
 
     private const int ProbesBeforeGivingUp = 3;
 
-    /// <summary>Small replies leave at once.</summary>
+    /// <summary>Turns off Nagle's algorithm, so that small replies are sent at once.</summary>
     public static void SetNoDelay(Socket socket) => Try(socket, SocketOptionLevel.Tcp, SocketOptionName.NoDelay, 1);
 
-    /// <summary>Has the system ask a silent peer from time to time whether it is still there.</summary>
+    /// <summary>Turns on TCP keepalive probes.</summary>
     /// <param name="socket">A connected socket.</param>
-    /// <param name="seconds">After so many seconds of silence, at most some nine hours; 0: never.</param>
+    /// <param name="seconds">The idle time before the first probe, at most about nine hours; 0: never.</param>
     public static void SetKeepalive(Socket socket, int seconds)
     {
         if (seconds <= 0)
@@ -31,7 +29,7 @@ public static class SocketOptions
 
     private static void Try(Socket socket, SocketOptionLevel level, SocketOptionName name, int value)
     {
-        // A Unix socket refuses all of TCP's, and an exception takes longer than the rest of a connection's beginning.
+        // A Unix socket refuses all TCP options, and an exception takes longer than the rest of the connection setup.
         if (level == SocketOptionLevel.Tcp && socket.AddressFamily == AddressFamily.Unix)
             return;
         try
@@ -40,7 +38,7 @@ public static class SocketOptions
         }
         catch (SocketException)
         {
-            // See above.
+            // The option is not essential.
         }
     }
 }

@@ -13,7 +13,7 @@ public sealed class SystemNetwork : INetwork
     {
     }
 
-    /// <summary>The only one.</summary>
+    /// <summary>The single instance.</summary>
     public static SystemNetwork Instance { get; } = new();
 
     /// <inheritdoc/>

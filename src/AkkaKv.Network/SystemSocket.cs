@@ -136,7 +136,7 @@ public sealed class SystemSocket : ConnectedSocket
         }
         catch (SocketException)
         {
-            // The peer was faster.
+            // The peer has already closed the connection.
         }
     }
 

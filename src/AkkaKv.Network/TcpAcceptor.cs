@@ -11,9 +11,9 @@ public sealed class TcpAcceptor : IDisposable
 
     /// <summary>Binds and listens; accepting begins with <see cref="Start"/>.</summary>
     /// <param name="endPoint">Where to listen; port 0 lets the system choose.</param>
-    /// <param name="backlog">Connections not yet accepted that the system keeps.</param>
+    /// <param name="backlog">How many connections may wait to be accepted.</param>
     /// <param name="accepted">Gets each accepted socket.</param>
-    /// <param name="isDual">Whether all addresses of IPv6 include those of IPv4.</param>
+    /// <param name="isDual">Whether the IPv6 wildcard address also accepts IPv4.</param>
     /// <exception cref="SocketException">The address is in use or not ours.</exception>
     public TcpAcceptor(IPEndPoint endPoint, int backlog, Action<Socket> accepted, bool isDual = true)
     {
@@ -21,8 +21,7 @@ public sealed class TcpAcceptor : IDisposable
         _listener = new Socket(endPoint.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
         try
         {
-            // .NET itself lets a restarted server have its port back while connections of its predecessor linger. Its ReuseAddress option is not for
-            // that: on Linux it shares the port with a second server.
+            // .NET already lets a restarted server bind its port while old connections linger. Do not set ReuseAddress: on Linux it would share the port with a second server.
             if (isDual && endPoint.Address.Equals(IPAddress.IPv6Any))
                 _listener.DualMode = true;
             _listener.Bind(endPoint);

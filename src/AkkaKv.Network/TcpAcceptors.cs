@@ -12,19 +12,17 @@ public static class TcpAcceptors
     /// <summary>Listens on all addresses of one host; see <see cref="Open(IReadOnlyList{ListenAddress}, int, int, Action{Socket})"/>.</summary>
     public static IReadOnlyList<TcpAcceptor> Open(string host, int port, int backlog, Action<Socket> accepted) => Open([new ListenAddress(host)], port, backlog, accepted);
 
-    /// <summary>
-    /// Listens on all addresses. Of a name's addresses one that this system does not have, as <c>::1</c> of <c>localhost</c> in many containers, is left out as long as there is another.
-    /// </summary>
+    /// <summary>Listens on all addresses. If a name resolves to an address that this system lacks, such as <c>::1</c> for <c>localhost</c> in many containers, that address is skipped as long as the name has another.</summary>
     /// <param name="addresses">The addresses, at least one.</param>
     /// <param name="port">The port; with 0 the system chooses one, the same for all addresses.</param>
-    /// <param name="backlog">Connections not yet accepted that the system keeps.</param>
+    /// <param name="backlog">How many connections may wait to be accepted.</param>
     /// <param name="accepted">Gets each accepted socket.</param>
     /// <exception cref="ListenException">A name is not known, an address is in use or not ours, or none of them is ours; then none is open.</exception>
     public static IReadOnlyList<TcpAcceptor> Open(IReadOnlyList<ListenAddress> addresses, int port, int backlog, Action<Socket> accepted)
     {
         var places = Find(addresses);
 
-        // "::" alone has always meant all of IPv4, too; beside other addresses it is what Redis takes it for.
+        // "::" alone also accepts IPv4, as in earlier releases. Together with other addresses it means IPv6 only, as in Redis.
         var isDual = addresses is [{ Host: not "::*" }];
         for (var triesLeft = port == 0 ? PortTries : 1; ; triesLeft--)
         {
@@ -43,7 +41,7 @@ public static class TcpAcceptors
         }
     }
 
-    /// <summary>What is to be bound for each address. What another one includes, as <c>0.0.0.0</c> does all of IPv4, is not bound twice.</summary>
+    /// <summary>The IP addresses to bind for each configured address. Those that a wildcard such as <c>0.0.0.0</c> already covers are left out.</summary>
     internal static List<Place> Find(IReadOnlyList<ListenAddress> addresses)
     {
         var places = new List<Place>();
@@ -93,7 +91,7 @@ public static class TcpAcceptors
                 }
             }
 
-            // As in Redis nobody needs IPv6 because an address of it is named.
+            // As in Redis, an IPv6 address is skipped on a system without IPv6.
             if (acceptors.Count == opened && !address.IsOptional && missing!.SocketErrorCode != SocketError.AddressFamilyNotSupported)
                 throw missing;
         }
@@ -102,13 +100,13 @@ public static class TcpAcceptors
             throw missing!;
     }
 
-    /// <summary>An address with what is bound for it.</summary>
+    /// <summary>A configured address with the IP addresses to bind for it.</summary>
     internal sealed record Place(ListenAddress Address, IReadOnlyList<IPAddress> Addresses);
 }
 
 /// <summary>An address cannot be listened on.</summary>
 /// <param name="host">The address, as it was given.</param>
-/// <param name="cause">Why.</param>
+/// <param name="cause">The socket error.</param>
 public sealed class ListenException(string host, SocketException cause) : SocketException((int)cause.SocketErrorCode)
 {
     /// <summary>The address, as it was given.</summary>
@@ -117,6 +115,6 @@ public sealed class ListenException(string host, SocketException cause) : Socket
     /// <inheritdoc/>
     public override string Message => cause.Message;
 
-    /// <summary>Whether it is just that this machine does not have the address.</summary>
+    /// <summary>Whether the only problem is that this machine does not have the address.</summary>
     internal bool IsOfMissingAddress => SocketErrorCode is SocketError.AddressNotAvailable or SocketError.AddressFamilyNotSupported;
 }

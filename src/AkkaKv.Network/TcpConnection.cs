@@ -6,29 +6,23 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Network;
 
-/// <summary>
-/// One connection, by TCP or a Unix socket: bytes arrive in a buffer that grows only as they do, output leaves from a queue, one send at a time. Nothing is
-/// allocated per receive or send. How bytes get through the socket is <see cref="SocketIo"/>'s.
-/// </summary>
-/// <remarks>
-/// Receiving belongs to one thread at a time: <see cref="OnInput"/> is called with the new bytes and says whether to go on; when it
-/// says no, whoever finishes the work calls <see cref="ContinueReceiving"/>. Sending may be asked for from any thread.
-/// </remarks>
+/// <summary>One connection, over TCP or a Unix socket. Input goes into a buffer that grows only as bytes arrive; output leaves from a queue, one send at a time. Nothing is allocated per receive or send. <see cref="SocketIo"/> does the socket calls.</summary>
+/// <remarks>One thread at a time receives: <see cref="OnInput"/> is called with the new bytes and returns whether to go on. If it returns false, the thread that finishes the work calls <see cref="ContinueReceiving"/>. Any thread may send.</remarks>
 public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
 {
-    /// <summary>The beginning of a request, up to so many bytes, is kept in an array of its own while the rest is awaited.</summary>
+    /// <summary>An incomplete request of up to this many bytes is moved to a small array while the rest is awaited.</summary>
     private const int KeptInputMax = 4 * 1024;
 
     /// <summary>Receives that complete at once, in a row, before the thread is given back to its other sockets.</summary>
     private const int ReceivesBeforeYield = 16;
 
-    /// <summary>So much input counts as another receive: what a client sends without end is executed in between, and that takes longer than receiving it.</summary>
+    /// <summary>This many input bytes count as one more receive before yielding, because executing a long pipeline takes more time than receiving it.</summary>
     private const int BytesPerReceive = 16 * 1024;
 
-    /// <summary>A connection that needs more than the usual room gets up to so much at once the next time.</summary>
+    /// <summary>The largest initial buffer for a connection that has needed more than the standard size before.</summary>
     private const int RoomWantedMax = 256 * 1024;
 
-    /// <summary>So much is received elsewhere at a time; it counts as a quarter of those receives.</summary>
+    /// <summary>The most bytes of one receive into external memory. It counts as a quarter of the receives before yielding.</summary>
     private const int ElsewhereAtOnceMax = 256 * 1024;
 
     private readonly ConnectedSocket _socket;
@@ -49,7 +43,7 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
 
     /// <summary>Takes over a connected socket; nothing is received before <see cref="StartReceiving"/>.</summary>
     /// <param name="socket">The socket.</param>
-    /// <param name="traffic">What passes is counted here.</param>
+    /// <param name="traffic">Counts the connection's bytes.</param>
     protected TcpConnection(ConnectedSocket socket, TrafficCounters traffic)
     {
         _socket = socket;
@@ -61,7 +55,7 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
         _io = socket.CreateIo(this);
     }
 
-    /// <summary>Whether it is one of a Unix socket, and has no addresses.</summary>
+    /// <summary>Whether it uses a Unix socket, which has no addresses.</summary>
     public bool IsUnix => _socket.IsUnix;
 
     /// <summary>Whether it is encrypted.</summary>
@@ -73,7 +67,7 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
     /// <summary>The peer's address.</summary>
     public IPEndPoint RemoteEndPoint { get; }
 
-    /// <summary>The number by which the system knows the socket: a descriptor, or on Windows a handle. To be shown, not to be used: it may be another's once this one is closed.</summary>
+    /// <summary>The socket's descriptor, or on Windows its handle. For display only: the number may be reused once the socket is closed.</summary>
     public long SocketNumber { get; }
 
     /// <summary>Our side's address.</summary>
@@ -94,10 +88,10 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
         }
     }
 
-    /// <summary>Whether the peer has acknowledged all output, as far as the system tells. It costs a system call.</summary>
+    /// <summary>Whether the peer has acknowledged all output, as far as the system reports. It costs a system call.</summary>
     public bool IsAllDelivered => UnsentBytes == 0 && !_socket.HasUndeliveredOutput;
 
-    /// <summary>The receive buffer; unread input stands in [<see cref="InputStart"/>, <see cref="InputEnd"/>).</summary>
+    /// <summary>The receive buffer; the unread input is in [<see cref="InputStart"/>, <see cref="InputEnd"/>).</summary>
     protected byte[] Buffer { get; private set; } = [];
 
     /// <summary>Where the unread input begins; the owner moves it on as it reads.</summary>
@@ -115,7 +109,7 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
     /// <summary>New input has arrived. Returns true to receive more at once, false if <see cref="ContinueReceiving"/> will be called later.</summary>
     protected abstract bool OnInput();
 
-    /// <summary>What was to be received elsewhere is there. The same result as of <see cref="OnInput"/>.</summary>
+    /// <summary>The memory given to <c>ReceiveElsewhere</c> is full. The result means the same as that of <see cref="OnInput"/>.</summary>
     protected virtual bool OnReceivedElsewhere() => true;
 
     /// <summary>All that the peer sends has been received. It may still be reading.</summary>
@@ -134,7 +128,7 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
     {
     }
 
-    /// <summary>For an owner that goes on receiving much later: <see cref="OnPeerEnded"/> is called meanwhile, on every system.</summary>
+    /// <summary>For an owner that pauses receiving for a long time: ensures on every system that <see cref="OnPeerEnded"/> is called meanwhile.</summary>
     protected void WatchPeer() => _io.WatchPeer();
 
     /// <summary>Begins to receive. Called once.</summary>
@@ -210,7 +204,7 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
     /// <summary>The output of an <see cref="Enqueue"/> that returned true. Its caller may change it until it calls <see cref="SendLoop"/>.</summary>
     protected OutputBuffer Enqueued => _sending;
 
-    /// <summary>What this connection's buffers hold is counted there from now on.</summary>
+    /// <summary>Counts this connection's buffer memory in other counters from now on.</summary>
     public void CountMemoryIn(TrafficCounters other)
     {
         lock (_sendLock)
@@ -229,12 +223,10 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
         Close();
     }
 
-    /// <summary>
-    /// What is sent from here on arrives together with the end of the connection, which is to follow: clients look for that before they send their next request, and would lose one that is on its way.
-    /// </summary>
+    /// <summary>Holds further output back, so that it arrives together with the close that follows. Clients check for a close before their next request, which would otherwise be lost.</summary>
     protected void HoldForEnd() => _socket.HoldOutputUntilClosed();
 
-    /// <summary>Whether something has arrived that was not taken by <see cref="OnInput"/> yet. Only while nothing is received.</summary>
+    /// <summary>Whether input has arrived that <see cref="OnInput"/> has not consumed. Call it only while no receive is running.</summary>
     protected bool HasUnreadInput => InputEnd > InputStart || _socket.HasInput;
 
     /// <summary>Closes at once; what is queued is dropped. Safe from any thread, any number of times.</summary>
@@ -261,10 +253,7 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
         OnClosed();
     }
 
-    /// <summary>
-    /// From <see cref="OnInput"/>: the unread bytes from <paramref name="from"/> on, and what follows them, belong into this memory, until it is full. The memory is pinned while it is written; if
-    /// that fails, the connection ends.
-    /// </summary>
+    /// <summary>Called from <see cref="OnInput"/>: moves the unread bytes from <paramref name="from"/> on into external memory, and receives into that until it is full. The memory is pinned while it is written; if that fails, the connection ends.</summary>
     protected void ReceiveElsewhere(Memory<byte> memory, int from)
     {
         _elsewhereBytes = InputEnd - from;
@@ -274,17 +263,17 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
         _elsewhere = memory[_elsewhereBytes..];
     }
 
-    /// <summary>What was received elsewhere is not held by this connection any more. Only while it does not receive.</summary>
+    /// <summary>Stops counting the bytes in external memory as held by this connection. Call it only while no receive is running.</summary>
     protected void ForgetElsewhere()
     {
         _elsewhereBytes = 0;
         HoldInput(InputEnd - InputStart);
     }
 
-    /// <summary>Bytes received elsewhere that are held.</summary>
+    /// <summary>The bytes received into external memory that still count as held.</summary>
     protected int ElsewhereBytes => _elsewhereBytes;
 
-    /// <summary>For an owner that goes on receiving much later and has read everything: the buffer is not held meanwhile.</summary>
+    /// <summary>Returns the receive buffer to the pool, for an owner that has read everything and pauses for a long time.</summary>
     protected void ReleaseInput()
     {
         var unread = InputEnd - InputStart;
@@ -302,7 +291,7 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
         HoldInput(unread);
     }
 
-    /// <summary>So much input waits for the rest of its request, or for being executed.</summary>
+    /// <summary>Reports how many input bytes wait for the rest of their request, or for execution.</summary>
     private void HoldInput(int bytes)
     {
         bytes += _elsewhereBytes;
@@ -398,7 +387,7 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
         return OnInput();
     }
 
-    /// <summary>False if there is no memory for more input: that must end nobody but who sends so much.</summary>
+    /// <summary>False if there is no memory for more input. That must close only the connection that sent too much.</summary>
     private bool TryMakeRoom()
     {
         try
@@ -463,7 +452,7 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
         while (FinishSend(sent));
     }
 
-    /// <summary>Takes note of a finished send; true when more is to be sent by the caller.</summary>
+    /// <summary>Records a finished send; true if the caller must send more.</summary>
     private bool FinishSend(int sent)
     {
         if (sent == SocketIo.Failed)

@@ -1,7 +1,7 @@
 namespace AkkaKv.Network;
 
 /// <summary>Bytes that passed the sockets of a node. Counted from many threads.</summary>
-/// <param name="whole">Counts the same bytes, if these are a part of what it counts.</param>
+/// <param name="whole">Parent counters that also count these bytes, if any.</param>
 public sealed class TrafficCounters(TrafficCounters? whole = null)
 {
     private long _received;
@@ -16,26 +16,23 @@ public sealed class TrafficCounters(TrafficCounters? whole = null)
     /// <summary>Bytes sent so far.</summary>
     public long Sent => Volatile.Read(ref _sent);
 
-    /// <summary>Receives that brought something.</summary>
+    /// <summary>The number of receives that returned data.</summary>
     public long Receives => Volatile.Read(ref _receives);
 
-    /// <summary>Sends.</summary>
+    /// <summary>The number of sends.</summary>
     public long Sends => Volatile.Read(ref _sends);
 
-    /// <summary>
-    /// Bytes of the buffers that connections hold now: requests that have not arrived whole or are not executed yet, and what the network has not taken. What a connection needs only
-    /// while a thread works for it is left out.
-    /// </summary>
+    /// <summary>Bytes in the connections' buffers now: incomplete or unexecuted requests, and unsent output. Buffers that a connection needs only while a thread serves it are not counted.</summary>
     public long Held => Volatile.Read(ref _held);
 
-    /// <summary>A connection holds so many bytes more, or less.</summary>
+    /// <summary>Adds to the held bytes; a negative number subtracts.</summary>
     public void AddHeld(long bytes)
     {
         Interlocked.Add(ref _held, bytes);
         whole?.AddHeld(bytes);
     }
 
-    /// <summary>Counts one receive of so many bytes.</summary>
+    /// <summary>Counts one receive and its bytes.</summary>
     public void AddReceived(int bytes)
     {
         Interlocked.Add(ref _received, bytes);
@@ -43,7 +40,7 @@ public sealed class TrafficCounters(TrafficCounters? whole = null)
         whole?.AddReceived(bytes);
     }
 
-    /// <summary>Counts one send of so many bytes.</summary>
+    /// <summary>Counts one send and its bytes.</summary>
     public void AddSent(int bytes)
     {
         Interlocked.Add(ref _sent, bytes);

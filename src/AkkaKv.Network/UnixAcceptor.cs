@@ -13,11 +13,11 @@ internal sealed class UnixAcceptor : IListener
 
     /// <summary>Makes the file and listens; accepting begins with <see cref="Start"/>. The file of a process that has ended without removing it is replaced.</summary>
     /// <param name="path">The file.</param>
-    /// <param name="permissions">Who may connect: whoever may write the file. None: as the system gives them to a new file (umask).</param>
+    /// <param name="permissions">The file's permissions; a client needs write permission to connect. None: the default for a new file (umask).</param>
     /// <param name="group">The file's group, by name or number; empty: that of any new file.</param>
-    /// <param name="backlog">Connections not yet accepted that the system keeps.</param>
+    /// <param name="backlog">How many connections may wait to be accepted.</param>
     /// <param name="accepted">Gets each accepted socket.</param>
-    /// <exception cref="UnixSocketException">The file cannot be made, or somebody listens there.</exception>
+    /// <exception cref="UnixSocketException">The file cannot be created, or another program listens there.</exception>
     public UnixAcceptor(string path, UnixFileMode permissions, string group, int backlog, Action<Socket> accepted)
     {
         _accepted = accepted;
@@ -30,7 +30,7 @@ internal sealed class UnixAcceptor : IListener
             RemoveLeftOver(path, endPoint);
             _listener.Bind(endPoint);
 
-            // Before anybody can connect.
+            // Set group and permissions before any client can connect.
             if (group.Length > 0)
                 FileGroup.Set(path, group);
             if (permissions != UnixFileMode.None && !OperatingSystem.IsWindows())
@@ -67,9 +67,7 @@ internal sealed class UnixAcceptor : IListener
         }
     }
 
-    /// <summary>
-    /// Redis removes whatever is there. Here it must be a socket at which nobody listens: a running server would lose its clients without a word, and any other file its content.
-    /// </summary>
+    /// <summary>Removes a stale socket file. Redis removes any file; here it must be a socket without a listener, or a running server would silently lose its clients, and another file its content.</summary>
     private static void RemoveLeftOver(string path, UnixDomainSocketEndPoint endPoint)
     {
         if (Directory.Exists(path))
@@ -90,7 +88,7 @@ internal sealed class UnixAcceptor : IListener
         }
         catch (SocketException e) when (e.SocketErrorCode != SocketError.AccessDenied)
         {
-            // It has no time for another connection, but it lives.
+            // A server listens there, but its backlog is full.
         }
 
         throw new SocketException((int)SocketError.AddressAlreadyInUse);
@@ -107,5 +105,5 @@ internal sealed class UnixAcceptor : IListener
 /// <summary>A Unix socket cannot be listened on.</summary>
 /// <param name="path">Its file.</param>
 /// <param name="reason">Why, in plain words.</param>
-/// <param name="inner">What the system says.</param>
+/// <param name="inner">The system's error.</param>
 public sealed class UnixSocketException(string path, string reason, Exception? inner = null) : Exception($"cannot listen on {path}: {reason}", inner);

@@ -15,7 +15,7 @@ public static class ContainerMemory
 
     private static IEnumerable<string> ListLimitFiles(IDisk disk)
     {
-        // Lines of ID:CONTROLLERS:PATH. That of cgroup v2 names no controller.
+        // The lines are ID:CONTROLLERS:PATH. The line of cgroup v2 names no controller.
         var groups = ReadLines(disk, "/proc/self/cgroup").Select(line => line.Split(':', 3)).Where(fields => fields.Length == 3).ToList();
         foreach (var mount in ReadLines(disk, "/proc/self/mountinfo"))
         {

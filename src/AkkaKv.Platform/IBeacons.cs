@@ -1,9 +1,9 @@
 namespace AkkaKv.Platform;
 
-/// <summary>What the kernel says about a beacon.</summary>
+/// <summary>The result of probing a process's beacon, which shows whether the process still exists.</summary>
 public enum BeaconState
 {
-    /// <summary>It gave no answer.</summary>
+    /// <summary>The probe has failed.</summary>
     Unknown,
 
     /// <summary>The process exists, though it may be stopped.</summary>

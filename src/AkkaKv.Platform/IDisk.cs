@@ -16,10 +16,10 @@ public interface IDisk
     /// <summary>Opens a file, without a buffer.</summary>
     /// <param name="path">The file.</param>
     /// <param name="mode">Whether it is created or emptied. <see cref="FileMode.Append"/> is not supported.</param>
-    /// <param name="access">What the caller will do with it.</param>
-    /// <param name="share">What others may do meanwhile. <see cref="FileShare.None"/> takes a lock that ends with the process.</param>
+    /// <param name="access">Whether the caller reads, writes or both.</param>
+    /// <param name="share">The access that other processes keep meanwhile. <see cref="FileShare.None"/> takes a lock that ends with the process.</param>
     /// <param name="options">Hints for the system, or <see cref="FileOptions.DeleteOnClose"/>.</param>
-    /// <param name="permissions">Those of a new file on Unix; null for the usual ones.</param>
+    /// <param name="permissions">The Unix permissions of a new file; null for the default.</param>
     IDiskFile Open(string path, FileMode mode, FileAccess access, FileShare share = FileShare.Read, FileOptions options = FileOptions.None, UnixFileMode? permissions = null);
 
     /// <summary>Whether a file has this path.</summary>
@@ -61,6 +61,6 @@ public interface IDisk
     /// <summary>Deletes a directory, which must be empty unless <paramref name="recursive"/> is true.</summary>
     void DeleteDirectory(string path, bool recursive = false);
 
-    /// <summary>Makes the names in a directory survive a loss of power.</summary>
+    /// <summary>Fsyncs a directory, so that its entries survive a power loss.</summary>
     void SyncDirectory(string path);
 }

@@ -16,7 +16,7 @@ public interface IDiskFile : IDisposable
     /// <summary>Cuts the file, or extends it with zeros.</summary>
     void SetLength(long length);
 
-    /// <summary>Makes what was written survive a loss of power (fsync).</summary>
+    /// <summary>Fsyncs the file, so that the written bytes survive a power loss.</summary>
     /// <exception cref="IOException">The disk may not have the bytes. A later call that succeeds proves nothing about them.</exception>
     void Sync();
 }

@@ -1,15 +1,15 @@
 namespace AkkaKv.Platform;
 
-/// <summary>What the operating system and the runtime say about a node's process. INFO shows it, so it is part of the bytes that a node sends. Safe from any thread.</summary>
+/// <summary>Information about a node's process from the operating system and the runtime. INFO shows it, so it is part of the bytes that a node sends. Safe from any thread.</summary>
 public interface IProcess
 {
-    /// <summary>What does not change while the process runs.</summary>
+    /// <summary>The properties that do not change while the process runs.</summary>
     ProcessIdentity Identity { get; }
 
     /// <summary>How many garbage collections there were, and for how long they have stopped all threads. Cheap to read.</summary>
     (long Count, TimeSpan Pauses) Collections { get; }
 
-    /// <summary>The processor time that the calling thread has used, in nanoseconds; 0 if the system does not tell. It costs a system call.</summary>
+    /// <summary>The processor time that the calling thread has used, in nanoseconds; 0 if the system does not report it. It costs a system call.</summary>
     long ThreadProcessorNanoseconds { get; }
 
     /// <summary>Measures memory and processor time. It costs several system calls.</summary>
@@ -18,11 +18,11 @@ public interface IProcess
     /// <summary>Raises the limit of open files (<c>ulimit -n</c>) as far as the system allows. Returns <paramref name="wanted"/>, or the limit if that is lower.</summary>
     long RaiseOpenFileLimit(long wanted);
 
-    /// <summary>Ends the process at once, without stopping the node in order.</summary>
+    /// <summary>Ends the process at once, without an orderly shutdown of the node.</summary>
     void Exit(int exitCode);
 }
 
-/// <summary>What does not change while a process runs.</summary>
+/// <summary>The properties of a process that do not change while it runs.</summary>
 /// <param name="Id">The process id.</param>
 /// <param name="Executable">The executable's path; empty if it is unknown.</param>
 /// <param name="OperatingSystem">The system's name, release and architecture.</param>
@@ -33,7 +33,7 @@ public sealed record ProcessIdentity(int Id, string Executable, string Operating
     public int Processors { get; init; } = 1;
 }
 
-/// <summary>What a process uses.</summary>
+/// <summary>The memory and processor time that a process uses.</summary>
 /// <param name="ResidentBytes">Resident memory.</param>
 /// <param name="ManagedBytes">The managed heap.</param>
 /// <param name="UserTime">Processor time in user mode.</param>

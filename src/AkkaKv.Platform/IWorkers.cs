@@ -1,6 +1,6 @@
 namespace AkkaKv.Platform;
 
-/// <summary>Runs work beside the caller. Safe from any thread.</summary>
+/// <summary>Runs work in the background. Safe from any thread.</summary>
 /// <remarks>
 /// The simulator runs each piece of work whole, on its only thread, at a time of its choosing. So work must never wait for other work, except through <see cref="WaitUntil"/>.
 /// </remarks>

@@ -3,9 +3,7 @@ using Microsoft.Win32.SafeHandles;
 
 namespace AkkaKv.Platform;
 
-/// <summary>
-/// How much memory the process occupies. .NET opens a file of /proc for every such question, and throws when no descriptor is free; here the file stays open.
-/// </summary>
+/// <summary>Reads the process's resident memory. .NET opens a file in /proc for each reading, and throws when no descriptor is free; here the file stays open.</summary>
 internal static class ProcessMemory
 {
     private static readonly SafeFileHandle? Pages = Open();
@@ -13,7 +11,7 @@ internal static class ProcessMemory
     /// <summary>Opens the file, while there is a free descriptor.</summary>
     public static void Prepare() => _ = Pages;
 
-    /// <summary>Resident memory in bytes. Any thread may ask.</summary>
+    /// <summary>Resident memory in bytes. Safe from any thread.</summary>
     public static long ResidentBytes
     {
         get
@@ -21,7 +19,7 @@ internal static class ProcessMemory
             if (Pages is null)
                 return Environment.WorkingSet;
 
-            // All pages of the address space, those that are resident, and others.
+            // The first field is the total number of pages, the second the resident ones.
             Span<byte> text = stackalloc byte[128];
             text = text[..RandomAccess.Read(Pages, text, fileOffset: 0)];
             text = text[(text.IndexOf((byte)' ') + 1)..];

@@ -29,7 +29,7 @@ public sealed class RotatingSecret(SecretPair initial)
         return subscription;
     }
 
-    /// <summary>Replaces the value and tells the subscribers. Returns false if it is the same as before.</summary>
+    /// <summary>Replaces the value and notifies the subscribers. Returns false if it is unchanged.</summary>
     public bool Change(SecretPair value)
     {
         lock (_changing)

@@ -23,7 +23,7 @@ public sealed partial class SystemBeacons : IBeacons
     {
     }
 
-    /// <summary>The only one.</summary>
+    /// <summary>The single instance.</summary>
     public static SystemBeacons Instance { get; } = new();
 
     /// <inheritdoc/>

@@ -15,7 +15,7 @@ public sealed unsafe partial class SystemClock : IClock
     {
     }
 
-    /// <summary>The only one.</summary>
+    /// <summary>The single instance.</summary>
     public static SystemClock Instance { get; } = new();
 
     /// <inheritdoc/>

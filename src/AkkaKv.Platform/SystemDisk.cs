@@ -11,11 +11,11 @@ public sealed class SystemDisk : IDisk
     {
     }
 
-    /// <summary>The only one.</summary>
+    /// <summary>The single instance.</summary>
     public static SystemDisk Instance { get; } = new();
 
     /// <inheritdoc/>
-    /// <remarks>Only Linux has one.</remarks>
+    /// <remarks>Only Linux has a boot id.</remarks>
     public string BootId
     {
         get

@@ -12,7 +12,7 @@ public sealed partial class SystemProcess : IProcess
     {
     }
 
-    /// <summary>The only one.</summary>
+    /// <summary>The single instance.</summary>
     public static SystemProcess Instance { get; } = new();
 
     /// <inheritdoc/>
@@ -59,6 +59,6 @@ public sealed partial class SystemProcess : IProcess
     [LibraryImport("libc", EntryPoint = "setrlimit")]
     private static partial int SetLimit(int resource, in Limit limit);
 
-    /// <summary>The limit in force, and up to where the process may raise it (struct rlimit).</summary>
+    /// <summary>The soft and the hard limit (struct rlimit).</summary>
     private readonly record struct Limit(ulong Current, ulong Max);
 }

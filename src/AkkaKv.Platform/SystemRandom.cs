@@ -9,7 +9,7 @@ public sealed class SystemRandom : IRandomSource
     {
     }
 
-    /// <summary>The only one.</summary>
+    /// <summary>The single instance.</summary>
     public static SystemRandom Instance { get; } = new();
 
     /// <inheritdoc/>

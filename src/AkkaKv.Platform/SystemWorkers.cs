@@ -7,14 +7,14 @@ namespace AkkaKv.Platform;
 /// <summary>The threads and timers of .NET.</summary>
 public sealed class SystemWorkers : IWorkers
 {
-    /// <summary>The garbage collector stops a timer that nothing refers to.</summary>
+    /// <summary>Keeps pending timers alive, because the garbage collector stops an unreferenced timer.</summary>
     private static readonly ConcurrentDictionary<Delayed, bool> Pending = new();
 
     private SystemWorkers()
     {
     }
 
-    /// <summary>The only one.</summary>
+    /// <summary>The single instance.</summary>
     public static SystemWorkers Instance { get; } = new();
 
     /// <inheritdoc/>

@@ -7,7 +7,7 @@ internal static unsafe partial class ThreadTime
 {
     private static readonly bool IsSupported = OperatingSystem.IsLinux() && RuntimeInformation.ProcessArchitecture is Architecture.X64 or Architecture.Arm64;
 
-    /// <summary>Nanoseconds of processor time that the calling thread has used; 0 if the system does not tell.</summary>
+    /// <summary>Nanoseconds of processor time that the calling thread has used; 0 if the system does not report it.</summary>
     public static long OfThisThread()
     {
         const int threadCpuTime = 3;

@@ -6,7 +6,7 @@ namespace AkkaKv.Platform;
 /// <summary>The file calls of libc that .NET lacks, or whose errors it hides: its <c>Flush(true)</c> and <c>FlushToDisk</c> return normally when fsync fails.</summary>
 public static partial class UnixFiles
 {
-    /// <summary>A name of its own, so that the resolver leaves this assembly's other calls of libc alone.</summary>
+    /// <summary>A separate library name, so that the import resolver does not affect this assembly's other libc calls.</summary>
     private const string Library = "libc-files";
 
     private const int NotPermitted = 1;
@@ -16,7 +16,7 @@ public static partial class UnixFiles
     private const int IsDirectory = 21;
     private const int InvalidArgument = 22;
 
-    // Looked up as a C program does it, so that a preloaded library that replaces fsync (fault injection, a user-space file system) also sees these calls.
+    // Resolves the symbols as a C program does, so that a preloaded library that replaces fsync (fault injection, a user-space file system) also sees these calls.
     static UnixFiles() => NativeLibrary.SetDllImportResolver(
         typeof(UnixFiles).Assembly,
         static (name, assembly, search) => name != Library ? 0 : OperatingSystem.IsLinux() ? NativeLibrary.GetMainProgramHandle() : NativeLibrary.Load("libc", assembly, search));

@@ -7,15 +7,13 @@ using AkkaKv.Server.Local;
 
 namespace AkkaKv.Server;
 
-/// <summary>
-/// <c>daemonize yes</c>. A process of .NET cannot be forked, so the server is started once more, as the leader of a session without a terminal, and this process ends when that one serves.
-/// </summary>
+/// <summary>Implements <c>daemonize yes</c>. A .NET process cannot fork, so the server is started again as a session leader without a terminal, and this process exits when that one is ready.</summary>
 internal static partial class Daemon
 {
     private const string Variable = "AKKAKVDAEMON";
     private const int ReadWrite = 2; // O_RDWR
 
-    /// <summary>Who loads for longer than that does so in the background.</summary>
+    /// <summary>The longest wait for the daemon to be ready. After that it goes on loading in the background.</summary>
     private static readonly TimeSpan StartMax = TimeSpan.FromSeconds(10);
 
     /// <summary>Whether this process is the one in the background.</summary>
@@ -23,14 +21,14 @@ internal static partial class Daemon
 
     /// <summary>Starts the server in the background.</summary>
     /// <param name="arguments">All arguments of this process.</param>
-    /// <param name="input">What standard input had.</param>
-    /// <param name="directory">From where this process was started: names of files are seen from there.</param>
+    /// <param name="input">The bytes that were read from standard input.</param>
+    /// <param name="directory">This process's original working directory, from which relative paths are resolved.</param>
     public static int Start(IEnumerable<string> arguments, byte[] input, string directory)
     {
         ProcessStartInfo info = OwnExecutable.StartInfo(arguments);
         info.WorkingDirectory = directory;
         info.Environment[Variable] = "1";
-        // Its own ends of our terminal or pipes, of which .NET keeps copies, would hold up whoever waits for their end.
+        // Redirect all streams. Otherwise .NET would keep copies of our terminal or pipes open in the daemon, and block a caller that waits for them to close.
         info.RedirectStandardInput = info.RedirectStandardOutput = info.RedirectStandardError = true;
         string path = Path.Combine(Path.GetTempPath(), $"akkakv-{Environment.ProcessId}.ready");
         File.Delete(path);
@@ -58,7 +56,7 @@ internal static partial class Daemon
                 }
                 catch (SocketException)
                 {
-                    // Nothing yet.
+                    // No readiness message yet.
                 }
             }
             return server.HasExited ? server.ExitCode : ExitCodes.Ok;
@@ -69,12 +67,12 @@ internal static partial class Daemon
         }
     }
 
-    /// <summary>Leaves the terminal and the session of whoever has started this process.</summary>
+    /// <summary>Detaches from the terminal and the session of the parent process.</summary>
     public static void Detach()
     {
         if (!IsThis || OperatingSystem.IsWindows())
             return;
-        // What is started from here is no daemon, and nobody waits for its readiness.
+        // Clear the variable, so that child processes do not take themselves for the daemon.
         Environment.SetEnvironmentVariable(Variable, null);
         _ = SetSession();
         int nowhere = Open("/dev/null", ReadWrite);

@@ -5,17 +5,17 @@ using AkkaKv.Server.RedisConf;
 
 namespace AkkaKv.Server;
 
-/// <summary><c>pidfile</c>: the number of this process, for scripts that end it; gone when it has ended.</summary>
+/// <summary><c>pidfile</c>: a file with this process's id, for scripts that stop it. It is deleted at exit.</summary>
 internal sealed class PidFile : IDisposable
 {
-    /// <summary>Where Redis writes it for a daemon that names none.</summary>
+    /// <summary>Redis's default pid file for a daemon.</summary>
     private const string OfDaemons = "/var/run/redis.pid";
 
     private readonly string _path;
 
     private PidFile(string path) => _path = path;
 
-    /// <summary>Writes the file, if there is to be one. A server without it serves as well: it is said, and nothing more.</summary>
+    /// <summary>Writes the pid file, if one is configured. A failure is only reported; the server runs without the file.</summary>
     public static PidFile? Write(ProcessDirectives process)
     {
         if ((process.PidFile ?? (Daemon.IsThis ? OfDaemons : null)) is not { } path)
@@ -30,7 +30,7 @@ internal sealed class PidFile : IDisposable
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // A part of the number would name another process.
+            // Delete a partly written id, which would name another process.
             if (isOpened && new FileInfo(path) is { Exists: true, Length: > 0 })
                 DurableFiles.TryDelete(SystemDisk.Instance, path);
             if (process.PidFile is not null)
@@ -47,7 +47,7 @@ internal sealed class PidFile : IDisposable
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // The number is of no process any more; whoever reads it will see.
+            // Ignored: a stale pid file names a process that no longer exists.
         }
     }
 }

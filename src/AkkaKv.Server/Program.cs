@@ -22,7 +22,7 @@ Command[] jobs = [BackupCommand.Create(), RestoreCommand.Create(), CopyCommand.C
 foreach (var job in jobs)
     root.Add(job);
 
-// Commands that run until a signal handle signals themselves: they have children to stop and state to write.
+// Long-running commands handle signals themselves, because they have children to stop and state to write.
 var parsed = root.Parse(args);
 var exitCode = await parsed.InvokeAsync(new InvocationConfiguration { ProcessTerminationTimeout = null });
 

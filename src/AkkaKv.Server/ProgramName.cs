@@ -3,7 +3,7 @@ namespace AkkaKv.Server;
 /// <summary>The name by which this process was called, which may be that of a link to the executable.</summary>
 internal static class ProgramName
 {
-    /// <summary>The first word of the command line. .NET tells the executable's own name, whatever it was called by.</summary>
+    /// <summary>The first word of the command line. It is read from /proc, because .NET reports the executable's real name even if it was called through a link.</summary>
     public static string Current { get; } = Find();
 
     private static string Find()
@@ -15,7 +15,7 @@ internal static class ProgramName
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // It is called by its own name, then.
+            // Fall back to the executable's real name.
         }
         return Environment.ProcessPath ?? "";
     }

@@ -3,18 +3,16 @@ using System.Text;
 
 namespace AkkaKv.Server;
 
-/// <summary>
-/// Tells systemd how far the process is, where a unit has <c>Type=notify</c>: the environment names a socket then. Nobody has to listen, so nothing that goes wrong here matters.
-/// </summary>
+/// <summary>Reports the process's state to systemd, for units with <c>Type=notify</c>, whose environment names a socket. Errors are ignored, because there need not be a listener.</summary>
 internal static class ServiceManager
 {
-    /// <summary>It serves: its data are loaded.</summary>
+    /// <summary>The node has loaded its data and serves clients.</summary>
     public const string Ready = "STATUS=Ready to accept connections\nREADY=1\n";
 
-    /// <summary>The process is about to exit; not for a node that starts anew inside of it.</summary>
+    /// <summary>The process is about to exit. It is not sent when the node restarts inside the process.</summary>
     public const string Stopping = "STOPPING=1\n";
 
-    /// <summary>The variable; the processes of a local topology do not get it, because they are not the service.</summary>
+    /// <summary>The variable that names systemd's socket. The processes of a local topology do not get it, because they are not the service.</summary>
     public const string Variable = "NOTIFY_SOCKET";
 
     /// <summary>Sends a state.</summary>
@@ -26,12 +24,12 @@ internal static class ServiceManager
         {
             using var socket = new Socket(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified);
 
-            // Names that begin with @ are in no file system.
+            // A leading @ means an abstract socket address.
             socket.SendTo(Encoding.UTF8.GetBytes(state), new UnixDomainSocketEndPoint(path[0] == '@' ? "\0" + path[1..] : path));
         }
         catch (Exception e) when (e is SocketException or ArgumentException or PlatformNotSupportedException)
         {
-            // See above.
+            // The notification is optional.
         }
     }
 }

@@ -2,10 +2,7 @@ using System.Globalization;
 
 namespace AkkaKv.Server;
 
-/// <summary>
-/// How .NET's sockets run: completions on the thread that learns of them, and few such threads. The runtime reads both from the environment
-/// when the first socket is used, so they must be set before; what the user has set in the environment stands.
-/// </summary>
+/// <summary>Configures .NET's sockets to run completions inline, on few threads. The runtime reads both from the environment when the first socket is used, so they must be set before that. Values that the user has set are kept.</summary>
 internal static class SocketTuning
 {
     /// <summary>Socket events are dispatched on one thread for this many processors: the keyspace runs on those threads and uses one at a time.</summary>

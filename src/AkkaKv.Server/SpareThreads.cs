@@ -1,21 +1,18 @@
 namespace AkkaKv.Server;
 
-/// <summary>
-/// .NET ends a process when it wants another thread for itself and gets none: for lack of two free descriptors, or by a limit on processes. So a node has those that it is likely to want
-/// before it has data to lose.
-/// </summary>
+/// <summary>Starts threads in advance. .NET ends the process if it cannot start a thread that it needs, for lack of two free descriptors or because of a process limit. So a node starts the threads that it is likely to need before it has data to lose.</summary>
 internal static class SpareThreads
 {
-    /// <summary>Beside one for each processor: the pool tries out whether more get more done, and stands in for a thread that <see cref="Platform.SystemWorkers.RunLong"/> cannot start.</summary>
+    /// <summary>Extra pool threads beyond the processor count. The pool adds threads to test whether throughput grows, and runs the work if <see cref="Platform.SystemWorkers.RunLong"/> cannot start a thread.</summary>
     private const int Spare = 6;
 
-    /// <summary>As many as the project file has kept alive.</summary>
+    /// <summary>The number of idle threads that the project file tells the runtime to keep alive.</summary>
     private const int CountMax = 32;
 
-    /// <summary>For a node that is about to be started: its compiler's thread does not end after 4 s without work. The runtime takes this from the environment only.</summary>
+    /// <summary>Keeps a child node's background JIT thread from ending after 4 s without work. The runtime reads this only from the environment.</summary>
     public static void KeepCompiler(IDictionary<string, string?> environment) => environment.TryAdd("DOTNET_TC_BackgroundWorkerTimeoutMs", "FFFFFFFF");
 
-    /// <summary>Has the thread pool start its threads, beside whatever the caller does next.</summary>
+    /// <summary>Makes the thread pool start its threads, in the background.</summary>
     public static void FillPool()
     {
         int count = Math.Min(CountMax, Environment.ProcessorCount + Spare);
@@ -24,7 +21,7 @@ internal static class SpareThreads
         if (!ThreadPool.SetMinThreads(Math.Max(min, count), minOfPorts))
             return;
 
-        // Each waits for all others, so each has a thread of its own.
+        // Each work item waits for all others, so each needs its own thread.
         var together = new CountdownEvent(count);
         for (int i = 0; i < count; i++)
             ThreadPool.UnsafeQueueUserWorkItem(_ => Meet(), null);
@@ -37,7 +34,7 @@ internal static class SpareThreads
                 return;
             }
 
-            // Only a maximum makes the pool lower how many it has at work at once.
+            // Only lowering the maximum makes the pool reduce its number of active threads.
             ThreadPool.SetMinThreads(min, minOfPorts);
             ThreadPool.SetMaxThreads(min, maxOfPorts);
             ThreadPool.SetMaxThreads(max, maxOfPorts);

@@ -2,9 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace AkkaKv.Server;
 
-/// <summary>
-/// Turns SIGTERM, SIGINT (Ctrl-C), SIGQUIT and SIGHUP into cancelled tokens: the first one asks, the next one insists where the process went on. Any other ends the process as the system has it.
-/// </summary>
+/// <summary>Turns SIGTERM, SIGINT (Ctrl-C), SIGQUIT and SIGHUP into cancelled tokens. The first signal requests a stop; if that is refused, the second one forces it. Any other signal gets the system's default action.</summary>
 internal sealed class StopSignals : IDisposable
 {
     private readonly CancellationTokenSource _stop = new();
@@ -41,13 +39,13 @@ internal sealed class StopSignals : IDisposable
     /// <summary>Whether the first signal was SIGINT.</summary>
     public bool IsInterrupt { get; private set; }
 
-    /// <summary>Cancelled by the signal after <see cref="GoOn"/>, and by <see cref="Insist"/>: the process ends, whatever is lost.</summary>
+    /// <summary>Cancelled by the signal after <see cref="GoOn"/>, and by <see cref="Insist"/>: the process must end even if data is lost.</summary>
     public CancellationToken Insisted => _insisted.Token;
 
-    /// <summary>The process cannot stop without a loss, and has gone on.</summary>
+    /// <summary>Records that a stop was refused because it would lose data, so the next signal forces it.</summary>
     public void GoOn() => _wentOn = true;
 
-    /// <summary>Nobody is left who could ask again.</summary>
+    /// <summary>Forces the stop, when no parent is left to send a second signal.</summary>
     public void Insist() => _insisted.Cancel();
 
     /// <inheritdoc/>

@@ -6,13 +6,11 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Settings;
 
-/// <summary>
-/// The part of a data node in a cluster that was put together by <c>redis-cli --cluster create</c>: what Redis keeps in its <c>cluster-config-file</c>, in the file of that name.
-/// </summary>
+/// <summary>A data node's membership in a cluster created by <c>redis-cli --cluster create</c>. As in Redis, it is stored in the <c>cluster-config-file</c>.</summary>
 /// <param name="Self">This node, as the others know it.</param>
-/// <param name="BusPort">The port at which the processes of the cluster speak to it.</param>
+/// <param name="BusPort">The node's cluster bus port.</param>
 /// <param name="Cluster">The cluster.</param>
-/// <param name="FirstPlace">The shard that it belongs to at its first start there; null: that is over, or the sentinels will say.</param>
+/// <param name="FirstPlace">The node's shard assignment for its first start in the cluster; null: it was already applied, or the sentinels will assign one.</param>
 public sealed record ClusterMembership(ShardNode Self, int BusPort, FoundedCluster Cluster, FoundedShard? FirstPlace)
 {
     private const string Format = "1";
@@ -23,8 +21,8 @@ public sealed record ClusterMembership(ShardNode Self, int BusPort, FoundedClust
     /// <summary>Whether this process is one of the cluster's sentinels.</summary>
     public bool IsVoter => Cluster.Voters.Any(voter => voter.Node.Id == Self.Id);
 
-    /// <summary>Reads it; null: the node belongs to no cluster yet.</summary>
-    /// <exception cref="FormatException">The file is damaged, or Redis's.</exception>
+    /// <summary>Reads the membership file; null: the node belongs to no cluster yet.</summary>
+    /// <exception cref="FormatException">The file is damaged, or was written by Redis.</exception>
     /// <exception cref="IOException">It cannot be read.</exception>
     /// <exception cref="UnauthorizedAccessException">This user may not read it.</exception>
     public static ClusterMembership? Read(IDisk disk, string path)
@@ -52,12 +50,12 @@ public sealed record ClusterMembership(ShardNode Self, int BusPort, FoundedClust
         }
     }
 
-    /// <summary>Writes it down.</summary>
+    /// <summary>Writes the membership file.</summary>
     /// <exception cref="IOException">It cannot be written.</exception>
     /// <exception cref="UnauthorizedAccessException">This user may not write it.</exception>
     public void Write(IDisk disk, string path)
     {
-        // The shard that a later node joins may be none of the first ones.
+        // A node that joins later may be assigned to a shard that was not part of the bootstrap.
         var cluster = FirstPlace is null || Cluster.Shards.Any(shard => shard.Name == FirstPlace.Name) ? Cluster : Cluster with { Shards = [.. Cluster.Shards, FirstPlace] };
         var json = new JsonObject
         {
@@ -72,7 +70,7 @@ public sealed record ClusterMembership(ShardNode Self, int BusPort, FoundedClust
     }
 }
 
-/// <summary>A data node waits to be put into a cluster by hand.</summary>
+/// <summary>The state of a data node that waits to be added to a cluster by hand.</summary>
 /// <param name="File">Where its <see cref="ClusterMembership"/> will be.</param>
-/// <param name="BusPort">The port at which the processes of the cluster will speak to it.</param>
+/// <param name="BusPort">The node's future cluster bus port.</param>
 public sealed record AwaitedCluster(string File, int BusPort);

@@ -18,10 +18,10 @@ public sealed record ClusterSettings
     /// <summary>Port of remoting; 0: this process joins no cluster.</summary>
     public required int Port { get; init; }
 
-    /// <summary>What the other processes connect to; empty: <see cref="Host"/>.</summary>
+    /// <summary>The host that other nodes connect to; empty: <see cref="Host"/>.</summary>
     public required string AnnounceHost { get; init; }
 
-    /// <summary>What the other processes connect to; 0: <see cref="Port"/>.</summary>
+    /// <summary>The port that other nodes connect to; 0: <see cref="Port"/>.</summary>
     public required int AnnouncePort { get; init; }
 
     /// <summary>The host that others connect to.</summary>
@@ -30,22 +30,22 @@ public sealed record ClusterSettings
     /// <summary>The port that others connect to; 0 while the system's choice is not known.</summary>
     public int ReachablePort => AnnouncePort != 0 ? AnnouncePort : Port;
 
-    /// <summary>Where others connect to.</summary>
+    /// <summary>The address that other nodes connect to.</summary>
     public HostPort Reachable => new(ReachableHost, ReachablePort);
 
-    /// <summary>The processes that are asked to join.</summary>
+    /// <summary>The seed nodes, which this node contacts to join the cluster.</summary>
     public required IReadOnlyList<HostPort> Seeds { get; init; }
 
-    /// <summary>Only processes that know it are let in.</summary>
+    /// <summary>The shared secret that a node needs to join.</summary>
     public required RotatingSecret Secret { get; init; }
 
     /// <summary>Whether remoting is encrypted, by the certificates of <see cref="TlsSettings"/>.</summary>
     public required bool Tls { get; init; }
 
-    /// <summary>Where a data node keeps the cluster that <c>redis-cli --cluster create</c> has put it into; empty: its cluster is declared.</summary>
+    /// <summary>The file in which a data node stores the cluster that <c>redis-cli --cluster create</c> has added it to; empty: its cluster is declared in the configuration.</summary>
     public required string ConfigFile { get; init; }
 
-    /// <summary>How often a data node looks whether it has to tell the sentinels that it is too busy for PING.</summary>
+    /// <summary>How often a data node checks whether it must notify the sentinels that it is too busy for PING.</summary>
     public required TimeSpan PulseInterval { get; init; }
 
     /// <summary>True when this process joins a cluster.</summary>
@@ -67,7 +67,7 @@ public sealed record ClusterSettings
             ConfigFile = reader.Text($"{At}.config-file"),
             PulseInterval = reader.Duration($"{At}.pulse-interval", TimeSpan.FromMilliseconds(10), TimeSpan.FromSeconds(10)),
         };
-        // An actor system's name is part of every address of it; Akka allows no more than this in it.
+        // The name is part of every actor address, where Akka allows only these characters.
         if (!settings.Name.All(character => char.IsAsciiLetterOrDigit(character) || character == '-') || settings.Name.StartsWith('-'))
             reader.Report($"{At}.name", $"expected letters, digits and hyphens, the first one no hyphen, found '{settings.Name}'");
         if (settings is { Enabled: true, Secret.Current.Length: < SecretLengthMin, ConfigFile: "" } && reader.Text($"{At}.secret-file").Length == 0)

@@ -2,22 +2,20 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Settings;
 
-/// <summary>
-/// What a sentinel of Redis has written into its sentinel.conf about a master, for one of ours that takes its place. It counts as long as nothing was learned of that master.
-/// </summary>
+/// <summary>The state of a master that a Redis Sentinel has written into its sentinel.conf, for an AkkaKv sentinel that replaces it. It is used until the sentinel has state of its own for that master.</summary>
 /// <param name="Sentinels">The other sentinels: id and address.</param>
 /// <param name="Replicas">The replicas.</param>
-/// <param name="ConfigEpoch">The epoch in which the master became one; 0 for none.</param>
+/// <param name="ConfigEpoch">The epoch in which the master was promoted; 0 for none.</param>
 /// <param name="LeaderEpoch">The newest epoch in which a vote was given.</param>
 public sealed record DeclaredKnowledge(
     IReadOnlyList<(string Id, HostPort Address)> Sentinels, IReadOnlyList<HostPort> Replicas, int ConfigEpoch, int LeaderEpoch)
 {
     private const int IdDigits = 40;
 
-    /// <summary>Nothing is known.</summary>
+    /// <summary>The empty state.</summary>
     public static DeclaredKnowledge None { get; } = new([], [], 0, 0);
 
-    /// <summary>Whether there is anything in it.</summary>
+    /// <summary>Whether any state is declared.</summary>
     public bool IsAny => Sentinels.Count > 0 || Replicas.Count > 0 || ConfigEpoch > 0 || LeaderEpoch > 0;
 
     internal static bool IsId(string text) => text.Length == IdDigits && text.All(char.IsAsciiHexDigit);

@@ -31,7 +31,7 @@ public sealed record DeclaredShard(string Name, IReadOnlyList<HostPort> Nodes)
         return shards;
     }
 
-    /// <summary>What the shards say about a process: of whom it is a replica, whom it watches. What the configuration says itself stands.</summary>
+    /// <summary>Derives from the declared shards which master a node replicates and which masters it watches. Explicit settings take precedence.</summary>
     internal static NodeSettings Apply(IReadOnlyList<DeclaredShard> shards, NodeSettings settings, SettingsReader reader)
     {
         if (shards.Count == 0 || reader.Problems.Count > 0)

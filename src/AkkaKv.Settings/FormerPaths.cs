@@ -5,13 +5,13 @@ public static class FormerPaths
 {
     private static readonly Dictionary<string, string> Moved = new(StringComparer.Ordinal) { [$"{RedisParameters.Section}.availability-zone"] = "akkakv.zone" };
 
-    /// <summary>All of them.</summary>
+    /// <summary>All former paths.</summary>
     public static IEnumerable<string> All => Moved.Keys;
 
     /// <summary>Today's path of a setting.</summary>
     public static string Resolve(string path) => Moved.GetValueOrDefault(path, path);
 
-    /// <summary>The same at today's path, where reference.conf declares the empty text instead of nothing.</summary>
+    /// <summary>Moves a rewritten setting to its current path, whose default in reference.conf is the empty text rather than no value.</summary>
     internal static RewrittenSetting Resolve(RewrittenSetting setting) => Moved.TryGetValue(setting.Path, out var path)
         ? new RewrittenSetting(path, setting.Text, setting.InsteadOf == RewrittenSettings.MarkOf(null) ? RewrittenSettings.MarkOf("") : setting.InsteadOf)
         : setting;

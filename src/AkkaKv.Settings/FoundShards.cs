@@ -1,25 +1,23 @@
 namespace AkkaKv.Settings;
 
-/// <summary>
-/// Shards that nobody declares (<c>akkakv.shards = ["*"]</c>): the sentinels make them of the data nodes that there are, and give each node its place.
-/// </summary>
-/// <param name="NodesPerShard">So many data nodes make a shard.</param>
-/// <param name="LeaveTimeout">So long a data node that is told to stop waits until the others have what only its shard has; zero: it stops at once.</param>
+/// <summary>The settings of automatic sharding (<c>akkakv.shards = ["*"]</c>): the sentinels form shards from the available data nodes, and assign each node to one.</summary>
+/// <param name="NodesPerShard">The number of data nodes in a shard.</param>
+/// <param name="LeaveTimeout">How long a stopping data node waits until other nodes have the data that only its shard has; zero: it stops at once.</param>
 public sealed record FoundShards(int NodesPerShard, TimeSpan LeaveTimeout)
 {
-    /// <summary>What <c>akkakv.shards</c> says then.</summary>
+    /// <summary>The value of <c>akkakv.shards</c> that turns automatic sharding on.</summary>
     public const string Mark = "*";
 
     private const string SizeAt = "akkakv.nodes-per-shard";
 
-    /// <summary>Reads what concerns them; null: the shards are declared, or there are none.</summary>
+    /// <summary>Reads the settings of automatic sharding; null: the shards are declared, or there are none.</summary>
     internal static FoundShards? Read(SettingsReader reader)
     {
         var shards = new FoundShards(reader.Whole(SizeAt, 1, 99), reader.Duration("akkakv.leave-timeout", TimeSpan.Zero, TimeSpan.FromDays(1)));
         return reader.ListText(DeclaredShard.At) == Mark ? shards : null;
     }
 
-    /// <summary>The same process without a place: what it is to be, the sentinels will say.</summary>
+    /// <summary>Validates the settings for automatic sharding, and returns them without a shard assignment, which the sentinels will make.</summary>
     internal NodeSettings Apply(NodeSettings settings, SettingsReader reader)
     {
         if (reader.Problems.Count > 0)

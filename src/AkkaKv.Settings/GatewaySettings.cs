@@ -5,7 +5,7 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Settings;
 
-/// <summary>The RESP port of a data node, and its Unix socket: the addresses of <c>akkakv.gateway</c>, and what is no single row of <see cref="Setting"/> there.</summary>
+/// <summary>The RESP port and Unix socket of a data node: the addresses of <c>akkakv.gateway</c>, and its other settings that are not a single row of <see cref="Setting"/>.</summary>
 public sealed record GatewaySettings
 {
     /// <summary>Addresses to listen on, as <see cref="ListenAddress.ParseAll"/> reads them.</summary>
@@ -26,10 +26,10 @@ public sealed record GatewaySettings
     /// <summary>Whether the other nodes connect to the <see cref="TlsPort"/>, because replication uses TLS.</summary>
     public bool TellsTlsPort { get; init; }
 
-    /// <summary>What others are told to connect to; empty: the first of <see cref="Host"/>.</summary>
+    /// <summary>The host announced to other nodes and clients; empty: the first of <see cref="Host"/>.</summary>
     public required string AnnounceHost { get; init; }
 
-    /// <summary>What others are told to connect to; 0: <see cref="Port"/>.</summary>
+    /// <summary>The port announced to other nodes and clients; 0: <see cref="Port"/>.</summary>
     public required int AnnouncePort { get; init; }
 
     /// <summary>The host that others connect to.</summary>
@@ -89,9 +89,9 @@ public sealed record GatewaySettings
     }
 }
 
-/// <summary>When a client with too many unsent replies is disconnected; the rule of Redis's client-output-buffer-limit.</summary>
-/// <param name="HardBytes">At once above it; 0: no limit.</param>
-/// <param name="SoftBytes">After <paramref name="SoftTime"/> above it; 0: no limit.</param>
+/// <summary>The limit on unsent replies at which a client is disconnected, as in Redis's client-output-buffer-limit.</summary>
+/// <param name="HardBytes">A client above this is disconnected at once; 0: no limit.</param>
+/// <param name="SoftBytes">A client above this for <paramref name="SoftTime"/> is disconnected; 0: no limit.</param>
 /// <param name="SoftTime">How long the soft limit may be exceeded.</param>
 public sealed record OutputBufferLimit(long HardBytes, long SoftBytes, TimeSpan SoftTime)
 {

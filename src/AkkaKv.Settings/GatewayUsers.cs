@@ -5,7 +5,7 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Settings;
 
-/// <summary>The users of a port. Those of a data node: <c>akkakv.gateway.users</c>, or the file <c>akkakv.gateway.acl-file</c>. Their rules are checked here, so that nothing starts with wrong ones.</summary>
+/// <summary>Reads the ACL users of a port. A data node's come from <c>akkakv.gateway.users</c> or the file <c>akkakv.gateway.acl-file</c>. Their rules are validated here, so that no node starts with invalid ones.</summary>
 internal static class GatewayUsers
 {
     /// <summary>The users as lines of "user NAME rules"; each character is one byte.</summary>
@@ -20,7 +20,7 @@ internal static class GatewayUsers
         return ReadFile(reader, $"{at}.acl-file", file);
     }
 
-    /// <summary>The users that stand in the settings themselves, in the same form.</summary>
+    /// <summary>The users that are declared in the settings themselves, as lines of "user NAME rules".</summary>
     /// <param name="reader">The settings.</param>
     /// <param name="at">The path above <c>users</c>.</param>
     /// <param name="table">The commands that the rules can name.</param>

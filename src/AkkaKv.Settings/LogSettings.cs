@@ -8,16 +8,16 @@ public enum LogThreshold
     /// <summary>Everything.</summary>
     Debug,
 
-    /// <summary>Redis's name for something between the two; the same as <see cref="Debug"/> here.</summary>
+    /// <summary>Redis's level between debug and notice; here the same as <see cref="Debug"/>.</summary>
     Verbose,
 
-    /// <summary>What happens in normal work.</summary>
+    /// <summary>Events of normal operation.</summary>
     Info,
 
-    /// <summary>What somebody should look at.</summary>
+    /// <summary>Problems that an operator should check.</summary>
     Warning,
 
-    /// <summary>What failed.</summary>
+    /// <summary>Failures.</summary>
     Error,
 
     /// <summary>Nothing is logged.</summary>
@@ -43,10 +43,10 @@ public sealed record LogSettings
     /// <summary>The form of the lines.</summary>
     public required LogFormat Format { get; init; }
 
-    /// <summary>The file that they go to; empty: standard output.</summary>
+    /// <summary>The log file; empty: standard output.</summary>
     public string File { get; init; } = "";
 
-    /// <summary>The system's log, which may get them, too.</summary>
+    /// <summary>The settings for also logging to syslog.</summary>
     public SyslogSettings Syslog { get; init; } = new();
 
     internal static LogSettings Read(SettingsReader reader) => new()

@@ -7,7 +7,7 @@ public static class LoginDoubts
 {
     private const string ExampleSecret = "only-for-trying-out";
 
-    /// <summary>One line for each.</summary>
+    /// <summary>One warning for each password that is probably missing.</summary>
     public static IEnumerable<string> Of(NodeSettings settings)
     {
         if (settings.Cluster.Enabled && settings.Cluster.Secret.Value.Accepted.Contains(ExampleSecret))

@@ -6,10 +6,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Settings;
 
-/// <summary>Everything that one process is told: the typed form of <c>akkakv</c> in HOCON. Values are checked; each has its unit in its type or name.</summary>
+/// <summary>All settings of one node: the typed form of <c>akkakv</c> in HOCON. Values are validated; each has its unit in its type or name.</summary>
 public sealed record NodeSettings
 {
-    /// <summary>What this process is.</summary>
+    /// <summary>The node's roles.</summary>
     public required RoleSet Roles { get; init; }
 
     /// <summary>The name of this process in the cluster and among the voters; never empty.</summary>
@@ -18,16 +18,16 @@ public sealed record NodeSettings
     /// <summary>The zone as it is configured; empty: none is named.</summary>
     public string Zone => Get(Setting.AvailabilityZone);
 
-    /// <summary>Directory of learned state, as written in the settings.</summary>
+    /// <summary>The directory for persistent state, as written in the settings.</summary>
     public required string DataDir { get; init; }
 
-    /// <summary>Whether the files lie in <see cref="DataDir"/> itself, as a Redis's in its <c>dir</c>.</summary>
+    /// <summary>Whether the files are directly in <see cref="DataDir"/>, as Redis's are in its <c>dir</c>.</summary>
     public bool OwnsDataDir { get; init; }
 
     /// <summary>Whether <see cref="Name"/> was given; else it is the address, which may be another one at the next start.</summary>
     public bool IsNamed { get; init; }
 
-    /// <summary>The name of <see cref="StateDirectory"/>: that of the process, or what it was when the directory was made.</summary>
+    /// <summary>The name of <see cref="StateDirectory"/>: the node's name, or the name that it had when the directory was created.</summary>
     public string StateFolder { get => field ?? Name; init; }
 
     /// <summary>This process's own directory in <see cref="DataDir"/>, so that several processes can share one.</summary>
@@ -42,7 +42,7 @@ public sealed record NodeSettings
     /// <summary>The RESP port of a data node.</summary>
     public required GatewaySettings Gateway { get; init; }
 
-    /// <summary>What the configuration gives the rows of <see cref="Setting"/> that have a path. CONFIG SET does not change it.</summary>
+    /// <summary>The configured values of the rows of <see cref="Setting"/> that have a path. CONFIG SET does not change them.</summary>
     public required SettingValues Values { get; init; }
 
     /// <summary>Replication of a data node.</summary>
@@ -51,16 +51,16 @@ public sealed record NodeSettings
     /// <summary>The sentinel role.</summary>
     public required SentinelSettings Sentinel { get; init; }
 
-    /// <summary>The gateway role.</summary>
+    /// <summary>The router role.</summary>
     public required RouterSettings Router { get; init; }
 
-    /// <summary>The shards that have the keys between them, the same for all processes; empty: one master has all.</summary>
+    /// <summary>The declared shards, the same for all nodes; empty: one master has all keys.</summary>
     public IReadOnlyList<DeclaredShard> Shards { get; init; } = [];
 
-    /// <summary>Shards that nobody declares; null: they are declared, or there are none.</summary>
+    /// <summary>The settings of automatic sharding; null: the shards are declared, or there are none.</summary>
     public FoundShards? FoundShards { get; init; }
 
-    /// <summary>The cluster of <see cref="FoundShards"/> was put together by hand, and this is the node's part in it; null: it was not.</summary>
+    /// <summary>The node's membership in a cluster of <see cref="FoundShards"/> that was created by hand; null for any other node.</summary>
     public ClusterMembership? Membership { get; init; }
 
     /// <summary>The node waits to be put into a cluster by hand; null: it does not.</summary>
@@ -69,7 +69,7 @@ public sealed record NodeSettings
     /// <summary>Whether the keys are divided among several masters.</summary>
     public bool HasShards => Shards.Count > 0 || FoundShards is not null || AwaitedCluster is not null;
 
-    /// <summary>A data node that the sentinels have given no place yet: it has no data, and no part in any shard.</summary>
+    /// <summary>Whether this is a data node without a shard assignment, and therefore without data.</summary>
     public bool IsSpare { get; init; }
 
     /// <summary>The cluster.</summary>
@@ -90,22 +90,22 @@ public sealed record NodeSettings
     /// <summary>Log lines.</summary>
     public required LogSettings Log { get; init; }
 
-    /// <summary>Parameters of Redis's that have no setting of their own, by name.</summary>
+    /// <summary>The Redis parameters that have no setting of their own, by name.</summary>
     public IReadOnlyList<(string Name, string Value)> Parameters { get; init; } = [];
 
-    /// <summary>The configuration of Redis's that this node was started with; empty: it was started as Redis's program, without a file; null: its configuration is one of our own.</summary>
+    /// <summary>The redis.conf that this node was started with; empty: it was started as redis-server without a file; null: it has an AkkaKv configuration.</summary>
     public string? ConfigFile { get; init; }
 
-    /// <summary>Values of parameters that nothing here obeys, for CONFIG GET.</summary>
+    /// <summary>The values of parameters without an effect in AkkaKv, for CONFIG GET.</summary>
     public IReadOnlyList<(string Name, string Value)> Shown { get; init; } = [];
 
-    /// <summary>What the configuration itself declares, by path, as <see cref="RewrittenSettings.MarkOf"/>.</summary>
+    /// <summary>The fingerprint (<see cref="RewrittenSettings.MarkOf"/>) of each value that the configuration itself declares, by path.</summary>
     public IReadOnlyDictionary<string, string> Declared { get; init; } = new Dictionary<string, string>();
 
-    /// <summary>The users that the configuration itself declares, without what CONFIG REWRITE has kept.</summary>
+    /// <summary>The users that the configuration itself declares, without those saved by CONFIG REWRITE.</summary>
     public string DeclaredUserLines { get; init; } = "";
 
-    /// <summary>The paths at which an earlier CONFIG REWRITE stands over the configuration.</summary>
+    /// <summary>The paths at which an earlier CONFIG REWRITE overrides the configuration.</summary>
     public IReadOnlySet<string> Rewritten { get; init; } = new HashSet<string>();
 
     /// <summary>Whether a secret of these settings comes from a file.</summary>
@@ -114,10 +114,10 @@ public sealed record NodeSettings
     /// <summary>The file that the secret at a path comes from; null if it has none.</summary>
     public SecretFile? SecretFileOf(string? path) => SecretFiles.FirstOrDefault(file => file.Setting == path);
 
-    /// <summary>Stands for what the configuration declares at a path.</summary>
+    /// <summary>The fingerprint of the value that the configuration declares at a path.</summary>
     public string MarkOfDeclared(string path) => Declared.GetValueOrDefault(path, RewrittenSettings.MarkOf(null));
 
-    /// <summary>What the configuration declares below a path.</summary>
+    /// <summary>The paths that the configuration declares below a section.</summary>
     public IEnumerable<string> DeclaredPaths(string section) => Declared.Keys.Where(path => path.StartsWith(section + ".", StringComparison.Ordinal));
 
     /// <summary>Whether a port or a link of this process has TLS.</summary>
@@ -130,10 +130,10 @@ public sealed record NodeSettings
     /// <summary>True when this process has the role.</summary>
     public bool Has(RoleSet role) => (Roles & role) != 0;
 
-    /// <summary>No sentinel is named as a voter: whoever watches the same master votes, as in Redis.</summary>
+    /// <summary>Whether the voters are discovered instead of named: every sentinel that watches the same master votes, as in Redis.</summary>
     public bool FindsVoters => Sentinel.Voters is ["*"];
 
-    /// <summary>The same data node in its place among <see cref="FoundShards"/>; null: it has none yet.</summary>
+    /// <summary>These settings with a shard assignment among <see cref="FoundShards"/>; null makes the node a spare.</summary>
     public NodeSettings At(DeclaredShard? place)
     {
         if (place is not null)
@@ -142,10 +142,10 @@ public sealed record NodeSettings
         return WithoutData() with { IsSpare = true };
     }
 
-    /// <summary>The same data node while it waits to be put into a cluster.</summary>
+    /// <summary>These settings for a data node that waits to be added to a cluster.</summary>
     public NodeSettings Awaiting(AwaitedCluster cluster) => WithoutData() with { AwaitedCluster = cluster };
 
-    /// <summary>It has nothing that is worth a file, and nobody confirms that it is a master.</summary>
+    /// <summary>These settings for a node without a shard: it has no data to persist, and no sentinel grants it a lease.</summary>
     private NodeSettings WithoutData() => this with
     {
         Replication = Replication with { MasterName = "", RoleWait = TimeSpan.Zero, Fencing = false },
@@ -269,7 +269,7 @@ public sealed record NodeSettings
         CheckAnnouncedAddresses(settings, reader);
     }
 
-    /// <summary>A wildcard is an address to listen on, not one to connect to: whoever joins a cluster must say what others connect to.</summary>
+    /// <summary>Other nodes cannot connect to a wildcard address, so a cluster member that listens on one must announce a specific address.</summary>
     private static void CheckAnnouncedAddresses(NodeSettings settings, SettingsReader reader)
     {
         void Check(bool used, string section, string host, string announceHost)
@@ -300,14 +300,14 @@ public sealed record NodeSettings
         Take(true, "akkakv.http.port", settings.Http.Port);
     }
 
-    /// <summary>The setting that makes a port with TLS; null: there is none.</summary>
+    /// <summary>The path of a setting that opens a TLS port; null: there is none.</summary>
     private string? TlsPort => First(
         (Has(RoleSet.Data) && Gateway.TlsPort != 0, "akkakv.gateway.tls-port"),
         (Has(RoleSet.Sentinel) && Sentinel.TlsPort != 0, "akkakv.sentinel.tls-port"),
         (Has(RoleSet.Gateway) && Router.TlsPort != 0, "akkakv.router.tls-port"),
         (Cluster is { Enabled: true, Tls: true }, "akkakv.cluster.tls"));
 
-    /// <summary>The setting that makes links with TLS; null: there are none.</summary>
+    /// <summary>The path of a setting that turns on TLS for outgoing links; null: there is none.</summary>
     private string? TlsLink => First(
         (Has(RoleSet.Data) && Get(Setting.TlsReplication), "akkakv.replication.tls"),
         (Has(RoleSet.Sentinel) && Sentinel.TlsLinks, "akkakv.sentinel.tls-links"),

@@ -7,15 +7,15 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Settings;
 
-/// <summary>The place that the sentinels have given a data node among <see cref="FoundShards"/>: a file in the node's own directory.</summary>
+/// <summary>The file in a data node's directory that stores its shard assignment among <see cref="FoundShards"/>.</summary>
 /// <param name="disk">The disk.</param>
 /// <param name="directory">The directory.</param>
 public sealed class PlaceFile(IDisk disk, string directory)
 {
-    /// <summary>Its name.</summary>
+    /// <summary>The file's name.</summary>
     public const string Name = "place.json";
 
-    /// <summary>The files that the node had when it last lost its place. Earlier sets get a number, and none is ever deleted.</summary>
+    /// <summary>The directory with the files that the node had when it last lost its shard assignment. Earlier ones get a number, and none is ever deleted.</summary>
     private const string FormerName = "former";
 
     private const string BeingPutAsideName = "former.new";
@@ -25,7 +25,7 @@ public sealed class PlaceFile(IDisk disk, string directory)
     private readonly StateFile _file = new(disk, directory, Name);
     private readonly string _beingPutAside = Path.Combine(directory, BeingPutAsideName);
 
-    /// <summary>Reads the place; null: there is none.</summary>
+    /// <summary>Reads the shard assignment; null: there is none.</summary>
     /// <exception cref="FormatException">The file is damaged.</exception>
     /// <exception cref="IOException">The file cannot be read.</exception>
     /// <exception cref="UnauthorizedAccessException">This user may not read it.</exception>
@@ -47,14 +47,14 @@ public sealed class PlaceFile(IDisk disk, string directory)
         }
     }
 
-    /// <summary>Whether the node has begun to put its files aside, and has ended before that was done: what lies there counts no more.</summary>
+    /// <summary>Whether the node was interrupted while moving its old files aside. The remaining data files are then obsolete.</summary>
     public bool IsPuttingAside => disk.DirectoryExists(_beingPutAside);
 
-    /// <summary>The node gets a place, or has none any more. Its files are out of date then, and are put aside.</summary>
-    /// <param name="place">The new place; null: none.</param>
+    /// <summary>Sets or removes the shard assignment. The node's data files are then out of date, and are moved aside.</summary>
+    /// <param name="place">The new shard assignment; null: none.</param>
     /// <param name="persistence">Names the data files.</param>
     /// <exception cref="IOException">It could not be done.</exception>
-    /// <exception cref="UnauthorizedAccessException">This user may not.</exception>
+    /// <exception cref="UnauthorizedAccessException">This user may not write the directory.</exception>
     public void Change(DeclaredShard? place, SettingValues persistence)
     {
         if (_file.Exists || IsPuttingAside)
@@ -67,7 +67,7 @@ public sealed class PlaceFile(IDisk disk, string directory)
     {
         disk.CreateDirectory(_beingPutAside);
 
-        // The place first: without it nobody takes the rest for data that are to be served.
+        // Move the assignment first: without it, no later start takes the remaining files for data to serve.
         if (_file.Exists)
             disk.Move(_file.FilePath, Path.Combine(_beingPutAside, Name));
         disk.SyncDirectory(directory);
@@ -85,7 +85,7 @@ public sealed class PlaceFile(IDisk disk, string directory)
 
         disk.SyncDirectory(_beingPutAside);
 
-        // Nothing proves that another node has what an earlier set holds.
+        // Keep earlier sets of files, because nothing proves that another node has their data.
         string former = Path.Combine(directory, FormerName);
         if (disk.DirectoryExists(former))
             disk.MoveDirectory(former, FreePath(former));

@@ -4,21 +4,21 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Settings;
 
-/// <summary>Replies that wait for a majority of the data nodes: <c>akkakv.replication.quorum</c>.</summary>
+/// <summary>The settings that make replies wait for a majority of the data nodes: <c>akkakv.replication.quorum</c>.</summary>
 public sealed record QuorumSettings
 {
     private const string At = "akkakv.replication.quorum";
 
-    /// <summary>No majority is asked for.</summary>
+    /// <summary>The settings without a quorum.</summary>
     public static readonly QuorumSettings None = new();
 
-    /// <summary>The data nodes that count, as the others reach them. Empty: replies do not wait.</summary>
+    /// <summary>The quorum's members, by their announced addresses. Empty: replies do not wait.</summary>
     public IReadOnlyList<HostPort> Nodes { get; init; } = [];
 
-    /// <summary>With fewer the node does not start.</summary>
+    /// <summary>The minimum number of members; with fewer the node does not start.</summary>
     public int NodesMin { get; init; } = 3;
 
-    /// <summary>How long a reply waits.</summary>
+    /// <summary>How long a reply waits for the majority.</summary>
     public TimeSpan ReplyTimeout { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <inheritdoc/>
@@ -28,10 +28,10 @@ public sealed record QuorumSettings
     /// <inheritdoc/>
     public override int GetHashCode() => HashCode.Combine(Nodes.Count, NodesMin, ReplyTimeout);
 
-    /// <summary>Whether there is one.</summary>
+    /// <summary>Whether a quorum is configured.</summary>
     public bool IsOn => Nodes.Count > 0;
 
-    /// <summary>All declared nodes of the shard count.</summary>
+    /// <summary>Whether all declared nodes of the shard are members.</summary>
     internal bool IsWholeShard { get; init; }
 
     internal static QuorumSettings Read(SettingsReader reader) => new()
@@ -42,7 +42,7 @@ public sealed record QuorumSettings
         ReplyTimeout = reader.Get(Setting.QuorumReplyTimeout),
     };
 
-    /// <summary>What must be true of a data node that is one of them. A node that was taken out of the list while it ran may start again, so that it can be put back.</summary>
+    /// <summary>Validates the settings of a quorum member. A node that was removed from the list while it ran may start again, so that it can be added back.</summary>
     internal void Check(NodeSettings settings, SettingsReader reader)
     {
         if (!IsOn || !settings.Has(RoleSet.Data))

@@ -14,7 +14,7 @@ public static class RedisParameters
     public static IEnumerable<string> PathsOfSection =>
         ConfigTable.All.Where(parameter => parameter is { IsAdjustable: true, Path: null }).Select(parameter => $"{Section}.{parameter.Name}");
 
-    /// <summary>A parameter with its value, as CONFIG GET shows it, as settings: paths and texts.</summary>
+    /// <summary>Converts a parameter and its CONFIG GET value to setting paths and texts.</summary>
     public static IEnumerable<(string Path, string Text)> ToSettings(ConfigParameter parameter, string value) =>
         parameter == Setting.ClientOutputBufferLimit ? OutputLimits(value)
         : [parameter.Path is { } path ? (path, parameter.Type.ToHocon(value)) : ($"{Section}.{parameter.Name}", value)];

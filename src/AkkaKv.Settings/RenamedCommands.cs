@@ -3,13 +3,10 @@ using AkkaKv.Commands.Table;
 
 namespace AkkaKv.Settings;
 
-/// <summary>
-/// Redis's <c>rename-command</c> as a list of <c>COMMAND=NAME</c>; an empty name takes the command away. As in redis.conf, each item finds the names as the items before it have left them, so that two
-/// commands can exchange theirs.
-/// </summary>
+/// <summary>Redis's <c>rename-command</c> as a list of <c>COMMAND=NAME</c>; an empty name disables the command. As in redis.conf, items apply in order, so two commands can swap names.</summary>
 internal static class RenamedCommands
 {
-    /// <summary>The commands by their new names. What is wrong is reported without the new names, which may be secrets.</summary>
+    /// <summary>Returns the command table with the new names. Errors leave those names out, because they may be secrets.</summary>
     public static CommandTable Read(SettingsReader reader, string path)
     {
         var commands = CommandTable.Default;

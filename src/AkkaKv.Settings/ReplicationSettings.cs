@@ -5,7 +5,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Settings;
 
-/// <summary>A data node's place in replication: the part of <c>akkakv.replication</c> that its shard has a say in. The rest are rows of <see cref="Setting"/>.</summary>
+/// <summary>A data node's replication role: the part of <c>akkakv.replication</c> that depends on its shard. The other settings are rows of <see cref="Setting"/>.</summary>
 public sealed record ReplicationSettings
 {
     /// <summary>The master to replicate at start; null: start as a master.</summary>
@@ -14,19 +14,19 @@ public sealed record ReplicationSettings
     /// <summary>The name under which the cluster's sentinels watch the master of this node.</summary>
     public required string MasterName { get; init; }
 
-    /// <summary>How long a node of a cluster that starts as a master waits for the sentinels' word.</summary>
+    /// <summary>How long a cluster node that starts as a master waits for the sentinels to confirm its role.</summary>
     public required TimeSpan RoleWait { get; init; }
 
-    /// <summary>In a cluster a master writes only by a lease from a majority of the sentinels.</summary>
+    /// <summary>Whether a master in a cluster needs a lease from a majority of the sentinels to write.</summary>
     public bool Fencing { get; init; }
 
     /// <summary>The password for the master as it is configured. CONFIG SET does not change it.</summary>
     public required RotatingSecret MasterPassword { get; init; }
 
-    /// <summary>Replies that wait for a majority.</summary>
+    /// <summary>The quorum that replies wait for.</summary>
     public QuorumSettings Quorum { get; init; } = QuorumSettings.None;
 
-    /// <summary>The same for a node of a shard: where nothing else was said, it belongs to its first node, and all of them count.</summary>
+    /// <summary>These settings for a node of a shard. By default it replicates the shard's first node, and a quorum of "*" becomes all of the shard's nodes.</summary>
     internal ReplicationSettings In(DeclaredShard shard, HostPort self) => this with
     {
         MasterName = shard.Name,
@@ -57,7 +57,7 @@ public sealed record ReplicationSettings
         return replication;
     }
 
-    /// <summary>What will not work as it is, and is taken nevertheless, because CONFIG SET takes it as Redis does.</summary>
+    /// <summary>Warnings about values that will not work but are accepted, because CONFIG SET accepts them as Redis does.</summary>
     public static IEnumerable<string> Doubts(SettingValues values)
     {
         string source = values.Get(Setting.SourceAddress);

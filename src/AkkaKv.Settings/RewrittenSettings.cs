@@ -6,16 +6,13 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Settings;
 
-/// <summary>One setting that CONFIG REWRITE keeps.</summary>
+/// <summary>One setting saved by CONFIG REWRITE.</summary>
 /// <param name="Path">The setting's full path.</param>
-/// <param name="Text">Its value; null: what the configuration declares is not there any more.</param>
-/// <param name="InsteadOf">The <see cref="RewrittenSettings.MarkOf"/> of what the configuration declared then.</param>
+/// <param name="Text">Its value; null: the value that the configuration declares was removed.</param>
+/// <param name="InsteadOf">The <see cref="RewrittenSettings.MarkOf"/> of the configured value at the time of the rewrite.</param>
 public sealed record RewrittenSetting(string Path, string? Text, string InsteadOf);
 
-/// <summary>
-/// What CONFIG REWRITE keeps: a file in the node's own directory, because the configuration itself is never written. At a start it stands over the configuration, but only
-/// where that still says what it said then: who changes the configuration means it.
-/// </summary>
+/// <summary>The settings saved by CONFIG REWRITE, in a file in the node's own directory, because the configuration itself is never written. At a start each overrides the configuration, unless the operator has changed the configured value since.</summary>
 public sealed class RewrittenSettings(IDisk disk, string directory)
 {
     private readonly StateFile _file = new(disk, directory, "settings.json");
@@ -23,11 +20,11 @@ public sealed class RewrittenSettings(IDisk disk, string directory)
     /// <summary>The file.</summary>
     public string FilePath => _file.FilePath;
 
-    /// <summary>Stands for a declared value without telling it, as it may be a password.</summary>
+    /// <summary>A fingerprint of a declared value that does not reveal it, as it may be a password.</summary>
     public static string MarkOf(string? declared) =>
         declared is null ? "" : Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(declared)).AsSpan(0, 8));
 
-    /// <summary>Reads what was kept; empty if there is no file.</summary>
+    /// <summary>Reads the saved settings; empty if there is no file.</summary>
     /// <exception cref="FormatException">The file is damaged.</exception>
     /// <exception cref="IOException">The file cannot be read.</exception>
     /// <exception cref="UnauthorizedAccessException">This user may not read it.</exception>
@@ -50,7 +47,7 @@ public sealed class RewrittenSettings(IDisk disk, string directory)
         }
     }
 
-    /// <summary>Replaces the file, durably; nothing is written if it says the same already.</summary>
+    /// <summary>Replaces the file durably; nothing is written if it is unchanged.</summary>
     /// <exception cref="IOException">It could not be written; the old one is still there.</exception>
     /// <exception cref="UnauthorizedAccessException">This user may not write it.</exception>
     public void Write(IReadOnlyList<RewrittenSetting> settings)

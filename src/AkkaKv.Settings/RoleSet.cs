@@ -1,6 +1,6 @@
 namespace AkkaKv.Settings;
 
-/// <summary>What a process is; any combination. The words in settings are the names in lower case.</summary>
+/// <summary>The roles of a node, in any combination. In settings they are the names in lower case, and <c>router</c> is the same as <c>gateway</c>.</summary>
 [Flags]
 public enum RoleSet
 {

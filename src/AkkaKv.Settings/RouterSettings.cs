@@ -3,13 +3,13 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Settings;
 
-/// <summary>A router, role gateway: <c>akkakv.router</c>.</summary>
+/// <summary>The settings of a router: <c>akkakv.router</c>.</summary>
 public sealed record RouterSettings
 {
     /// <summary>Addresses to listen on, as <see cref="ListenAddress.ParseAll"/> reads them.</summary>
     public required string Host { get; init; }
 
-    /// <summary>The host that others are told.</summary>
+    /// <summary>The host announced to other nodes.</summary>
     public string ReachableHost => ListenAddress.FirstHost(Host);
 
     /// <summary>Port to listen on; 0 lets the system choose, or, with a <see cref="TlsPort"/>, there is none.</summary>
@@ -24,16 +24,16 @@ public sealed record RouterSettings
     /// <summary>Which of the sentinels' masters it forwards to.</summary>
     public required string MasterName { get; init; }
 
-    /// <summary>The sentinels to ask who is master.</summary>
+    /// <summary>The sentinels to ask for the master's address.</summary>
     public required IReadOnlyList<HostPort> Sentinels { get; init; }
 
-    /// <summary>Clients at a time.</summary>
+    /// <summary>The maximum number of connected clients.</summary>
     public required int MaxClients { get; init; }
 
     /// <summary>How long a request waits for a master before it is answered with an error.</summary>
     public required TimeSpan ParkTimeout { get; init; }
 
-    /// <summary>Bytes of one client's requests that wait; beyond that nothing more is read from it.</summary>
+    /// <summary>The limit on one client's waiting request bytes; above it, the router stops reading from that client.</summary>
     public required long ParkBytes { get; init; }
 
     /// <summary>A client for which the router holds more bytes is disconnected.</summary>
@@ -42,7 +42,7 @@ public sealed record RouterSettings
     /// <summary>While the router holds more bytes for all clients together, it disconnects the largest.</summary>
     public long MaxBytes { get; init; } = 4L << 30;
 
-    /// <summary>How long a router that is told to stop waits for its clients' requests.</summary>
+    /// <summary>How long a stopping router waits for its clients' requests to finish.</summary>
     public TimeSpan DrainTimeout { get; init; } = TimeSpan.FromSeconds(8);
 
     internal static RouterSettings Read(SettingsReader reader)

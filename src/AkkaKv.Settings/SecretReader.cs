@@ -23,7 +23,7 @@ internal sealed class SecretReader(SettingsReader reader)
         return _secrets[path] = Choose(path, given, reader.Text(SecretSettings.FileSettingOf(path)), fileLengthMin);
     }
 
-    /// <summary>A secret that a section of the user's may give; null if it does not.</summary>
+    /// <summary>Reads an optional secret from a user-defined section; null if it is not given.</summary>
     public RotatingSecret? ReadOptional(string path)
     {
         var (given, file) = (reader.OptionalText(path), reader.OptionalText(SecretSettings.FileSettingOf(path)) ?? "");

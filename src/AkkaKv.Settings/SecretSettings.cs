@@ -3,12 +3,12 @@ namespace AkkaKv.Settings;
 /// <summary>Which settings are secrets: never printed, logged or put into an error message.</summary>
 public static class SecretSettings
 {
-    /// <summary>What is printed in place of a secret that is set.</summary>
+    /// <summary>The text that is printed instead of a secret.</summary>
     public const string Mask = "********";
 
     private const string FileSuffix = "-file";
 
-    /// <summary>True for settings whose last name is a secret's.</summary>
+    /// <summary>Whether a setting is a secret, judged by the last part of its path.</summary>
     public static bool Is(string path)
     {
         ReadOnlySpan<char> name = path.AsSpan(path.LastIndexOf('.') + 1);

@@ -17,13 +17,13 @@ public sealed record SentinelSettings
     /// <summary>Port to listen on with TLS; 0: none.</summary>
     public int TlsPort { get; init; }
 
-    /// <summary>Whether the watched instances are connected to with TLS, and others are told the <see cref="TlsPort"/>.</summary>
+    /// <summary>Whether the links to watched instances use TLS, and the <see cref="TlsPort"/> is announced.</summary>
     public bool TlsLinks { get; init; }
 
-    /// <summary>What others are told to connect to; empty: the first of <see cref="Host"/>.</summary>
+    /// <summary>The host announced to other nodes and clients; empty: the first of <see cref="Host"/>.</summary>
     public required string AnnounceHost { get; init; }
 
-    /// <summary>What others are told to connect to; 0: <see cref="Port"/>.</summary>
+    /// <summary>The port announced to other nodes and clients; 0: <see cref="Port"/>.</summary>
     public required int AnnouncePort { get; init; }
 
     /// <summary>The host that others connect to.</summary>
@@ -47,27 +47,25 @@ public sealed record SentinelSettings
     /// <summary>See <see cref="PeerUser"/>.</summary>
     public required RotatingSecret PeerPassword { get; init; }
 
-    /// <summary>Slots move by themselves, so that the load of the shards is even.</summary>
+    /// <summary>Whether slots move automatically to even out the shards' load.</summary>
     public bool Balances { get; init; } = true;
 
-    /// <summary>Shards of which nothing moves by itself, and to which nothing does.</summary>
+    /// <summary>The shards that balancing neither takes slots from nor gives slots to.</summary>
     public IReadOnlyList<string> BalanceExcept { get; init; } = [];
 
-    /// <summary>Among <see cref="FoundShards"/>: after so long another data node takes the place of one that is away.</summary>
+    /// <summary>With <see cref="FoundShards"/>: how long a data node may be down before another one replaces it.</summary>
     public TimeSpan ReplaceAfter { get; init; } = TimeSpan.FromSeconds(30);
 
-    /// <summary>SENTINEL MONITOR takes host names, and clients are told addresses instead of them.</summary>
+    /// <summary>Whether SENTINEL MONITOR accepts host names. Clients get the resolved addresses.</summary>
     public required bool ResolveHostnames { get; init; }
 
-    /// <summary>Clients are told host names all the same.</summary>
+    /// <summary>Whether clients get host names instead of resolved addresses.</summary>
     public required bool AnnounceHostnames { get; init; }
 
     /// <summary>Clients may not change the paths of scripts.</summary>
     public required bool DenyScriptsReconfig { get; init; }
 
-    /// <summary>
-    /// Names of all sentinels that may vote, this one included, and ids of Redis Sentinels that may; empty: this one alone, or, without a cluster, whoever watches the same master.
-    /// </summary>
+    /// <summary>The names of all sentinels that may vote, including this one, and the ids of voting Redis Sentinels. Empty: this one alone, or, without a cluster, every sentinel that watches the same master.</summary>
     public required IReadOnlyList<string> Voters { get; init; }
 
     /// <summary>This sentinel's id at its very first start, where ids do not follow from names; empty: a random one.</summary>
@@ -82,7 +80,7 @@ public sealed record SentinelSettings
     /// <summary>The masters to watch from the start.</summary>
     public required IReadOnlyList<WatchedMasterSettings> Masters { get; init; }
 
-    /// <summary>What SENTINEL MONITOR gives to a master that it adds; host and name are empty.</summary>
+    /// <summary>The default settings for a master that SENTINEL MONITOR adds; host and name are empty.</summary>
     public required WatchedMasterSettings MasterDefaults { get; init; }
 
     internal static SentinelSettings Read(SettingsReader reader)
@@ -117,7 +115,7 @@ public sealed record SentinelSettings
         };
     }
 
-    /// <summary>The same with the masters of shards. One that is declared by itself as well is watched once, as it is declared and under the shard's name.</summary>
+    /// <summary>These settings with the shards' masters added. A master that is also declared explicitly is watched once, with its declared settings and under the shard's name.</summary>
     internal SentinelSettings Watching(IReadOnlyList<DeclaredShard> shards) => this with
     {
         Masters =
@@ -144,7 +142,7 @@ public sealed record WatchedMasterSettings
     /// <summary>The name that clients ask for.</summary>
     public required string Name { get; init; }
 
-    /// <summary>Where the master is at the very first start; later the learned state knows better.</summary>
+    /// <summary>The master's host at the very first start; later the sentinel's saved state takes precedence.</summary>
     public required string Host { get; init; }
 
     /// <summary>The master's RESP port.</summary>
@@ -168,19 +166,19 @@ public sealed record WatchedMasterSettings
     /// <summary>How long beyond <see cref="DownAfter"/> a restarted master may load; zero: as long as it needs.</summary>
     public required TimeSpan MasterRebootDownAfterPeriod { get; init; }
 
-    /// <summary>How long a node may say that it is at work on one thing before its silence counts.</summary>
+    /// <summary>How long a node may report that it is busy with one operation before it counts as down.</summary>
     public required TimeSpan StuckAfter { get; init; }
 
-    /// <summary>Program that is told of warnings; empty: none.</summary>
+    /// <summary>The program that is run for each warning event; empty: none.</summary>
     public required string NotificationScript { get; init; }
 
-    /// <summary>Program that is told where the master is now; empty: none.</summary>
+    /// <summary>The program that is run with the master's new address after a failover; empty: none.</summary>
     public required string ClientReconfigScript { get; init; }
 
     /// <summary>Commands that have another name at the instances, each <c>COMMAND=NAME</c>.</summary>
     public required IReadOnlyList<string> RenameCommands { get; init; }
 
-    /// <summary>Who and what is known of this master at the very first start.</summary>
+    /// <summary>The sentinels, replicas and epochs known for this master at the very first start.</summary>
     public DeclaredKnowledge Known { get; init; } = DeclaredKnowledge.None;
 
     /// <summary>User for the watched instances; empty: the default user.</summary>
@@ -215,7 +213,7 @@ public sealed record WatchedMasterSettings
         };
     }
 
-    /// <summary>A script that cannot be run must be noticed now and not when a failover wants it.</summary>
+    /// <summary>Reads a script's path. A script that cannot be run must be reported now, not during a failover.</summary>
     private static string Script(SettingsReader reader, string path, string? orElse)
     {
         var script = reader.Text(path, orElse);
@@ -229,7 +227,7 @@ public sealed record WatchedMasterSettings
         var renamed = reader.List(path, orElse);
         foreach (var item in renamed)
         {
-            // The new name may be a secret.
+            // The error does not quote the item, because the new name may be a secret.
             if (item.IndexOf('=') is <= 0 || item.EndsWith('='))
                 reader.Report(path, "expected a list of COMMAND=NAME");
         }

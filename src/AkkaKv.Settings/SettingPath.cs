@@ -1,9 +1,9 @@
 namespace AkkaKv.Settings;
 
-/// <summary>Paths of settings: names joined by dots. A name that has a dot itself stands in quotes, as in HOCON: <c>akkakv.sentinel.masters."eu.orders".host</c>.</summary>
+/// <summary>Paths of settings: names joined by dots. A name that contains a dot is quoted, as in HOCON: <c>akkakv.sentinel.masters."eu.orders".host</c>.</summary>
 public static class SettingPath
 {
-    /// <summary>The path of something below another.</summary>
+    /// <summary>Appends a name to a path.</summary>
     public static string Join(string path, string name) => name.Contains('.') ? $"{path}.\"{name}\"" : $"{path}.{name}";
 
     /// <summary>The names of a path, without quotes.</summary>

@@ -5,10 +5,10 @@ namespace AkkaKv.Settings;
 /// <summary>The written forms of switches, durations and sizes in settings.</summary>
 public static class SettingText
 {
-    /// <summary>What <see cref="TryDuration"/> reads, for error messages.</summary>
+    /// <summary>Describes the forms that <see cref="TryDuration"/> accepts, for error messages.</summary>
     public const string DurationForms = "a duration such as 500ms, 10s or 3m";
 
-    /// <summary>What <see cref="TryBytes"/> reads, for error messages.</summary>
+    /// <summary>Describes the forms that <see cref="TryBytes"/> accepts, for error messages.</summary>
     public const string BytesForms = "a size such as 65536, 512kb or 64mb";
 
     private static readonly (string Unit, double Ms)[] DurationUnits =
@@ -18,7 +18,7 @@ public static class SettingText
         ("h", 3600e3), ("hour", 3600e3), ("hours", 3600e3), ("d", 86400e3), ("day", 86400e3), ("days", 86400e3),
     ];
 
-    // kB, MB, GB are powers of ten as HOCON defines them; kb, mb, gb are powers of two as in redis.conf, where users bring them from.
+    // kB, MB, GB are powers of ten, as in HOCON; kb, mb, gb are powers of two, as in redis.conf, from which users copy them.
     private static readonly (string Unit, long Bytes)[] SizeUnits =
     [
         ("B", 1), ("b", 1), ("bytes", 1),

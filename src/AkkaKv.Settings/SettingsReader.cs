@@ -5,25 +5,21 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Settings;
 
-/// <summary>One setting as it stands in the merged configuration: a single text, or a list of texts.</summary>
+/// <summary>One value of the merged configuration: a single text, or a list of texts.</summary>
 /// <param name="Text">The value as written; a list's items joined by commas.</param>
 /// <param name="Items">The items of a list; null for a single value.</param>
 public sealed record SettingEntry(string Text, IReadOnlyList<string>? Items = null)
 {
-    /// <summary>The node itself wrote it down while it ran.</summary>
+    /// <summary>Whether the value was saved by CONFIG REWRITE.</summary>
     public bool IsRewritten { get; init; }
 }
 
-/// <summary>One thing that is wrong with the settings.</summary>
+/// <summary>One error in the settings.</summary>
 /// <param name="Path">The setting's full path, e.g. <c>akkakv.gateway.port</c>.</param>
-/// <param name="Message">What was expected and what was found.</param>
+/// <param name="Message">The expected and the actual value.</param>
 public sealed record SettingsProblem(string Path, string Message);
 
-/// <summary>
-/// Reads typed values out of flat settings and collects everything that is wrong instead of stopping at the first error. A value
-/// that cannot be read is reported and answered by a harmless stand-in; the caller must not use the result when there are problems.
-/// The paths that were asked for are the settings that exist: <see cref="Unknown"/> lists the others.
-/// </summary>
+/// <summary>Reads typed values from flat settings, and collects all errors instead of stopping at the first. An invalid value is reported and replaced by a placeholder, so the caller must not use the result when there are problems. The paths that were read define which settings exist; <see cref="Unknown"/> lists the others.</summary>
 public sealed class SettingsReader(IReadOnlyDictionary<string, SettingEntry> entries, IDisk disk) : ISettingSource, ISettingValues
 {
     private readonly HashSet<ConfigParameter> _rowsRead = [];
@@ -37,13 +33,13 @@ public sealed class SettingsReader(IReadOnlyDictionary<string, SettingEntry> ent
     /// <summary>Reads passwords and their files.</summary>
     internal SecretReader Secrets => field ??= new SecretReader(this);
 
-    /// <summary>What was found wrong so far, in the order of reading.</summary>
+    /// <summary>The errors so far, in the order of reading.</summary>
     public IReadOnlyList<SettingsProblem> Problems => _problems;
 
     /// <summary>Every path that was read so far.</summary>
     public IReadOnlyCollection<string> Asked => _asked;
 
-    /// <summary>The settings present that nothing asked for, sorted.</summary>
+    /// <summary>The given paths that were never read, sorted.</summary>
     public IEnumerable<string> Unknown => entries.Keys.Where(path => !_asked.Contains(path)).Order(StringComparer.Ordinal);
 
     /// <inheritdoc/>
@@ -61,7 +57,7 @@ public sealed class SettingsReader(IReadOnlyDictionary<string, SettingEntry> ent
             _values = row.Read(this, _values);
     }
 
-    /// <summary>Reads all rows up to this one in the order of reference.conf. It only decides where their problems stand among the others.</summary>
+    /// <summary>Reads all rows up to this one in the order of reference.conf. This only affects the order in which errors are listed.</summary>
     public void ReadRowsThrough(ConfigParameter last)
     {
         foreach (string path in entries.Keys.TakeWhile(path => path != last.Path).Where(ConfigTable.ByPath.ContainsKey))
@@ -69,7 +65,7 @@ public sealed class SettingsReader(IReadOnlyDictionary<string, SettingEntry> ent
         ReadRow(last);
     }
 
-    /// <summary>Reads the rows that nobody has asked for yet, and returns the values of all.</summary>
+    /// <summary>Reads the remaining rows, and returns the values of all.</summary>
     public SettingValues ReadAllRows()
     {
         foreach (ConfigParameter row in ConfigTable.ByPath.Values)
@@ -111,10 +107,7 @@ public sealed class SettingsReader(IReadOnlyDictionary<string, SettingEntry> ent
         return text;
     }
 
-    /// <summary>
-    /// Addresses to listen on, as Redis's <c>bind</c> has them: a text with blanks between them, or a list. Commas do as well, because that is how variables write a list.
-    /// Returned with one blank between them.
-    /// </summary>
+    /// <summary>Addresses to listen on, as in Redis's <c>bind</c>: a list, or a text separated by blanks or commas (variables write lists with commas). They are returned separated by single blanks.</summary>
     public string Addresses(string path)
     {
         SettingEntry? entry = Find(path, null);
@@ -126,7 +119,7 @@ public sealed class SettingsReader(IReadOnlyDictionary<string, SettingEntry> ent
         return string.Join(' ', words);
     }
 
-    /// <summary>The password itself, or what stands in the file whose name is in PATH-file.</summary>
+    /// <summary>The password itself, or the content of the file named in PATH-file.</summary>
     public string Password(string path) => Secrets.Read(path).Current;
 
     /// <summary>on/off, yes/no or true/false.</summary>
@@ -185,13 +178,13 @@ public sealed class SettingsReader(IReadOnlyDictionary<string, SettingEntry> ent
             ? null
             : Read(path, null, "host:port, or nothing", static (string text, out HostPort value) => HostPort.TryParse(text, out value));
 
-    /// <summary>The master of a replica, as REPLICAOF takes it: any host, also one that is not found, and a port from 0 on. Null where the setting is empty.</summary>
+    /// <summary>The master of a replica, as REPLICAOF accepts it: any host, even an unresolvable one, and any port including 0. Null if the setting is empty.</summary>
     public HostPort? Master(string path) =>
         Text(path).Length == 0
             ? null
             : Read(path, null, "host:port, or nothing", static (string text, out HostPort value) => HostPort.TryParse(text, out value) || HostPort.TryParseMaster(text, out value));
 
-    /// <summary>What all clients together may take: bytes, or a share of the data's limit.</summary>
+    /// <summary>The memory limit for all clients together: bytes, or a percentage of the data's limit.</summary>
     public ClientMemoryLimit ClientMemory(string path) =>
         Read(path, null, $"{SettingText.BytesForms}, or a share such as 5%", static (string text, out ClientMemoryLimit value) =>
         {

@@ -2,13 +2,13 @@ using AkkaKv.Commands.Parameters;
 
 namespace AkkaKv.Settings;
 
-/// <summary>What kind of program a line of the system's log is from, by syslog's numbers.</summary>
+/// <summary>A syslog facility, with syslog's numbers.</summary>
 public enum SyslogFacility
 {
     /// <summary>Any program.</summary>
     User = 1,
 
-    /// <summary>One of eight that the operator gives a meaning.</summary>
+    /// <summary>One of the eight facilities that are reserved for local use.</summary>
     Local0 = 16,
 
     /// <summary>See <see cref="Local0"/>.</summary>
@@ -36,13 +36,13 @@ public enum SyslogFacility
 /// <summary>The system's log: <c>akkakv.log.syslog</c>.</summary>
 public sealed record SyslogSettings
 {
-    /// <summary>Whether it gets the log lines.</summary>
+    /// <summary>Whether log lines are also sent to syslog.</summary>
     public bool Enabled { get; init; }
 
-    /// <summary>The name that they have there.</summary>
+    /// <summary>The program name in syslog lines.</summary>
     public string Ident { get; init; } = "redis";
 
-    /// <summary>The facility that they have there.</summary>
+    /// <summary>The facility of the syslog lines.</summary>
     public SyslogFacility Facility { get; init; } = SyslogFacility.Local0;
 
     internal static SyslogSettings Read(SettingsReader reader) => new()

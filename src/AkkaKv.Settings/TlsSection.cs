@@ -14,7 +14,7 @@ internal static class TlsSection
         HandshakeTimeout = reader.Duration("akkakv.tls.handshake-timeout", TimeSpan.FromMilliseconds(100), TimeSpan.FromMinutes(10)),
     };
 
-    /// <summary>The same with the values that CONFIG SET can change.</summary>
+    /// <summary>A copy of the TLS settings with the current values of those that CONFIG SET can change.</summary>
     internal static TlsSettings With(this TlsSettings tls, ISettingValues values) => tls with
     {
         CertFile = values.Get(Setting.TlsCertFile),
@@ -33,7 +33,7 @@ internal static class TlsSection
         SessionCaching = values.Get(Setting.TlsSessionCaching),
     };
 
-    /// <summary>A rule over several settings: what a process with these ports and links needs.</summary>
+    /// <summary>Checks that the certificate files for the process's TLS ports and links are configured.</summary>
     internal static void Check(SettingsReader reader, TlsSettings tls, string? port, string? link)
     {
         if (port is not null && (tls.CertFile.Length == 0 || tls.KeyFile.Length == 0))

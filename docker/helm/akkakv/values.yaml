@@ -25,7 +25,7 @@ auth:
   password: ""
   # Or a Secret with the key "password".
   existingSecret: ""
-  # A Secret with the keys "password" and "cluster-secret", for the pods' logins at each other. Empty: generated.
+  # A Secret with the keys "password" and "cluster-secret", with which the pods log in to each other. Empty: generated.
   existingInternalSecret: ""
   # More users, each with ACL rules and a Secret with the key "password":
   #   shop: {rules: "~shop:* +@all -@dangerous", existingSecret: shop-redis}
@@ -51,7 +51,7 @@ data:
   leaveTimeoutSeconds: 300
   saveTimeoutSeconds: 60
   persistence:
-    # Only the single pod can do without.
+    # Persistence can be turned off only in single mode.
     enabled: true
     size: 8Gi
     # Empty: the default class.

@@ -6,7 +6,7 @@ using AkkaKv.Backup.Stores;
 
 namespace AkkaKv.Backup.Archives;
 
-/// <summary>A store with retries and checksums.</summary>
+/// <summary>Accesses an archive's store with retries and checksum verification.</summary>
 internal sealed class ArchiveFiles(ToolLoop loop, IArchiveStore store, bool retriesForEver = false)
 {
     /// <summary>How many small files are read or written at once.</summary>
@@ -121,7 +121,7 @@ internal sealed class ArchiveFiles(ToolLoop loop, IArchiveStore store, bool retr
             throw Damaged(name, "its checksum is wrong");
     }
 
-    /// <summary>Opens the file again where a read has failed.</summary>
+    /// <summary>A download that reopens the file at the same offset after a failed read.</summary>
     private sealed class ResumingDownload(ArchiveFiles files, string name) : IDisposable
     {
         private IDownload? _download;

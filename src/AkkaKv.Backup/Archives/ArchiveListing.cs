@@ -2,10 +2,10 @@ using AkkaKv.Backup.Archives.Format;
 
 namespace AkkaKv.Backup.Archives;
 
-/// <summary>Times that can be restored. A single backup is one moment.</summary>
+/// <summary>A time range that can be restored. For a single backup it is one instant.</summary>
 /// <param name="FromMs">The first point, in Unix time.</param>
 /// <param name="ToMs">The last point.</param>
-/// <param name="IsContinuous">Whether the follower recorded it.</param>
+/// <param name="IsContinuous">Whether "backup follow" recorded it.</param>
 /// <param name="Shards">The number of shards at the last point.</param>
 /// <param name="Bytes">The size of the bases and logs that its points use. Ranges can share them.</param>
 internal sealed record RestorableRange(long FromMs, long ToMs, bool IsContinuous, int Shards, long Bytes);
@@ -20,7 +20,7 @@ internal sealed record ListedFlush(long TimeMs, string Command, int? Database, s
 /// <param name="Problems">A sentence for each backup whose manifest is damaged or missing.</param>
 internal sealed record ArchiveListing(IReadOnlyList<RestorableRange> Ranges, IReadOnlyList<ListedFlush> Flushes, IReadOnlyList<string> Interrupted, IReadOnlyList<string> Problems)
 {
-    /// <summary>Equal commands at different shards within this time are taken for one.</summary>
+    /// <summary>Identical flush commands on different shards within this time are listed as one.</summary>
     private const long FlushSpreadMs = 2_000;
 
     public static async Task<ArchiveListing> ReadAsync(ArchiveFiles files, IReadOnlyList<BackupFolder> backups, CancellationToken stop)
@@ -76,7 +76,7 @@ internal sealed record ArchiveListing(IReadOnlyList<RestorableRange> Ranges, IRe
             while (firstRecent < groups.Count && groups[firstRecent][0].Event.TimeMs < flush.Event.TimeMs - FlushSpreadMs)
                 firstRecent++;
 
-            // Clients are not compared: the same one has another port at each shard.
+            // Client addresses are not compared: one client has a different port at each shard.
             var same = groups.FindIndex(firstRecent, group =>
                 group[0].Action == flush.Action && group.All(other => other.Chain.Shard != flush.Chain.Shard || other.Event.Offset == flush.Event.Offset));
             if (same < 0)

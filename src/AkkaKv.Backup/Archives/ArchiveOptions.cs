@@ -3,7 +3,7 @@ namespace AkkaKv.Backup.Archives;
 /// <summary>How an <see cref="ArchiveWriter"/> writes.</summary>
 internal sealed record ArchiveOptions
 {
-    /// <summary>True for the archive's follower, false for a single backup.</summary>
+    /// <summary>True for a continuous backup ("backup follow"), false for a single backup.</summary>
     public bool IsContinuous { get; init; }
 
     /// <summary>How far back times stay restorable; null: for ever. A follower deletes only its own data, and a single backup only older single backups.</summary>

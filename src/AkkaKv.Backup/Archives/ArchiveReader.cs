@@ -13,7 +13,7 @@ internal sealed class ArchiveReader(ArchiveFiles files, IReadOnlyList<BackupFold
     private readonly PageReader _pages = new(files);
     private readonly Dictionary<string, (PagedList<DatabaseEvent> Stored, List<DatabaseEvent> All)> _events = [];
 
-    /// <summary>A place without an archive is read as an archive without points.</summary>
+    /// <summary>Opens an archive. A location without one is read as an archive without restore points.</summary>
     public static async Task<ArchiveReader> OpenAsync(ToolLoop loop, IArchiveStore store, CancellationToken stop)
     {
         var files = new ArchiveFiles(loop, store);
@@ -73,7 +73,7 @@ internal sealed class ArchiveReader(ArchiveFiles files, IReadOnlyList<BackupFold
 
         Task<bool> MoveNextAsync()
         {
-            // A failure stands, unless the newest manifest shows that the chain has expired.
+            // Rethrows a failed read, unless the newest manifest shows that the chain has expired.
             var step = pieces.MoveNextAsync().AsTask();
             return ReadChainAsync(chainId, stop, _ => step);
         }
@@ -116,7 +116,7 @@ internal sealed class ArchiveReader(ArchiveFiles files, IReadOnlyList<BackupFold
         return (await files.ReadAsync(folder, segment.File, stop)).Slice((int)(fromOffset - segment.Offset), (int)(toOffset - fromOffset));
     });
 
-    /// <summary>Of a single backup without a manifest only the start is known. The follower's spare knows all points up to its own newest.</summary>
+    /// <summary>Whether a damaged backup may contain a closer restore point. For a single backup without a manifest only the start time is known. The follower's spare manifest lists all points up to its own newest.</summary>
     private static bool MayHideBetterPoint(BackupFolder backup, long timeMs, RestorePoint? before) =>
         backup.Damage is not null && (ArchiveNames.StartOf(backup.Name) is { } startMs
             ? before is null || (startMs <= timeMs && before.TimeMs <= startMs)

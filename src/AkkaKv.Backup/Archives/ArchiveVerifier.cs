@@ -70,7 +70,7 @@ internal sealed class ArchiveVerifier
 
     private async Task CheckSpareAsync(BackupFolder backup)
     {
-        // A running follower replaces the spare all the time.
+        // A running follower keeps replacing the spare manifest.
         var manifest = backup.Manifest;
         if (await backup.ReadSpareAsync(_stop) is null && backup.IsContinuous && manifest.NewestPoint() is not null && !await backup.HasChangedAsync(manifest, _stop)
             && backup.FindNewest(ArchiveNames.SparePrefix) is null)
@@ -184,7 +184,7 @@ internal sealed class ArchiveVerifier
             Count(segment.File);
         }
 
-        // After a problem the place in the stream is unknown, and only checksums say something.
+        // After the first problem the position in the stream is unknown, so only checksum errors are meaningful.
         void Require(bool condition, string name, string problem)
         {
             if (!condition && _problems.Count == known)
@@ -238,7 +238,7 @@ internal sealed class ArchiveVerifier
     {
         protected override void OnValue(Entry entry)
         {
-            // Loading it was the check.
+            // Nothing to do: loading the value has already validated it.
         }
     }
 }

@@ -158,7 +158,7 @@ internal sealed class ArchiveWriter : IArchiveWriter, IDisposable
         patience.Cancel();
     }
 
-    /// <summary>Stops writing. What was not flushed may be lost.</summary>
+    /// <summary>Stops writing. Unflushed data may be lost.</summary>
     public void Dispose() => _closed.Cancel();
 
     /// <summary>A log is useless without its base, which a lifecycle rule of the store may have deleted.</summary>

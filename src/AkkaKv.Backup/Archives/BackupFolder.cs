@@ -15,7 +15,7 @@ internal sealed class BackupFolder(ArchiveFiles files, string name)
 
     public bool IsContinuous => name == ArchiveNames.Follower;
 
-    /// <summary>Empty if there is none. With <see cref="Damage"/>, it is the spare if that can be read.</summary>
+    /// <summary>The newest manifest; empty if there is none. If <see cref="Damage"/> is set, it is the spare manifest, if that is readable.</summary>
     public Manifest Manifest { get; set; } = Manifest.Empty;
 
     /// <summary>Why the newest manifest cannot be read.</summary>
@@ -77,7 +77,7 @@ internal sealed class BackupFolder(ArchiveFiles files, string name)
         throw TooSlow();
     }
 
-    /// <summary>Loads the newest manifest, and tells whether it is another one.</summary>
+    /// <summary>Loads the newest manifest, and returns whether it differs from the given one.</summary>
     public async Task<bool> HasChangedAsync(Manifest since, CancellationToken stop)
     {
         var fresh = new BackupFolder(files, name);
@@ -123,7 +123,7 @@ internal sealed class BackupFolder(ArchiveFiles files, string name)
         throw TooSlow();
     }
 
-    /// <summary>Over a slow link, each listing is out of date when it arrives.</summary>
+    /// <summary>Tries the next sequence numbers, because over a slow link each listing is out of date when it arrives.</summary>
     private async Task<Manifest?> TryReadSuccessorAsync(long sequence, CancellationToken stop) =>
         (await StoreTasks.MapAsync(Enumerable.Range(1, SuccessorsTried), step => TryReadAsync(ArchiveNames.ManifestPrefix, sequence + step, stop))).LastOrDefault(found => found is not null);
 

@@ -1,6 +1,6 @@
 namespace AkkaKv.Backup.Archives;
 
-/// <summary>What an archive has of one chain.</summary>
+/// <summary>A chain in an archive: one master's snapshot (the base) and its replication stream after that (the log).</summary>
 /// <param name="Id">Unique in the archive.</param>
 /// <param name="Shard">The shard's name.</param>
 /// <param name="BaseOffset">The replication offset of the base, at which the log begins.</param>
@@ -10,11 +10,11 @@ namespace AkkaKv.Backup.Archives;
 /// <param name="Events">The log's commands about whole databases, by offset.</param>
 internal sealed record Chain(string Id, string Shard, long BaseOffset, long BaseBytes, StreamPosition End, string? Replaces, IReadOnlyList<DatabaseEvent> Events)
 {
-    /// <summary>The time of the first point that names it, if any.</summary>
+    /// <summary>The time of the first restore point that refers to this chain, if any.</summary>
     public long? FirstPointMs { get; init; }
 }
 
-/// <summary>A place between two commands of a replication stream.</summary>
+/// <summary>A position between two commands of a replication stream.</summary>
 /// <param name="ReplicationId">The id with which PSYNC continues there.</param>
 /// <param name="Offset">The replication offset.</param>
 /// <param name="Database">The database that the stream has selected.</param>
@@ -22,8 +22,8 @@ internal sealed record StreamPosition(string ReplicationId, long Offset, int Dat
 
 /// <summary>A FLUSHALL, FLUSHDB or SWAPDB in a log.</summary>
 /// <param name="Command">Its name in upper case.</param>
-/// <param name="Offset">Where it begins, or the transaction that has it.</param>
+/// <param name="Offset">The offset of the command, or of the transaction that contains it.</param>
 /// <param name="TimeMs">When it ran, in Unix time on the recorder's clock.</param>
-/// <param name="Client">The client's address, name and user; empty if the server does not tell.</param>
+/// <param name="Client">The client's address, name and user; empty if the server does not report them.</param>
 /// <param name="Databases">None for FLUSHALL, one for FLUSHDB, two for SWAPDB.</param>
 internal sealed record DatabaseEvent(string Command, long Offset, long TimeMs, string Client, IReadOnlyList<int> Databases);

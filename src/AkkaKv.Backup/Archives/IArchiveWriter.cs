@@ -1,12 +1,12 @@
 namespace AkkaKv.Backup.Archives;
 
-/// <summary>Takes what a recorder reads from a cluster. It stores logs and points in the background, and keeps trying while the store is unreachable.</summary>
+/// <summary>Receives the data that a recorder reads from a cluster. It stores logs and points in the background, and keeps trying while the store is unreachable.</summary>
 internal interface IArchiveWriter
 {
     /// <summary>The chains of the last run of this kind, which the recorder may continue.</summary>
     IReadOnlyList<Chain> Resumable { get; }
 
-    /// <summary>Whether too much waits for the store. The recorder then adds nothing until this is false again.</summary>
+    /// <summary>Whether too much data is queued for the store. The recorder then adds nothing until this is false again.</summary>
     bool IsFull { get; }
 
     /// <summary>Begins a chain whose base has the data at this offset.</summary>
@@ -21,7 +21,7 @@ internal interface IArchiveWriter
     /// <summary>Adds a point whose bases are complete and whose logs were appended. It becomes visible when all of that is stored.</summary>
     void AddPoint(RestorePoint point);
 
-    /// <summary>No later point will name the chain.</summary>
+    /// <summary>Ends a chain: no later restore point will refer to it.</summary>
     void EndChain(string chainId);
 
     /// <summary>Waits until everything that was added is stored.</summary>
@@ -33,7 +33,7 @@ internal interface IBaseWriter : IDisposable
 {
     string ChainId { get; }
 
-    /// <summary>The bytes may be reused when it has returned.</summary>
+    /// <summary>Appends to the base. The caller may reuse the bytes once the call has completed.</summary>
     ValueTask WriteAsync(ReadOnlyMemory<byte> bytes, CancellationToken stop);
 
     /// <summary>Waits until the base is stored. Its log may be appended from then on.</summary>

@@ -10,7 +10,7 @@ internal sealed class Leftovers
 
     public List<string> Folders { get; } = [];
 
-    /// <summary>Finds those that runs up to <paramref name="lastRun"/> wrote. Names that no writer makes are not ours, and are left out.</summary>
+    /// <summary>Finds the leftovers of runs up to <paramref name="lastRun"/>. Files whose names do not follow the archive format are ignored.</summary>
     public static async Task<Leftovers> FindAsync(ArchiveFiles files, string backup, Manifest manifest, int lastRun, CancellationToken stop)
     {
         var (found, pages, index) = (new Leftovers(), new PageReader(files), ArchiveNames.Index(backup));

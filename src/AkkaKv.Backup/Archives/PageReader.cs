@@ -6,7 +6,7 @@ namespace AkkaKv.Backup.Archives;
 
 /// <summary>Reads <see cref="PagedList{T}"/>s, and caches the pages that it has read last.</summary>
 /// <param name="files">The archive.</param>
-/// <param name="damaged">If given, it is told of each damaged page, which then counts as empty.</param>
+/// <param name="damaged">If given, it is called for each damaged page, which then counts as empty.</param>
 internal sealed class PageReader(ArchiveFiles files, Action<BackupException>? damaged = null)
 {
     private const int CachedPages = 32;

@@ -6,7 +6,7 @@ namespace AkkaKv.Backup.Archives;
 /// </summary>
 /// <param name="TimeMs">Unix time on the recorder's clock. Every write that was acknowledged before it is included.</param>
 /// <param name="Shards">Each slot is in at most one of them.</param>
-/// <param name="IsOrdered">Whether all masters stood still together, so that no write is included without one that was acknowledged before it was sent.</param>
+/// <param name="IsOrdered">Whether all masters were paused at the same moment. If so, a point that includes a write also includes every write acknowledged before that one was sent.</param>
 /// <param name="Users">The lines of ACL LIST in Latin-1, which have passwords only as hashes.</param>
 internal sealed record RestorePoint(long TimeMs, IReadOnlyList<ShardPosition> Shards, bool IsOrdered, IReadOnlyList<string> Users);
 

@@ -1,6 +1,6 @@
 namespace AkkaKv.Backup.Archives;
 
-/// <summary>Calls to a store that run beside each other.</summary>
+/// <summary>Helpers for concurrent calls to a store.</summary>
 internal static class StoreTasks
 {
     /// <summary>Waits for a call whose outcome no longer matters.</summary>
@@ -12,7 +12,7 @@ internal static class StoreTasks
         }
         catch (Exception e) when (e is BackupException or OperationCanceledException)
         {
-            // The caller has ended for a reason of its own.
+            // Ignored: the caller is already ending for another reason.
         }
     }
 

@@ -9,7 +9,7 @@ internal sealed class CopyJob(ToolLoop loop, ServerAccess from, ServerAccess to,
     /// <summary>How long a stop waits for the current step. Docker kills a process ten seconds after its signal.</summary>
     private const long StopGraceMs = 7_000;
 
-    /// <summary>The recorder reads the users every two seconds, and a cutover must have those of its request.</summary>
+    /// <summary>The recorder reads the ACL users every two seconds, and a cutover must include the users as of its request.</summary>
     private const long CutoverDelayMs = 2_200;
     private const long PromotionPatienceMs = 30_000;
     private const long RetryDelayMs = 1_000;
@@ -79,7 +79,7 @@ internal sealed class CopyJob(ToolLoop loop, ServerAccess from, ServerAccess to,
         }));
     }
 
-    /// <summary>Call after the report is shown. If sentinels would take the paused source for dead, it prevents that until the pause ends or it is stopped.</summary>
+    /// <summary>Call after the report is shown. Keeps sentinels from seeing the paused source as down, until the pause ends or the job is stopped.</summary>
     public async Task GuardPauseAsync(CancellationToken stop)
     {
         using var pause = _pause;
@@ -126,7 +126,7 @@ internal sealed class CopyJob(ToolLoop loop, ServerAccess from, ServerAccess to,
             }
             catch (BackupException e) when (e.IsTransient || (e.Failure == Failure.Damaged && (mayRetryDamage || standby.Steps > steps)))
             {
-                // Damage that comes again before any point is applied would come for ever.
+                // Damage that recurs before any point is applied is permanent, so it is retried only once.
                 mayRetryDamage = e.IsTransient;
                 loop.Log.Warning("Copying everything again. {0}", e.Message);
             }

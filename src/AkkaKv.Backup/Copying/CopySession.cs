@@ -112,7 +112,7 @@ internal sealed class CopySession(ToolLoop loop, CopySide source, CopySide targe
             return null;
         }
 
-        // From here on a stop would leave a released target beside a source that takes writes.
+        // Ignore stop requests from here on: a stop would leave both the released target and the source taking writes.
         stop.ThrowIfCancellationRequested();
         pause.IgnoresStop = true;
         await standby.FinishAsync(abort);
@@ -142,7 +142,7 @@ internal sealed class CopySession(ToolLoop loop, CopySide source, CopySide targe
 
         loop.Log.Warning("Source and target differ in {0}. The source takes writes again while these are rebuilt from new snapshots.", what);
 
-        // The rebuild of any slot sends the definitions too.
+        // Rebuilding any slot also resends the functions and search indexes.
         _repair = (slots.IsEmpty ? new SlotSet([new SlotRange(0, 0)]) : slots, standby.Applied!);
         work.RequestRebase();
     }

@@ -13,7 +13,7 @@ internal sealed class CopySide(ToolLoop loop, ServerAccess access, JobProgress p
 
     public ClusterFinder Finder { get; } = new(loop, access);
 
-    /// <summary>Grows while a snapshot is prepared or read.</summary>
+    /// <summary>A progress counter that grows while a snapshot is prepared or read.</summary>
     public long Activity { get; private set; }
 
     /// <summary>Returns the server's INFO, or throws a transient failure if it is no master.</summary>

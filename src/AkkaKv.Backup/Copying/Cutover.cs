@@ -10,7 +10,7 @@ internal sealed class Cutover(ToolLoop loop, WorkArchive work, Standby standby, 
 {
     private const long PointWaitMaxMs = 5_000;
 
-    /// <summary>More than the heartbeats of any pause.</summary>
+    /// <summary>More than the heartbeats add to the log during any pause.</summary>
     private const int IdleLogBytesMax = 1 << 20;
 
     /// <summary>Applies the last writes, and returns digests of both sides that are still true when it returns.</summary>
@@ -38,7 +38,7 @@ internal sealed class Cutover(ToolLoop loop, WorkArchive work, Standby standby, 
 
     private static BackupException Disturbed(string reason) => new(Failure.Unreachable, reason);
 
-    /// <summary>Waits for a new point that has everything that the paused masters have now.</summary>
+    /// <summary>Waits for a new restore point that includes all writes of the paused masters.</summary>
     private async Task<RestorePoint> TakePointAsync()
     {
         var masters = await pause.ReadOffsetsAsync();
@@ -49,11 +49,11 @@ internal sealed class Cutover(ToolLoop loop, WorkArchive work, Standby standby, 
         bool IsLevel(ShardPosition shard) => masters.Exists(master => master.Slots.Equals(shard.Slots) && master.Offset <= shard.Offset);
     }
 
-    /// <summary>Anything but the log would need a rebuild, which is too long for a pause.</summary>
+    /// <summary>Finds the log between two points. Without one the shard would need a rebuild, which takes too long for a pause.</summary>
     private async Task<LogPath> FindPathAsync(RestorePoint from, ShardPosition to) =>
         await LogPath.FindAsync(work.Reader, from, to, pause.Lost) is { } path && path.Start.Slots.Equals(to.Slots) ? path : throw Disturbed("The source's masters or slots have changed");
 
-    /// <summary>Offsets do not tell, because a paused master goes on sending heartbeats.</summary>
+    /// <summary>Throws if the log has a write. Comparing offsets is not enough, because a paused master goes on sending heartbeats.</summary>
     private async Task RequireIdleAsync(LogPath path)
     {
         const string Written = "The source has taken writes during the pause";

@@ -39,11 +39,11 @@ internal sealed class EmptySourceGuard(ToolLoop loop, IArchiveReader archive, St
         }
     }
 
-    /// <summary>A base lacks the keys of slots that have moved to its shard since, so with shards the source itself has the last word.</summary>
+    /// <summary>A base lacks the keys of slots that have moved to its shard since, so with shards the keys are counted on the live source.</summary>
     private async Task<bool> HasImportedAsync(SlotSet slots, long heldKeys, CancellationToken stop) =>
         (await source.Finder.FindAsync(stop)).IsSharded && (await source.DigestAsync(expiredAtMs: 0, stop)).KeysIn(slots) * ShrinkFactorMax >= heldKeys;
 
-    /// <summary>The point's shards that continue nothing on the target, each with the slots whose former history has ended. Slots that have only moved are left out.</summary>
+    /// <summary>The point's shards whose history does not continue the target's, each with the slots whose former history has ended. Slots that have only moved are left out.</summary>
     private async Task<List<ShardPosition>> FindNewHistoriesAsync(RestorePoint point, CancellationToken stop)
     {
         if (standby.Applied is not { } applied)

@@ -18,7 +18,7 @@ internal sealed class PausedMaster(ToolLoop loop, ShardMaster master, ServerConn
     /// <summary>The replication offset at the last renewal.</summary>
     public long Offset { get; private set; }
 
-    /// <summary>Whether sentinels publish their greetings there.</summary>
+    /// <summary>Whether sentinels publish their hello messages on this master.</summary>
     public bool HasSentinels { get; private set; }
 
     /// <summary>Begins or extends the pause. Throws a transient failure if it may have been interrupted.</summary>
@@ -41,7 +41,7 @@ internal sealed class PausedMaster(ToolLoop loop, ShardMaster master, ServerConn
         await ConfirmAsync(long.MaxValue);
     }
 
-    /// <summary>Uses a new connection, because the failure may have been that of the old one.</summary>
+    /// <summary>Ends the pause over a new connection, because the old one may have failed.</summary>
     public async Task EndAsync(CopySide source)
     {
         try
@@ -55,7 +55,7 @@ internal sealed class PausedMaster(ToolLoop loop, ShardMaster master, ServerConn
         }
     }
 
-    /// <summary>A pause holds a sentinel's PUBLISH and the PINGs behind it, so the sentinel would fail over. On a new connection it sends PING first.</summary>
+    /// <summary>Disconnects blocked sentinels. A pause blocks a sentinel's PUBLISH and the PINGs behind it, so the sentinel would fail over. On a new connection it sends PING first.</summary>
     public async Task FreeSentinelsAsync()
     {
         if (!_mayKill)

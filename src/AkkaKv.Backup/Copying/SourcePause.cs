@@ -22,7 +22,7 @@ internal sealed class SourcePause(ToolLoop loop, CopySide source, Func<long> rea
     /// <summary>Cancelled when the pause has ended before its time.</summary>
     public CancellationToken Lost => _lost.Token;
 
-    /// <summary>Why it was lost, unless by a stop.</summary>
+    /// <summary>Why the pause ended early; null if it has not, or a stop ended it.</summary>
     public BackupException? Problem { get; private set; }
 
     public bool IgnoresStop { get; set; }
@@ -37,14 +37,14 @@ internal sealed class SourcePause(ToolLoop loop, CopySide source, Func<long> rea
         _keeping = KeepAsync(stop);
     }
 
-    /// <summary>Confirms that the pause has lasted, and returns where each master's stream stands now.</summary>
+    /// <summary>Checks that the pause was not interrupted, and returns each master's current replication offset.</summary>
     public async Task<List<(SlotSet Slots, long Offset)>> ReadOffsetsAsync()
     {
         await EachAsync(master => master.RenewAsync());
         return [.. _masters.Select(master => (master.Slots, master.Offset))];
     }
 
-    /// <summary>Confirms that the pause has lasted, and leaves it to the masters to end it.</summary>
+    /// <summary>Checks that the pause was not interrupted, and sets it to expire on the masters after the given time.</summary>
     public async Task EndAfterAsync(long lengthMs)
     {
         await StopKeepingAsync();
@@ -128,7 +128,7 @@ internal sealed class SourcePause(ToolLoop loop, CopySide source, Func<long> rea
         }
     }
 
-    /// <summary>Calls take turns on the connections. After one has failed, all later ones fail.</summary>
+    /// <summary>Runs a call on all masters, after the previous call has ended. Once one has failed, all later ones fail.</summary>
     private Task EachAsync(Func<PausedMaster, Task> call)
     {
         return _call = RunAsync(_call);

@@ -29,7 +29,7 @@ internal sealed class Standby(ToolLoop loop, ClusterTarget target, string source
     /// <summary>How often a point was applied.</summary>
     public long Steps { get; private set; }
 
-    /// <summary>Whether the operator has allowed the next step to remove anything. At a standby, --replace may be left over from its first start.</summary>
+    /// <summary>Whether the operator has allowed the next step to remove the target's keys. On a standby, --replace alone is not enough: it may be left over from the first start.</summary>
     public bool MayReplace => options.Replaces && !HasBegun && (options.Forces || _state?.Mark is not { Job: Job });
 
     /// <summary>Changes whenever slots are rebuilt.</summary>
@@ -73,7 +73,7 @@ internal sealed class Standby(ToolLoop loop, ClusterTarget target, string source
         await CompleteAsync(point, stop);
     }
 
-    /// <summary>Writes some slots, the functions and the users anew.</summary>
+    /// <summary>Rewrites some slots, the functions and the users.</summary>
     public async Task RebuildAsync(SlotSet slots, CancellationToken stop)
     {
         var point = Applied!;
@@ -83,10 +83,10 @@ internal sealed class Standby(ToolLoop loop, ClusterTarget target, string source
         await CompleteAsync(point, stop);
     }
 
-    /// <summary>Notices a promotion, and rebuilds what the target has lost, while no new point comes.</summary>
+    /// <summary>While no new point arrives: detects a promotion, and rebuilds any data that the target has lost.</summary>
     public Task WatchAsync(CancellationToken stop) => !HasBegun ? AdmitAsync(stop) : Applied is { } point ? AdvanceAsync(point, stop) : target.CommitAsync(stop);
 
-    /// <summary>Writes to every shard, so that the next step knows of every loss until now.</summary>
+    /// <summary>Writes to every shard, so that the next step detects any data loss up to now.</summary>
     public Task ProbeAsync(CancellationToken stop) => target.SetCompleteAsync(true, stop);
 
     /// <summary>Lets the next run continue from here, if the target holds a point.</summary>
@@ -109,7 +109,7 @@ internal sealed class Standby(ToolLoop loop, ClusterTarget target, string source
 
     private async Task BeginAsync(CancellationToken stop)
     {
-        // Reading the source may have taken long.
+        // Check the target again, because reading the source may have taken a long time.
         var suspendedAt = await AdmitAsync(stop);
         if (Applied is not null && suspendedAt != WorkArchive.NameOf(Applied))
             Applied = null;

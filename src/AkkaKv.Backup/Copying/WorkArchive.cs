@@ -10,7 +10,7 @@ internal sealed class WorkArchive : IAsyncDisposable
 {
     private const long RebaseMinBytes = 1L << 30;
 
-    /// <summary>Of equal points the archive keeps one a second, which may be older than the applied one.</summary>
+    /// <summary>The archive keeps only one of several identical points per second, and that one may be older than the applied point.</summary>
     private const long KeptBeforeMs = 2_000;
 
     private readonly ToolLoop _loop;
@@ -24,7 +24,7 @@ internal sealed class WorkArchive : IAsyncDisposable
 
     public IArchiveReader Reader => _writer.Reader;
 
-    /// <summary>How far the recorder is with the first snapshots.</summary>
+    /// <summary>The recorder's progress with the first snapshots.</summary>
     public JobProgress Progress { get; } = new();
 
     /// <summary>Names a point in the target's marks, in a way that no point of another archive matches.</summary>
@@ -38,7 +38,7 @@ internal sealed class WorkArchive : IAsyncDisposable
         return new WorkArchive(loop, writer);
     }
 
-    /// <summary>The archive may have kept only an earlier point with the same offsets.</summary>
+    /// <summary>Finds a point by its name. The archive may have kept only an earlier point with the same offsets.</summary>
     public async Task<RestorePoint> FindAsync(string name, CancellationToken stop) =>
         long.TryParse(name.Split('-')[0], out var timeMs) && (await Reader.FindPointsAsync(timeMs, stop)).Before is { } point && NameOf(point with { TimeMs = timeMs }) == name
             ? point with { TimeMs = timeMs }

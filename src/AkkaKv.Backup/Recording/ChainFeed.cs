@@ -24,14 +24,14 @@ internal sealed class ChainFeed(RecordingRun run, string shard, CancellationToke
     /// <summary>Null until a base is stored.</summary>
     public ChainLog? Log { get; private set; }
 
-    /// <summary>An estimate of what the base still lacks.</summary>
+    /// <summary>The estimated bytes of the base that are still to be read.</summary>
     public long BytesLeft { get; set; }
 
     public bool IsStreaming => _session is { IsStreaming: true };
 
     public bool Awaits(Checkpoint checkpoint) => _session?.Awaits(checkpoint) == true;
 
-    /// <summary>Links are opened here, because a checkpoint proves that its server is a serving master.</summary>
+    /// <summary>Passes a checkpoint to the link, or opens a link: the checkpoint proves that its server is a serving master.</summary>
     public void Commit(Checkpoint checkpoint)
     {
         if (_session is not null)
@@ -87,7 +87,7 @@ internal sealed class ChainFeed(RecordingRun run, string shard, CancellationToke
         using (_session = new LinkSession(run, this, master, _closed.Token))
             await _session.RunAsync();
 
-        // Each snapshot that leads nowhere costs the master much, so the pauses between them grow.
+        // A snapshot is expensive for the master, so back off after each one that did not catch up.
         if (_hasTakenSnapshot)
             _retryMs = Math.Min(_retryMs * 3, RetryMaxMs);
         _retryAt = run.Loop.NowMs + (_hasTakenSnapshot ? _retryMs : RetryMinMs);

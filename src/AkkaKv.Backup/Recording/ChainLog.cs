@@ -2,7 +2,7 @@ using AkkaKv.Backup.Archives;
 
 namespace AkkaKv.Backup.Recording;
 
-/// <summary>The part of a chain that the writer has. It outlasts links and masters.</summary>
+/// <summary>The part of a chain that has been passed to the archive writer. It survives reconnects and failovers.</summary>
 internal sealed class ChainLog(Chain chain, long startedAt)
 {
     public string Id => chain.Id;
@@ -12,7 +12,7 @@ internal sealed class ChainLog(Chain chain, long startedAt)
     /// <summary>When the base was taken, on the monotonic clock.</summary>
     public long StartedAt => startedAt;
 
-    /// <summary>Always committed, so that a new master can continue here.</summary>
+    /// <summary>The end of the log. It is always a committed position, so that a new master can continue there.</summary>
     public StreamPosition End { get; set; } = chain.End;
 
     /// <summary>The time of the last checkpoint that the log has reached, or of the last point before it had reached any.</summary>

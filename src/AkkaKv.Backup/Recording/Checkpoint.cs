@@ -22,7 +22,7 @@ internal sealed class Checkpoint(HostPort master, string replicationId, long off
     /// <summary>The master's clock minus ours.</summary>
     public long ClockSkewMs { get; init; }
 
-    /// <summary>Whether the master knows CHECKPOINT.</summary>
+    /// <summary>Whether the master supports CHECKPOINT.</summary>
     public bool CanHold { get; init; }
 
     /// <summary>Whether the master held its replies until all masters had marked their offsets.</summary>

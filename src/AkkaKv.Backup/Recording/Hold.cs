@@ -1,6 +1,6 @@
 namespace AkkaKv.Backup.Recording;
 
-/// <summary>The barrier between MARK and COMMIT. If every master still holds when it opens, they all stood still at that moment.</summary>
+/// <summary>The barrier between CHECKPOINT MARK and COMMIT. If every master is still holding its replies when the barrier opens, all were paused at that moment.</summary>
 internal sealed class Hold(ToolLoop loop, int masters, int lengthMaxMs)
 {
     private readonly Signal _ended = new(loop);

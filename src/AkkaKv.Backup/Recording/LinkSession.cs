@@ -39,7 +39,7 @@ internal sealed class LinkSession(RecordingRun run, ChainFeed feed, HostPort mas
         _stream.Commit(checkpoint);
         _changed.Notify();
 
-        // The master keeps in memory what we do not read.
+        // Drop a stalled link, because the master buffers the unread stream in memory.
         if (now - _storingSince > StoreStallMaxMs || (IsStreaming && now - _advancedAt > StreamStallMaxMs))
             Drop(_storingSince is not null || run.Writer.IsFull ? "the store takes no data, so the link is closed to spare the master" : $"{master} sends no data");
     }
@@ -100,7 +100,7 @@ internal sealed class LinkSession(RecordingRun run, ChainFeed feed, HostPort mas
         var bytes = await link.ReadSnapshotAsync(WriteAsync, dropped);
         feed.BytesLeft = 0;
 
-        // The snapshot may have writes that a failover will undo.
+        // Wait for a checkpoint, because the snapshot may have writes that a failover will undo.
         while (!stream.IsBehind)
             await _changed.WaitAsync(dropped);
         _storingSince = run.Loop.NowMs;
@@ -175,7 +175,7 @@ internal sealed class LinkSession(RecordingRun run, ChainFeed feed, HostPort mas
         }
     }
 
-    /// <summary>PSYNC would bring the same bytes again. Only a new base gets past them.</summary>
+    /// <summary>Ends the chain after an unreadable stream. PSYNC would resend the same bytes; only a new base skips them.</summary>
     private void Abandon(InvalidDataException cause)
     {
         Drop($"the stream of {master} cannot be recorded, because {cause.Message}");

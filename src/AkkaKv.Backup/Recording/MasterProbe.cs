@@ -25,7 +25,7 @@ internal sealed class MasterProbe(RecordingRun run, ServerConnection connection,
             if (!mark.IsError)
                 return await CommitAsync(mark, askedMs, round, hold, stop);
 
-            // During a rolling upgrade only some masters know the command.
+            // During a rolling upgrade only some masters support the command.
             _lacksCheckpoints = RecordingRun.IsUnknownCommand(mark.Text);
             if (!_lacksCheckpoints)
                 throw connection.Refusal("CHECKPOINT", mark.Text);
@@ -82,7 +82,7 @@ internal sealed class MasterProbe(RecordingRun run, ServerConnection connection,
         };
     }
 
-    /// <summary>The transaction makes offset and slots one reading. It has no write, so CLIENT PAUSE WRITE lets it pass.</summary>
+    /// <summary>Reads offset and slots atomically, in a transaction. It has no write, so CLIENT PAUSE WRITE does not block it.</summary>
     private async Task<Checkpoint> ReadOffsetAsync(Round round, CancellationToken stop)
     {
         if (!cluster.Layout.IsSharded)
@@ -104,7 +104,7 @@ internal sealed class MasterProbe(RecordingRun run, ServerConnection connection,
         if (reply.Items is not [var info, var nodes])
             throw Unreadable("EXEC");
 
-        // The third column has the flags. Slots follow the eighth, and those in migration stand in brackets.
+        // The third column has the flags. The slots follow the eighth; migrating slots are in brackets.
         var own = nodes.Text.Split('\n').Select(line => line.Trim().Split(' ')).FirstOrDefault(columns => columns.Length >= 8 && columns[2].Split(',').Contains("myself"))?[8..];
         if (own is null || !SlotSet.TryParse(string.Join(',', own.Where(range => !range.StartsWith('['))), out var slots))
             throw Unreadable("CLUSTER NODES");

@@ -29,7 +29,7 @@ internal sealed class ObserverLink(ToolLoop loop, ServerConnection connection)
     /// <summary>The offset of the snapshot that follows; null: the master continues the stream.</summary>
     public long? SnapshotOffset { get; private set; }
 
-    /// <summary>A guess from the master's memory; 0: unknown.</summary>
+    /// <summary>The snapshot's size, estimated from the master's memory use; 0: unknown.</summary>
     public long EstimatedBytes { get; private set; }
 
     public async Task SynchronizeAsync(StreamPosition? from, CancellationToken stop)

@@ -24,7 +24,7 @@ internal sealed class PendingStream(StreamPosition start)
 
     public bool CanAppend => _checkpoints.TryPeek(out var next) && (_scanned < _length || next.Offset <= _scanner.Offset);
 
-    /// <summary>Only a committed command or transaction may exceed the limit, because it must be appended whole.</summary>
+    /// <summary>Whether to read more. Only a committed command or transaction may exceed the read-ahead limit, because it must be appended whole.</summary>
     public bool WantsInput => _length < ReadAheadBytes || (IsBehind && !CanAppend);
 
     public bool Awaits(Checkpoint checkpoint) => _checkpoints.Contains(checkpoint);
@@ -70,7 +70,7 @@ internal sealed class PendingStream(StreamPosition start)
         return _checkpoints.Dequeue();
     }
 
-    /// <summary>An operator restores to the moment before an event. So every point without it must be earlier, and no point with it may be.</summary>
+    /// <summary>Sets an event's time. Operators restore to the moment before an event, so it must be later than every point without the event, and no later than any point with it.</summary>
     private static DatabaseEvent Date(DatabaseEvent found, long lastWithoutMs, Checkpoint firstWith)
     {
         var ranMs = found.TimeMs == 0 ? firstWith.TimeMs : found.TimeMs - firstWith.ClockSkewMs;

@@ -8,7 +8,7 @@ internal sealed class PointQueue(RecordingRun run, LayoutWatch cluster)
     private const string OrderTopic = "Order across shards";
     private const int LapsedHoldsMin = 3;
 
-    /// <summary>Holds are rationed, so they need 20 seconds to add up to this.</summary>
+    /// <summary>The total length of failed holds after which the problem is reported. Holds are rate-limited, so this takes 20 seconds.</summary>
     private const long LapsedTotalMaxMs = 400;
 
     private readonly Queue<(Round Round, bool HadHold)> _rounds = new();
@@ -16,7 +16,7 @@ internal sealed class PointQueue(RecordingRun run, LayoutWatch cluster)
 
     public bool IsEmpty => _rounds.Count == 0;
 
-    /// <summary>Whether the next point lacks only bytes that a live link is bringing.</summary>
+    /// <summary>Whether the next point waits only for bytes that a live link is still receiving.</summary>
     public bool AwaitsLogs => _rounds.TryPeek(out var next) && next.Round.Outstanding == 0;
 
     public void Enqueue(Round round, bool hadHold) => _rounds.Enqueue((round, hadHold));

@@ -25,7 +25,7 @@ internal sealed class Recorder(ToolLoop loop, ClusterFinder finder, ServerAccess
     /// <summary>Adds points until it is stopped. It fails only for a wrong address or login at the start, or when the writer fails.</summary>
     public Task FollowAsync(CancellationToken stop) => RunAsync(isContinuous: true, stop);
 
-    /// <summary>Has all current chains replaced, one after the other, whether that pays or not.</summary>
+    /// <summary>Requests a new base for every shard, one after the other, regardless of the size of its log.</summary>
     public void RequestRebase() => _rebaseRequestedAt = loop.NowMs;
 
     private async Task<RestorePoint> RunAsync(bool isContinuous, CancellationToken stop)
@@ -83,7 +83,7 @@ internal sealed class Recorder(ToolLoop loop, ClusterFinder finder, ServerAccess
         due.MinBy(shard => shard.Feed.Log!.StartedAt)?.BeginRebase();
     }
 
-    /// <summary>A run that ended during a rebase has left two chains of one shard. The one that points name goes on.</summary>
+    /// <summary>Resumes the last run's chains. A run that ended during a rebase has left two for one shard; the one that restore points refer to is continued.</summary>
     private void Resume()
     {
         foreach (var chain in writer.Resumable.OrderByDescending(chain => chain.FirstPointMs))
@@ -127,7 +127,7 @@ internal sealed class Recorder(ToolLoop loop, ClusterFinder finder, ServerAccess
         else if (stalledMs > QuietGapMaxMs)
             run.Warn(PointsTopic, $"none can be taken, because {obstacle}");
 
-        // Long holds have long pauses between them, and a backup deserves several attempts.
+        // Long holds are far apart, so allow time for several attempts.
         if (!run.IsContinuous && stalledMs > PatienceMs + (3L * RoundSchedule.HoldSpacing * options.HoldMs))
         {
             var detail = run.Problem is var (topic, message) ? $" {topic}: {message}." : "";

@@ -3,7 +3,7 @@ using AkkaKv.Backup.Servers;
 
 namespace AkkaKv.Backup.Recording;
 
-/// <summary>What the parts of a running recorder share: its surroundings, its background tasks and its problems.</summary>
+/// <summary>The state that the parts of a running recorder share: dependencies, background tasks and current problems.</summary>
 internal sealed class RecordingRun(ToolLoop loop, ServerAccess access, IArchiveWriter writer, RecorderOptions options, JobProgress progress, bool isContinuous)
 {
     private readonly List<Task> _tasks = [];
@@ -29,7 +29,7 @@ internal sealed class RecordingRun(ToolLoop loop, ServerAccess access, IArchiveW
 
     public RestorePoint? LastPoint { get; set; }
 
-    /// <summary>When the run last came closer to a point, on the monotonic clock.</summary>
+    /// <summary>When the run last made progress towards a restore point, on the monotonic clock.</summary>
     public long ProgressedAt { get; set; } = loop.NowMs;
 
     /// <summary>The latest problem that has not been resolved.</summary>

@@ -1,6 +1,6 @@
 namespace AkkaKv.Backup.Recording;
 
-/// <summary>One checkpoint at each available master, all asked for at once. It becomes a restore point if they fit together.</summary>
+/// <summary>One checkpoint from each available master, all requested at once. It becomes a restore point if they cover each slot exactly once.</summary>
 internal sealed class Round(long timeMs, long startedAt, bool seeksPoint)
 {
     /// <summary>Unix time before the first request was sent. Each round has a later one.</summary>
@@ -21,7 +21,7 @@ internal sealed class Round(long timeMs, long startedAt, bool seeksPoint)
     public List<(ShardRecorder Shard, Checkpoint Checkpoint)> ListOwners() =>
         [.. Answers.Where(answer => !answer.Checkpoint.Slots.IsEmpty).OrderBy(answer => answer.Checkpoint.Slots.Ranges[0].First)];
 
-    /// <summary>Why the checkpoints are no state of the whole cluster, or null.</summary>
+    /// <summary>Why the checkpoints do not form a consistent state of the whole cluster; null if they do.</summary>
     /// <remarks>
     /// Each master reports offset and slots atomically, and an owner that is not migrating a slot has all of its keys. A move that begins between two readings therefore does no harm,
     /// and one that ends between them shows as a slot with two owners or none.

@@ -41,7 +41,7 @@ internal sealed class ShardRecorder(RecordingRun run, LayoutWatch cluster, strin
             run.Watch(ConnectAsync(master, _closed.Token));
     }
 
-    /// <summary>Sends its request before it first waits. Requires <see cref="IsAvailable"/>.</summary>
+    /// <summary>Takes a checkpoint. The request is sent before the first await. Requires <see cref="IsAvailable"/>.</summary>
     public async Task TakeCheckpointAsync(Round round, Hold? hold)
     {
         _isBusy = true;
@@ -60,7 +60,7 @@ internal sealed class ShardRecorder(RecordingRun run, LayoutWatch cluster, strin
     /// <summary>Takes a new base by a second link. Points name the old chain until the new one has caught up.</summary>
     public void BeginRebase() => _replacement = new ChainFeed(run, name, stop);
 
-    /// <summary>The shard has left the cluster.</summary>
+    /// <summary>Ends the shard's chains after it has left the cluster.</summary>
     public void EndChains()
     {
         Feed.EndChain();

@@ -11,7 +11,7 @@ internal sealed class StreamScanner(long offset, int database)
 
     private readonly List<DatabaseEvent> _openEvents = [];
 
-    // Both count from Offset. The position may lie beyond the input, at the end of an argument that has not arrived.
+    // Both positions are relative to Offset. _position may lie beyond the input, at the end of an argument that has not arrived.
     private long _position;
     private int _commandStart;
 
@@ -31,7 +31,7 @@ internal sealed class StreamScanner(long offset, int database)
     public List<DatabaseEvent> Events { get; } = [];
 
     /// <summary>Takes the stream from <see cref="Offset"/> on, and returns how far that has advanced.</summary>
-    /// <exception cref="InvalidDataException">The bytes are no commands.</exception>
+    /// <exception cref="InvalidDataException">The bytes are not valid commands.</exception>
     public int Scan(Span<byte> input)
     {
         var whole = 0;
@@ -123,7 +123,7 @@ internal sealed class StreamScanner(long offset, int database)
     private static int TakeDatabase(ref Span<byte> arguments) =>
         Utf8Parser.TryParse(TakeArgument(ref arguments), out int number, out _) ? number : throw new InvalidDataException("a database number is malformed");
 
-    /// <summary>Empty after the last one.</summary>
+    /// <summary>Takes the next argument; empty after the last one.</summary>
     private static Span<byte> TakeArgument(scoped ref Span<byte> arguments)
     {
         if (arguments.IsEmpty || !TryReadHeader(arguments, '$', out var length, out var start))

@@ -27,7 +27,7 @@ internal sealed class BaseReplay : RdbKeyReader
 
     public long ExpiredKeys { get; private set; }
 
-    /// <summary>Returns the state in which a log begins behind this RDB.</summary>
+    /// <summary>Replays the RDB, and returns the stream state at which the log after it begins.</summary>
     public async Task<StreamState> RunAsync(string name, IAsyncEnumerable<ReadOnlyMemory<byte>> pieces, JobProgress progress, CancellationToken stop)
     {
         var (libraries, indexes) = (LibrarySet.Empty, IndexSet.Empty);
@@ -87,7 +87,7 @@ internal sealed class BaseReplay : RdbKeyReader
         PassCommands(DatabaseIndex);
     }
 
-    /// <summary>Whether commands are to be written for the key. A check only counts it.</summary>
+    /// <summary>Whether to write commands for the key. When only verifying, the key is counted instead.</summary>
     private bool Admits(ReadOnlySpan<byte> key, long expireAtMs)
     {
         if (!_writer.Selection.Needs(key))
@@ -126,7 +126,7 @@ internal sealed class BaseReplay : RdbKeyReader
             await Task.Yield();
         }
 
-        // This drops the key attributes, which only the target of a slot move takes.
+        // This drops the key attributes, which only the target of a slot move accepts.
         _commands.FlushStrings();
         _output.Restart();
     }

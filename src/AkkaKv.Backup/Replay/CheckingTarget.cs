@@ -10,7 +10,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Backup.Replay;
 
-/// <summary>Takes a replay in the place of the real target, counts it, and refuses what that target could not hold.</summary>
+/// <summary>A stand-in for the real target that verifies a replay: it counts keys and writes, and refuses data that the real target could not hold.</summary>
 internal sealed class CheckingTarget(ToolLoop loop, int databases) : ITarget, IDisposable
 {
     private readonly Store _scratch = new(1, loop.Machine.Random.NextUInt64());

@@ -39,7 +39,7 @@ internal sealed class KeySelection(SlotSet slots, byte[]? glob)
         if (Needs(key))
             return false;
 
-        // The name lies in the selected slots, so that clearing those removes it, and in the key's own slot if possible, so that commands do not span shards.
+        // The temporary name hashes to a selected slot, so that clearing the selection removes it, and to the key's own slot if possible, so that commands do not span shards.
         var slot = KeySlot.Of(key);
         var tag = TagOfSlot.Value[slots.Has(slot) ? slot : slots.Ranges[0].First];
         _temporaryNames.Add(key.ToArray(), [.. TemporaryGlob[..^1], .. Digits(tag), (byte)'}', .. key]);

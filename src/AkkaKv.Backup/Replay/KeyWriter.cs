@@ -65,7 +65,7 @@ internal sealed class KeyWriter(ITarget target, KeySelection selection, Database
             LacksInput = true;
     }
 
-    /// <summary>A key is left out. A check still learns of the source's marks.</summary>
+    /// <summary>Notes a key that is not replayed, so that verification still sees the source's restore marks.</summary>
     public void Skip(ReadOnlySpan<byte> key, bool exists)
     {
         if (target is CheckingTarget check && selection.Slots.Has(KeySlot.Of(key)))

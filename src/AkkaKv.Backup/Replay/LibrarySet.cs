@@ -38,7 +38,7 @@ internal sealed class LibrarySet
         };
     }
 
-    /// <summary>One repeatable command that loads them all, so that no client finds a function missing in between.</summary>
+    /// <summary>One idempotent command that loads all libraries atomically, so that no client finds a function missing in between.</summary>
     public OwnedArguments ToCommand(bool keepsOthers) =>
         new("FUNCTION"u8.ToArray(), "RESTORE"u8.ToArray(), FunctionPayload.Create(_sources.Values).ToArray(), (keepsOthers ? "REPLACE"u8 : "FLUSH"u8).ToArray());
 

@@ -22,7 +22,7 @@ internal sealed record LogPath(ShardPosition Start, IReadOnlyList<(string ChainI
             (chainId, end) = (former.Id, chain.BaseOffset);
         }
 
-        // The former chain goes on while a new base is stored, so the start may lie behind that base.
+        // The former chain continues while a new base is stored, so the start may lie after that base.
         steps.Insert(0, (chainId, start.Offset, end));
         return start.Offset > to.Offset ? null : new LogPath(start, [.. steps.Select(step => step with { From = Math.Max(step.From, start.Offset) }).Where(step => step.From < step.To)]);
     }

@@ -19,7 +19,7 @@ internal sealed class LogReplay(KeyWriter writer, StreamState start, JobProgress
     /// <summary>Whether the selected keys must be rebuilt from the base. Nothing more is written then.</summary>
     public bool IsStuck => _hasUnexpectedSwap || writer.LacksInput;
 
-    /// <summary>Whether the log has had a flush, which may have taken the target's search indexes with it.</summary>
+    /// <summary>Whether the log had a flush, which may have dropped the target's search indexes.</summary>
     public bool HasFlushed { get; private set; }
 
     public async Task RunAsync(string name, IAsyncEnumerable<ReadOnlyMemory<byte>> log, CancellationToken stop)

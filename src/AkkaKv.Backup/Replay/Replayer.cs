@@ -7,7 +7,7 @@ namespace AkkaKv.Backup.Replay;
 /// <summary>Brings a target from one restore point to another. Slots whose history continues follow the log; all others are cleared and rebuilt from base and log.</summary>
 internal sealed class Replayer(ToolLoop loop, IArchiveReader archive, ITarget target, JobProgress progress)
 {
-    /// <summary>Where the last calls have left the streams.</summary>
+    /// <summary>The stream states at the positions that earlier calls have reached.</summary>
     private readonly Dictionary<(string ChainId, long Offset), StreamState> _states = [];
 
     /// <summary>The selections of a check, with the inputs that it has found.</summary>
@@ -19,7 +19,7 @@ internal sealed class Replayer(ToolLoop loop, IArchiveReader archive, ITarget ta
     /// <summary>Only keys that match this glob are written, and no functions or search indexes. The target must limit its clearing in the same way.</summary>
     public byte[]? Match { get; init; }
 
-    /// <summary>Whether libraries stay that the target has and the point has not.</summary>
+    /// <summary>Whether to keep the target's function libraries that the point does not have.</summary>
     public bool KeepsOtherFunctions { get; init; }
 
     /// <summary>Reads everything that a point needs, and writes nothing. Returns the point's functions and search indexes.</summary>
@@ -125,7 +125,7 @@ internal sealed class Replayer(ToolLoop loop, IArchiveReader archive, ITarget ta
 
     private async ValueTask<StreamState> FindStateAsync(ShardPosition position, CancellationToken stop)
     {
-        // After a restart only the chain itself tells the selected database and the definitions.
+        // After a restart, the selected database, functions and search indexes can only be found by reading the chain.
         if (!_states.ContainsKey((position.ChainId, position.Offset)))
             await BuildAsync(target, position, new KeySelection(SlotSet.None, null), stop);
         return _states[(position.ChainId, position.Offset)];
@@ -149,7 +149,7 @@ internal sealed class Replayer(ToolLoop loop, IArchiveReader archive, ITarget ta
         _sentLibraries = libraries;
     }
 
-    /// <summary>A shard without slots hears of no change, so it may still have an index that was dropped.</summary>
+    /// <summary>Ignores shards without slots: they receive no index changes, so they may still have an index that was dropped.</summary>
     private async Task<IndexSet> FindIndexesAsync(RestorePoint point, CancellationToken stop)
     {
         var indexes = IndexSet.Empty;

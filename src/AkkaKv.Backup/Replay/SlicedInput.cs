@@ -7,10 +7,10 @@ internal static class SlicedInput
 {
     private const int SliceBytes = 64 * 1024;
 
-    /// <summary>Calls <paramref name="take"/> for each slice and then <paramref name="complete"/>. What they find wrong is reported under <paramref name="name"/>.</summary>
+    /// <summary>Calls <paramref name="take"/> for each slice and then <paramref name="complete"/>. Their errors are reported under <paramref name="name"/>.</summary>
     public static async Task ReadAsync(string name, IAsyncEnumerable<ReadOnlyMemory<byte>> pieces, Func<ReadOnlyMemory<byte>, ValueTask> take, Action complete, CancellationToken stop)
     {
-        // The rest is read after a problem: if a checksum fails there, that is the cause, and it names the exact file.
+        // Read on after an error: if a checksum then fails, that is the real cause, and its message names the exact file.
         BackupException? problem = null;
         await foreach (var piece in pieces)
         {

@@ -42,7 +42,7 @@ internal static class StreamCommand
             throw Unsupported(command);
     }
 
-    /// <summary>Where MOVE or COPY names another database; otherwise 0.</summary>
+    /// <summary>The position of the argument in which MOVE or COPY names another database; otherwise 0.</summary>
     public static int DatabaseArgument(CommandRow row, in Arguments command)
     {
         for (var i = command.Count - 2; i >= 3 && row.Name == "copy"; i--)
@@ -54,12 +54,10 @@ internal static class StreamCommand
         return row.Name == "move" ? 2 : 0;
     }
 
-    /// <summary>Where a RESTORE has a payload with the checksum zero, as in Redis's atomic slot migration; otherwise 0.</summary>
+    /// <summary>The argument position of a RESTORE payload whose checksum is zero, as in Redis's atomic slot migration; otherwise 0.</summary>
     public static int PayloadWithoutChecksum(CommandRow row, in Arguments command) => row.Name is "restore" or "restore-asking" && command[3] is [.., 0, 0, 0, 0, 0, 0, 0, 0] ? 3 : 0;
 
-    /// <summary>
-    /// Where an XCLAIM has JUSTID before FORCE, as only the slot migrations of Redis and Valkey write it; otherwise 0. They drop the pending id of a deleted entry, and we do so only without JUSTID.
-    /// </summary>
+    /// <summary>The argument position of JUSTID in an XCLAIM that has it before FORCE, as only the slot migrations of Redis and Valkey write it; otherwise 0. They drop the pending id of a deleted entry, and AkkaKv does so only without JUSTID.</summary>
     public static int ForeignJustId(CommandRow row, in Arguments command) => command.Count == 12 && row.Name == "xclaim" && command[10].SequenceEqual("JUSTID"u8) ? 10 : 0;
 
     /// <summary>Whether it is a SORT whose patterns read keys that it does not name.</summary>

@@ -3,7 +3,7 @@ using AkkaKv.Backup.Replay;
 
 namespace AkkaKv.Backup.Restoring;
 
-/// <summary>A point of an archive.</summary>
+/// <summary>A restore point of an archive as the source of a restore.</summary>
 internal sealed class ArchiveSource(ToolLoop loop, IArchiveReader archive, RestorePoint point, Replayer replayer, bool acceptsHalfRestored, JobProgress progress) : IRestoreSource
 {
     public IReadOnlyList<string> Users => point.Users;

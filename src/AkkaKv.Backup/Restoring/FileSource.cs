@@ -15,7 +15,7 @@ internal sealed class FileSource(ToolLoop loop, IReadOnlyList<string> paths, ITa
 {
     private const int PieceBytes = 1024 * 1024;
 
-    /// <summary>They stay open, so that a server that saves meanwhile does not replace what was checked.</summary>
+    /// <summary>The files stay open, so that a server that saves meanwhile cannot replace the data that was verified.</summary>
     private readonly List<IDiskFile> _files = [];
     private readonly List<(int File, SlotSet Slots)> _passes = [];
     private readonly long _nowMs = loop.Machine.Clock.UtcNow.ToUnixTimeMilliseconds();

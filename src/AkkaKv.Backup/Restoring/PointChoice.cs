@@ -3,9 +3,7 @@ using AkkaKv.Backup.Replay;
 
 namespace AkkaKv.Backup.Restoring;
 
-/// <summary>
-/// Chooses what to restore for a time: every write that was acknowledged before it, few later ones, and never a flush from that time on, which is usually what the operator wants to undo.
-/// </summary>
+/// <summary>Chooses the restore point for a time. It has every write acknowledged before that time and few later ones. It never has a flush from that time on, which is usually what the operator wants to undo.</summary>
 internal sealed class PointChoice(IArchiveReader archive, long? atMs)
 {
     private const long GapMinMs = 2_000;
@@ -15,7 +13,7 @@ internal sealed class PointChoice(IArchiveReader archive, long? atMs)
 
     public bool EndsBeforeFlush { get; private set; }
 
-    /// <summary>The result may be no recorded point, and may name a chain twice, with different slots.</summary>
+    /// <summary>Chooses the point. It may be assembled from several recorded points, and may name a chain twice with different slots.</summary>
     public async Task<RestorePoint> ChooseAsync(CancellationToken stop)
     {
         if (atMs is not { } at)
@@ -47,9 +45,7 @@ internal sealed class PointChoice(IArchiveReader archive, long? atMs)
     private async Task<RestorePoint> FindNewestAsync(CancellationToken stop) => (await archive.FindPointsAsync(long.MaxValue, stop)).Before
         ?? throw new BackupException(Failure.Damaged, "The archive has no complete backup. Check its name, and whether the backup has finished");
 
-    /// <summary>
-    /// Whether a later point may stand for the time. Each chain must end soon after it, at the point or at a flush. A point that continues nothing is another backup, which may have the accident.
-    /// </summary>
+    /// <summary>Whether a later point is close enough to represent the requested time. Each chain must end soon after that time, at the point or at a flush. A point that continues no earlier chain is another backup, which may already contain the data loss.</summary>
     private async Task<bool> IsNearAsync(RestorePoint before, RestorePoint later, CancellationToken stop)
     {
         var continues = later.TimeMs == atMs;
@@ -85,7 +81,7 @@ internal sealed class PointChoice(IArchiveReader archive, long? atMs)
                 flushed = flushed.Union(shard.Slots).Union(formerSlots);
         }
 
-        // Nothing tells whether a slot has moved before or after the flush, so either chain may have only some of its keys there.
+        // It is unknown whether a slot moved before or after the flush, so either chain may have only some of its keys there.
         var doubtful = new SlotSet(cuts.SelectMany(cut => cut.Position.Slots.Except(cut.FormerSlots).Ranges)).Intersect(flushed);
         if (!doubtful.IsEmpty)
             Warnings.Add($"The slots {doubtful} were moving at the time of the flush. They are restored as of {UnixTime.Format(clean.TimeMs)}.");
@@ -108,7 +104,7 @@ internal sealed class PointChoice(IArchiveReader archive, long? atMs)
         return SlotSet.None;
     }
 
-    /// <summary>Whether a chain has ended behind a flush between two points, as by a full resync. The later point then has the flush's effect in a base, where it cannot be left out.</summary>
+    /// <summary>Whether a chain ended after a flush between two points, as by a full resync. The later point then has the flush's effect in a base, where it cannot be left out.</summary>
     private async Task<bool> HidesFlushAsync(RestorePoint earlier, RestorePoint later, CancellationToken stop)
     {
         var ended = earlier.Shards.ToList();

@@ -7,7 +7,7 @@ using AkkaKv.Persistence.Rdb;
 
 namespace AkkaKv.Backup.Restoring;
 
-/// <summary>Restores an archive or plain files into a cluster. Everything is read and checked before the first write, and the target bears a mark until the last.</summary>
+/// <summary>Restores an archive or plain files into a cluster. Everything is read and verified before the first write, and the target is marked as incomplete until the last.</summary>
 internal static class RestoreJob
 {
     private const string JobName = "restore";

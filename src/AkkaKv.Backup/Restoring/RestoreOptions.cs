@@ -1,6 +1,6 @@
 namespace AkkaKv.Backup.Restoring;
 
-/// <summary>What a restore is asked to do.</summary>
+/// <summary>The options of a restore.</summary>
 internal sealed record RestoreOptions
 {
     /// <summary>The Unix time to restore; null: the newest point.</summary>
@@ -14,7 +14,7 @@ internal sealed record RestoreOptions
     /// <summary>Only keys that match this glob are removed and written. Functions, search indexes and users stay as they are.</summary>
     public byte[]? Match { get; init; }
 
-    /// <summary>Names the source in the mark that the target bears until the restore is complete.</summary>
+    /// <summary>Names the source in the mark that stays on the target until the restore is complete.</summary>
     public string Description { get; init; } = "";
 
     /// <summary>How long the target may be unreachable; null: for ever.</summary>

@@ -41,7 +41,7 @@ internal sealed class UserRestore
     /// <summary>Set if the target could not save the users.</summary>
     public string? Warning { get; private set; }
 
-    /// <summary>May be repeated.</summary>
+    /// <summary>Sends the users to the target. Safe to repeat.</summary>
     public async Task ApplyAsync(ITarget target, CancellationToken stop)
     {
         if (_commands.Count == 0)

@@ -3,10 +3,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Backup.Servers;
 
-/// <summary>
-/// Finds the masters of a cluster from any of its addresses. It remembers the nodes that it hears of and asks all of them at once, so that it depends neither on the first address
-/// nor on the view of a deposed master. Calls may overlap.
-/// </summary>
+/// <summary>Finds the masters of a cluster from any of its addresses. It remembers the nodes that it discovers and asks all of them at once, so that it depends neither on the first address nor on the view of a former master. Calls may overlap.</summary>
 internal sealed class ClusterFinder(ToolLoop loop, ServerAccess access)
 {
     /// <summary>How long other nodes may take to contradict a layout.</summary>
@@ -106,7 +103,7 @@ internal sealed class ClusterFinder(ToolLoop loop, ServerAccess access)
 
     private void Learn(NodeView view)
     {
-        // A new AkkaKv cluster may have got its id, and a master that we have never heard of, since we last saw it.
+        // Since the last lookup, a new AkkaKv cluster may have got its id and a master that is unknown to us.
         var awaitsId = _clusterId.Length == 0 && _last is { HasCheckpoints: true, IsSharded: false };
         if (!IsOurs(view) && (view.Address != access.Address || view.IsSharded || (view.ClusterId != _clusterId && !awaitsId)))
             return;
@@ -205,7 +202,7 @@ internal sealed class ClusterFinder(ToolLoop loop, ServerAccess access)
 
         public long NamedAtMs { get; set; }
 
-        /// <summary>It has missed the end of a round, and has not answered since.</summary>
+        /// <summary>Whether the node failed to answer before a round ended, and has not answered since.</summary>
         public bool IsSlow { get; set; }
     }
 

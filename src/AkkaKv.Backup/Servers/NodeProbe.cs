@@ -129,7 +129,7 @@ internal sealed class NodeProbe(ToolLoop loop, ServerAccess access, HostPort add
         if (view is { IsSharded: true, HasCheckpoints: false })
             return ReadClusterNodes(view, (await connection.RequireAsync(["CLUSTER", "NODES"], stop)).Text);
 
-        // Nodes name each other by the ports that they use among themselves. Where all have the same two ports, this node's tell which is ours.
+        // Nodes list each other with the port, plain or TLS, that they use among themselves. If all use the same two ports, this node's listeners show which one we need.
         var (plain, secure) = (ListenerPort(view.Info, "tcp"), ListenerPort(view.Info, "tls"));
         var (wanted, unwanted) = access.Tls is null ? (plain, secure) : (secure, plain);
         return view with

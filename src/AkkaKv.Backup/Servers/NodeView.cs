@@ -4,7 +4,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Backup.Servers;
 
-/// <summary>What one server has said about itself and its cluster.</summary>
+/// <summary>One server's report about itself and its cluster.</summary>
 /// <param name="Address">Where it was reached.</param>
 /// <param name="Info">The server and replication sections of its INFO. A router passes on those of a master.</param>
 internal sealed record NodeView(HostPort Address, InfoLines Info)
@@ -19,7 +19,7 @@ internal sealed record NodeView(HostPort Address, InfoLines Info)
     /// <summary>The version of its slot map; 0 if it has none, or has no checkpoints.</summary>
     public long MapVersion { get; init; }
 
-    /// <summary>The masters that a sentinel or a node in cluster mode knows of.</summary>
+    /// <summary>The masters that a sentinel or a node in cluster mode lists.</summary>
     public IReadOnlyList<ListedMaster> Masters { get; init; } = [];
 
     /// <summary>The node's id in CLUSTER NODES.</summary>

@@ -3,7 +3,7 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Backup.Servers;
 
-/// <summary>The password file of a tool that may outlive a rotation.</summary>
+/// <summary>A password file that is read again for each login, because the password may be rotated while the tool runs.</summary>
 /// <param name="disk">The disk.</param>
 /// <param name="path">The file.</param>
 /// <param name="first">The password that it had at the start.</param>

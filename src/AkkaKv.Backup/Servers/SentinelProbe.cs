@@ -6,7 +6,7 @@ namespace AkkaKv.Backup.Servers;
 /// <summary>Finds sentinels, and asks them for their masters.</summary>
 internal static class SentinelProbe
 {
-    /// <summary>Sentinels greet each other every two seconds, but miss rounds during a failover.</summary>
+    /// <summary>Sentinels send a hello message every two seconds, but skip some during a failover.</summary>
     private const long ListenMs = 10_000;
 
     /// <summary>Adds the master of that name to the view, or all masters if the name is empty.</summary>
@@ -27,7 +27,7 @@ internal static class SentinelProbe
         return view with { Masters = masters, Peers = [.. masters.Select(master => master.Address)], Sentinels = [.. others.Items.Select(AddressOf)] };
     }
 
-    /// <summary>Listens at a master for some rounds of greetings, and reports each sentinel with its name for that master.</summary>
+    /// <summary>Listens to a master's hello channel for a while, and reports each sentinel with its name for that master.</summary>
     public static async Task ListenAsync(ToolLoop loop, ServerAccess access, HostPort master, Action<HostPort, string> heard, CancellationToken stop)
     {
         const string channel = "__sentinel__:hello";
@@ -46,7 +46,7 @@ internal static class SentinelProbe
         }
         catch (Exception e) when (e is BackupException or OperationCanceledException)
         {
-            // The replicas lead to a new master, too.
+            // Ignored: a new master can also be found through the replicas.
         }
     }
 

@@ -4,7 +4,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Backup.Servers;
 
-/// <summary>How to reach a server or cluster. It is no record, because that would print the passwords.</summary>
+/// <summary>The address and credentials of a server or cluster. It is not a record, because a record's ToString would print the passwords.</summary>
 internal sealed class ServerAccess
 {
     /// <summary>Any node, router or sentinel.</summary>
@@ -17,7 +17,7 @@ internal sealed class ServerAccess
     /// <summary>Reads the file of <see cref="Password"/> again, for each login; null: there is none.</summary>
     public Func<SecretPair>? ReadPasswords { get; init; }
 
-    /// <summary>The same for <see cref="SentinelPassword"/>.</summary>
+    /// <summary>Reads the file of <see cref="SentinelPassword"/> again, for each login; null: there is none.</summary>
     public Func<SecretPair>? ReadSentinelPasswords { get; init; }
 
     /// <summary>Null: without TLS.</summary>

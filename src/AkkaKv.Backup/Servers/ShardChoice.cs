@@ -6,11 +6,11 @@ internal sealed class ShardChoice
     /// <summary>The shard of each node id. Redis 7.0 has no shard ids, so a shard is named after the smallest node id that it had when it was first seen.</summary>
     private readonly Dictionary<string, string> _names = [];
 
-    /// <summary>Whether the node lists a master that was seen in our cluster. A node that was reset and has joined another one does not count for itself.</summary>
+    /// <summary>Whether the node lists a master that was seen in our cluster. A node's own id is no evidence, because it may have been reset and joined another cluster.</summary>
     public bool Knows(NodeView node) =>
         node.Masters.Where(master => !master.Slots.IsEmpty).Any(master => _names.ContainsKey(master.Name) || master.ReplicaIds.Any(_names.ContainsKey));
 
-    /// <summary>Returns the masters by their shards' names; none while no node knows of any slots.</summary>
+    /// <summary>Returns the masters, ordered by shard name; none while no node lists any slots.</summary>
     public List<ShardMaster> Choose(IReadOnlyList<NodeView> nodes)
     {
         var masters = nodes.Any(node => node.HasCheckpoints) ? MergeSlotMaps([.. nodes.Where(node => node.HasCheckpoints)]) : MergeNodeLists(nodes);
@@ -29,7 +29,7 @@ internal sealed class ShardChoice
         ];
     }
 
-    /// <summary>As in Redis Cluster, each node speaks for itself, and a slot goes to the claim with the highest epoch.</summary>
+    /// <summary>As in Redis Cluster, a node's own entry overrides what others say about it, and a slot goes to the claim with the highest epoch.</summary>
     private List<ShardMaster> MergeNodeLists(IReadOnlyList<NodeView> nodes)
     {
         var answered = nodes.ToLookup(node => node.NodeId);

@@ -9,7 +9,7 @@ internal sealed class SingleMasterChoice(HostPort given)
     private readonly HashSet<string> _histories = [];
     private readonly HashSet<string> _processes = [];
 
-    /// <summary>Servers that were seen as masters beside ours. They lack its later writes.</summary>
+    /// <summary>Servers that were seen as masters at the same time as ours. They lack its later writes.</summary>
     private readonly HashSet<HostPort> _detached = [];
     private NodeView? _last;
 
@@ -52,7 +52,7 @@ internal sealed class SingleMasterChoice(HostPort given)
     private static IEnumerable<NodeView> ListReplicas(NodeView master, IReadOnlyList<NodeView> views) =>
         views.Where(node => node is { IsDataNode: true, IsMaster: false } && node.ReplicationId == master.ReplicationId).DistinctBy(node => node.RunId);
 
-    /// <summary>A switchover by hand begins in the same way, but then our master follows the other server.</summary>
+    /// <summary>Whether an operator has detached this server from our master. A manual switchover begins in the same way, but then our master becomes its replica.</summary>
     private bool IsDetached(NodeView master, IReadOnlyList<NodeView> views) =>
         master.ClusterId.Length == 0 && _detached.Contains(master.Address) && !views.Any(node => node.Address == _last?.Address && node.ReplicationId == master.ReplicationId);
 

@@ -114,7 +114,7 @@ internal sealed class DirectoryStore(ToolLoop loop, string path, bool syncs = tr
 
         _disk.Delete(temporary);
 
-        // Also if the name was taken: an earlier attempt may have failed at this step.
+        // Sync even if the name was taken: an earlier attempt may have failed at this step.
         SyncName(target);
         return isNew;
     }
@@ -145,7 +145,7 @@ internal sealed class DirectoryStore(ToolLoop loop, string path, bool syncs = tr
 
     private sealed class Upload(DirectoryStore store, string name, string temporary) : IUpload
     {
-        /// <summary>Syncing along the way keeps the last fsync short, and those of the logs beside it.</summary>
+        /// <summary>Syncing at intervals keeps the final fsync short, and also the concurrent fsyncs of the logs.</summary>
         private const long SyncEveryBytes = 32 << 20;
 
         private IDiskFile? _file;

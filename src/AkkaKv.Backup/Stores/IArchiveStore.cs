@@ -1,16 +1,16 @@
 namespace AkkaKv.Backup.Stores;
 
-/// <summary>The place of an archive's files. A file appears whole and durable or not at all, and never changes. Names are relative, with "/" between their parts.</summary>
+/// <summary>The storage for an archive's files. A file appears whole and durable or not at all, and never changes. Names are relative, with "/" between their parts.</summary>
 /// <remarks>Each call is one attempt, fails with a <see cref="BackupException"/>, and may be repeated.</remarks>
 internal interface IArchiveStore
 {
     /// <summary>The path or URL, for messages.</summary>
     string Location { get; }
 
-    /// <summary>What is directly in a folder; "" is the top. A missing folder is empty.</summary>
+    /// <summary>Lists the files and folders directly in a folder; "" is the top. A missing folder is empty.</summary>
     Task<FolderEntries> ListAsync(string folder, CancellationToken stop);
 
-    /// <summary>Returns false if the name is taken.</summary>
+    /// <summary>Creates a file. Returns false if the name is taken.</summary>
     Task<bool> TryCreateAsync(string name, ReadOnlyMemory<byte> bytes, CancellationToken stop);
 
     /// <summary>Begins a file of any size, whose name no other writer uses.</summary>

@@ -12,7 +12,7 @@ internal sealed class StoreRetries(ToolLoop loop, bool isEndless)
     /// <summary>The number of failed attempts.</summary>
     public long Errors { get; private set; }
 
-    /// <summary>Whether refusals are repeated too. Credentials that have worked once may be renewed.</summary>
+    /// <summary>Whether to retry after access is denied. Credentials that have worked once may be renewed.</summary>
     public bool RepeatsRefusals { get; set; }
 
     public async Task<T> RunAsync<T>(Func<Task<T>> call, CancellationToken stop, IUpload? upload = null)

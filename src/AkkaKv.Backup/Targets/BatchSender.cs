@@ -9,7 +9,7 @@ internal sealed class BatchSender(TargetMasters masters, TargetClaim claim)
 {
     private const int PairsPerCommandMax = 256;
 
-    /// <summary>The values that these commands read are in memory together.</summary>
+    /// <summary>Limits the cross-shard commands of a round, because the values that they read are all in memory at once.</summary>
     private const int CrossingsPerRoundMax = 16;
 
     private readonly BitArray _waitingSlots = new(KeySlot.Count);
@@ -18,7 +18,7 @@ internal sealed class BatchSender(TargetMasters masters, TargetClaim claim)
     private readonly List<(List<int> Entries, List<int> Origins)> _parts = [];
     private readonly List<(int Slot, BackupException Error)> _errors = [];
 
-    /// <summary>Whether commands may have carried the effects of a loss into other slots.</summary>
+    /// <summary>Whether multi-slot commands may have spread the effects of lost writes to other slots.</summary>
     private bool _linksSlots;
 
     private SlotSet Lost => _linksSlots && !claim.Lost.IsEmpty ? SlotSet.All : claim.Lost;
@@ -140,7 +140,7 @@ internal sealed class BatchSender(TargetMasters masters, TargetClaim claim)
                 RequestWriter.WriteArgument(output, "MSET"u8);
             }
 
-            // The master waits meanwhile, so neighbours are copied together.
+            // Copy adjacent entries in one call, because the master is idle meanwhile.
             for (var start = next; next < end; next++)
             {
                 if (next + 1 < end && entries[next + 1] == entries[next] + 1)
@@ -174,7 +174,7 @@ internal sealed class BatchSender(TargetMasters masters, TargetClaim claim)
             _errors.Add((batch.SlotsOf(index)[0], new BackupException(Failure.Other, $"{shard.Connection.Address} has refused {batch.Describe(index)}: {error.TrimEnd('.')}. {advice}")));
     }
 
-    /// <summary>An error may follow from a loss that is not known yet. Such slots are written again anyway.</summary>
+    /// <summary>Throws the first error, except in lost slots: there it may result from the loss, and those slots are rewritten anyway.</summary>
     private async Task ThrowErrorsAsync(CancellationToken stop)
     {
         if (_errors.Count == 0)

@@ -88,7 +88,7 @@ internal sealed class ClusterTarget : ITarget, IDisposable
     {
         await DrainAsync(stop);
 
-        // Later words may be secrets or payloads.
+        // Name only the command in messages: its arguments may be secrets or payloads.
         var shownWords = StreamedSearch.IsCommand(command.View[0]) ? 1 : Math.Min(2, command.View.Count);
         var name = string.Join(' ', Enumerable.Range(0, shownWords).Select(i => Encoding.Latin1.GetString(command.View[i]).ToUpperInvariant()));
         await _claim.RetryAsync(

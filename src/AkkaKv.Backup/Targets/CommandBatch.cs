@@ -12,7 +12,7 @@ namespace AkkaKv.Backup.Targets;
 /// <summary>Encoded commands with their slots. They are assigned to shards only when they are sent, since slots may move until then.</summary>
 internal sealed class CommandBatch
 {
-    /// <summary>A master executes its part without a break, which takes a few milliseconds at these limits.</summary>
+    /// <summary>A master executes its share of a batch without interruption, which takes a few milliseconds at these limits.</summary>
     private const int FullBytes = 512 * 1024;
     private const int FullCount = 4096;
 
@@ -59,7 +59,7 @@ internal sealed class CommandBatch
 
     public void Add(int database, params ReadOnlySpan<byte[]> words) => Add(database, new OwnedArguments(words).View);
 
-    /// <summary>Leaves out the marks of a source that is itself a target.</summary>
+    /// <summary>Adds a command. Restore and copy marks are skipped; the source has them if it is itself the target of a job.</summary>
     public void Add(int database, in Arguments command)
     {
         _keys.Clear();

@@ -12,7 +12,7 @@ namespace AkkaKv.Backup.Targets;
 /// </summary>
 internal sealed class CrossShardCommand
 {
-    /// <summary>Unlike a slow write, a slow DUMP starts from nothing at each attempt.</summary>
+    /// <summary>A longer timeout for DUMP, which unlike a slow write starts over at each attempt.</summary>
     private const long ReadSilenceMaxMs = 30_000;
 
     private readonly TargetMasters _masters;
@@ -54,7 +54,7 @@ internal sealed class CrossShardCommand
 
     private bool PushesLeft => !NamesEnds || Ascii.EqualsIgnoreCase(_words[4], "LEFT"u8);
 
-    /// <summary>All earlier writes to its keys must have been applied.</summary>
+    /// <summary>Sends the reads of the source keys. All earlier writes to the command's keys must have been applied.</summary>
     public void SendReads()
     {
         foreach (var key in _sources.Select(position => _words[position]))

@@ -4,7 +4,7 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Backup.Targets;
 
 /// <summary>Applies commands to a cluster exactly once, in their order for each key, whatever its shards are and through its failovers and slot moves.</summary>
-/// <remarks>Calls must not overlap. A command that the cluster refuses for good makes a later call throw.</remarks>
+/// <remarks>Calls must not overlap. If the cluster permanently refuses a command, a later call throws.</remarks>
 internal interface ITarget
 {
     /// <summary>Whether the caller should await <see cref="MakeRoomAsync"/> before it writes more.</summary>
@@ -16,7 +16,7 @@ internal interface ITarget
     /// <summary>Copies a string without an expiry. Such strings travel together, which is faster.</summary>
     void WriteString(int database, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value);
 
-    /// <summary>Sends what was written, and waits until there is room. What was written between two calls becomes visible at once on each shard, unless one command spans shards.</summary>
+    /// <summary>Sends the buffered commands, and waits until there is room. The commands written between two calls become visible atomically on each shard, unless one of them spans shards.</summary>
     ValueTask MakeRoomAsync(CancellationToken stop);
 
     /// <summary>Removes the keys of some slots, in one database or all, after everything that was written before.</summary>
@@ -28,8 +28,6 @@ internal interface ITarget
     /// <summary>Gives every shard these search indexes.</summary>
     Task SetIndexesAsync(IndexSet indexes, CancellationToken stop);
 
-    /// <summary>
-    /// Waits until everything is acknowledged. Returns the slots whose data the cluster may have lost since the last call, as by a failover without a quorum. The caller clears and writes them anew.
-    /// </summary>
+    /// <summary>Waits until everything is acknowledged. Returns the slots whose data the cluster may have lost since the last call, as by a failover without a quorum. The caller clears and rewrites them.</summary>
     Task<SlotSet> CommitAsync(CancellationToken stop);
 }

@@ -13,7 +13,7 @@ internal sealed class KeyRemoval(TargetMasters masters, TargetClaim claim, Batch
         if (mayFlush)
             await FlushAsync(database, stop);
 
-        // After a flush this finds only keys that a slot move has carried past it.
+        // After a flush, this scan finds only keys that escaped it through a slot move.
         while (!slots.IsEmpty)
         {
             TargetShard? shard = null;

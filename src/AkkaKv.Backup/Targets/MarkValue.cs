@@ -15,7 +15,7 @@ internal sealed record MarkValue(string Job, string Description, string Run)
     /// <summary>Grows with each transaction of the run, so no value is written for two states.</summary>
     public long Sequence { get; init; }
 
-    /// <summary>How many marks the run has, by which a reader notices a missing one.</summary>
+    /// <summary>The number of marks that the run has, so that a reader can detect a missing one.</summary>
     public long Marks { get; init; }
 
     public bool IsComplete { get; init; }
@@ -26,7 +26,7 @@ internal sealed record MarkValue(string Job, string Description, string Run)
     public static string KeyOf(string job, int slot) =>
         string.Create(CultureInfo.InvariantCulture, $"akkakv:{(job == "copy" ? "copy-in-progress" : "restore-incomplete")}:{{{SlotTags.Of(slot)}}}");
 
-    /// <summary>Text that no run has written counts as the mark of an unknown restore.</summary>
+    /// <summary>Parses a mark's value. Text in any other format counts as the mark of an unknown restore.</summary>
     public static MarkValue Parse(string text)
     {
         if (text.Split(Separator, 3) is not [_, var fields, var description])
@@ -45,7 +45,7 @@ internal sealed record MarkValue(string Job, string Description, string Run)
         long Number(string name) => long.TryParse(Text(name), CultureInfo.InvariantCulture, out var number) ? number : 0;
     }
 
-    /// <summary>What all marks of a target say together.</summary>
+    /// <summary>Combines all marks of a target into one summary.</summary>
     public static TargetMark? Summarize(IEnumerable<string> texts, IReadOnlyList<TargetShard> shards)
     {
         var marks = texts.Select(Parse).ToList();

@@ -4,7 +4,7 @@ using AkkaKv.Node.Operations;
 
 namespace AkkaKv.Backup.Targets;
 
-/// <summary>What INFO and CONFIG GET said about one of the target's masters.</summary>
+/// <summary>The INFO and CONFIG GET values of one of the target's masters.</summary>
 internal sealed class MasterFacts(InfoLines info, Dictionary<string, string> settings)
 {
     private static readonly string[] DropCounters = ["expired_keys", "expired_subkeys", "evicted_keys", "rdb_last_load_keys_expired"];
@@ -32,7 +32,7 @@ internal sealed class MasterFacts(InfoLines info, Dictionary<string, string> set
 
     public IEnumerable<int> UsedDatabases => Enumerable.Range(0, Databases).Where(database => KeysIn(database) > 0);
 
-    /// <summary>With marks.</summary>
+    /// <summary>The number of keys, including marks.</summary>
     public long Keys => UsedDatabases.Sum(KeysIn);
 
     public static async Task<MasterFacts> ReadAsync(ServerConnection connection, CancellationToken stop)

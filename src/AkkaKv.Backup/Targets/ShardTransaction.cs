@@ -17,7 +17,7 @@ internal sealed class ShardTransaction
     /// <summary>Names the command with an index, for messages.</summary>
     public Func<int, string> Describe { get; init; } = _ => "a transaction";
 
-    /// <summary>Hears of each command that has failed inside EXEC. Null: such an error is thrown.</summary>
+    /// <summary>Called for each command that has failed inside EXEC. Null: such an error is thrown.</summary>
     public Action<int, string>? OnError { get; init; }
 
     /// <summary>Called once if the transaction was applied, which may only turn out on a later connection.</summary>
@@ -72,7 +72,7 @@ internal sealed class ShardTransaction
         connection.Consume(end + 1);
     }
 
-    /// <summary>Passes over one reply for each command, and builds only the errors.</summary>
+    /// <summary>Skips one reply for each command, and parses only the errors.</summary>
     private async Task SkipRepliesAsync(TargetShard shard, Action<int, string>? onError, CancellationToken stop)
     {
         for (var index = 0; index < Count;)

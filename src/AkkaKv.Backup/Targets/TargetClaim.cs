@@ -2,11 +2,8 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Backup.Targets;
 
-/// <summary>One run's hold on a target: a mark in each shard, import-mode, and what the marks reveal after a failure.</summary>
-/// <remarks>
-/// Every transaction sets a new value of its shard's mark, under a WATCH that was acknowledged before the transaction was sent. A new connection first rewrites each mark, wherever its slot is by
-/// then. That aborts whatever is still in the network, so the value says for good whether the last transaction was applied. Any other value means lost writes, or a newer run.
-/// </remarks>
+/// <summary>One run's ownership of a target: it keeps a mark in each shard, keeps import-mode on, and uses the marks to detect lost writes after a failure.</summary>
+/// <remarks>Every transaction sets a new value of its shard's mark, under a WATCH that was acknowledged before the transaction was sent. A new connection first rewrites each mark, wherever its slot is by then. That aborts any transaction still in flight, so the value shows for certain whether the last one was applied. Any other value means lost writes, or a newer run.</remarks>
 internal sealed class TargetClaim(ToolLoop loop, TargetMasters masters, TargetOptions options)
 {
     private readonly MarkValue _identity = new(options.Job, options.Description, loop.Machine.Random.NextHex(16));
@@ -24,10 +21,10 @@ internal sealed class TargetClaim(ToolLoop loop, TargetMasters masters, TargetOp
     /// <summary>Whether import-mode is turned on and expected to stay on.</summary>
     public bool KeepsImportMode { get; set; }
 
-    /// <summary>Written into the marks. A loss resets it.</summary>
+    /// <summary>Whether the target is fully loaded. It is written into the marks; data loss resets it.</summary>
     public bool IsComplete { get; set; }
 
-    /// <summary>Written into the marks unless something is lost.</summary>
+    /// <summary>The position and key count of a suspended job. They are written into the marks unless data was lost.</summary>
     public (string Position, long Keys)? Suspension { get; set; }
 
     /// <summary>The slots that may have lost data since this was reset.</summary>
@@ -102,7 +99,7 @@ internal sealed class TargetClaim(ToolLoop loop, TargetMasters masters, TargetOp
             Compare(mark, found.GetValueOrDefault(mark.Key));
         await masters.EachAsync(shard => FenceAsync(shard, found, stop));
 
-        // The new values come after the keys that slot moves have brought, so each mark stands for its whole shard from here on.
+        // These writes follow the keys that slot moves have imported, so each mark tracks its whole shard from here on.
         await masters.EachAsync(shard => RunAsync(shard, KeepsImportMode ? new ShardTransaction().With(0, "CONFIG", "SET", "import-mode", "yes") : new(), stop));
         _marks.RemoveAll(mark => !_markOf.ContainsValue(mark));
         await RemoveMarksExceptAsync(_marks, stop);

@@ -15,7 +15,7 @@ internal sealed class TargetMasters(ToolLoop loop, ServerAccess access, long? pa
     private readonly ClusterFinder _finder = new(loop, access);
     private readonly int[] _owners = new int[KeySlot.Count];
 
-    /// <summary>Another list after each reconnection; empty while there is no connection.</summary>
+    /// <summary>The connected shards. Each reconnection creates a new list; empty while there is no connection.</summary>
     public IReadOnlyList<TargetShard> Shards { get; private set; } = [];
 
     public int IndexOfOwner(int slot) => _owners[slot];
@@ -72,7 +72,7 @@ internal sealed class TargetMasters(ToolLoop loop, ServerAccess access, long? pa
         return marks;
     }
 
-    /// <summary>A shard copies users and settings when its first import begins, so one that has no slots yet would miss a later change.</summary>
+    /// <summary>Sends a command to the shards without slots. A shard copies users and settings when its first import begins, so it would otherwise miss a later change.</summary>
     public async Task TellEmptyShardsAsync(OwnedArguments command, CancellationToken stop)
     {
         foreach (var master in (await _finder.FindAsync(stop)).Masters.Where(master => Shards.All(shard => shard.Name != master.Shard)))

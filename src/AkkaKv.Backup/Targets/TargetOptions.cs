@@ -1,6 +1,6 @@
 namespace AkkaKv.Backup.Targets;
 
-/// <summary>What a <see cref="ClusterTarget"/> is opened for.</summary>
+/// <summary>The options of a <see cref="ClusterTarget"/>.</summary>
 internal sealed record TargetOptions
 {
     /// <summary>"restore" or "copy".</summary>
@@ -9,7 +9,7 @@ internal sealed record TargetOptions
     /// <summary>The source in words, for an operator who finds a mark.</summary>
     public string Description { get; init; } = "";
 
-    /// <summary>Whether search indexes stay that the target has and the source has not.</summary>
+    /// <summary>Whether to keep the target's search indexes that the source does not have.</summary>
     public bool KeepsOtherIndexes { get; init; }
 
     /// <summary>How long the target may be unavailable; null: for ever.</summary>

@@ -7,10 +7,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Backup.Targets;
 
-/// <summary>
-/// The connection to one of the target's masters. It poses as a router's, so a transaction may span slots and settings reach the replicas. Between calls it is in database 0 and owes no reply;
-/// after an exception it is useless.
-/// </summary>
+/// <summary>The connection to one of the target's masters. It identifies itself as a router, so a transaction may span slots and settings reach the replicas. Between calls it is in database 0 with no reply outstanding; after an exception it is unusable.</summary>
 internal sealed class TargetShard(string name, ServerConnection connection, SlotSet slots, string replicationId, MasterFacts facts) : IDisposable
 {
     public string Name => name;
@@ -31,7 +28,7 @@ internal sealed class TargetShard(string name, ServerConnection connection, Slot
             var id = (loop.Machine.Random.NextUInt64() >> 12) | (1UL << 52);
             await connection.RequireAsync(["CLIENT", "ROUTED", id.ToString(CultureInfo.InvariantCulture)], stop);
 
-            // The log and an archive name the client of a flush.
+            // Name the connection, because the log and an archive record which client ran a flush.
             await connection.CallAsync(["CLIENT", "SETNAME", "akkakv-restore-or-copy"], stop);
             return connection;
         }

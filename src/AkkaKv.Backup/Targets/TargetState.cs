@@ -1,6 +1,6 @@
 namespace AkkaKv.Backup.Targets;
 
-/// <summary>What a target holds.</summary>
+/// <summary>The keys, users and marks that a target has.</summary>
 /// <param name="Keys">In all shards and databases, without marks.</param>
 /// <param name="Shards">The shards that have slots.</param>
 /// <param name="Databases">The smallest number of databases of any master.</param>

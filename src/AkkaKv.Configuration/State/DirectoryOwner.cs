@@ -3,10 +3,10 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Configuration.State;
 
-/// <summary>Whose a directory is, for those who are told that it cannot be written.</summary>
+/// <summary>Finds the owner of a directory, for the error message when it cannot be written.</summary>
 internal static class DirectoryOwner
 {
-    /// <summary>Why this process may not write a directory that may be missing itself: the nearest one that is there belongs to somebody else; and what a container needs then.</summary>
+    /// <summary>Explains why a directory, which may not exist yet, cannot be written: names the owner of the nearest existing one and, in a container, the user to run as.</summary>
     public static string ExplainDenial(IDisk disk, string directory)
     {
         string? found = Path.GetFullPath(directory);
@@ -18,7 +18,7 @@ internal static class DirectoryOwner
         return $"{(found == Path.GetFullPath(directory) ? "it" : found)} belongs to {user}:{group}{remedy}";
     }
 
-    /// <summary>The numbers of the user and the group; null where the system does not tell.</summary>
+    /// <summary>The user and group ids of a directory's owner; null if the system does not report them.</summary>
     private static (uint User, uint Group)? Find(string directory)
     {
         // The layout of struct statx is the same on every processor, unlike that of struct stat.

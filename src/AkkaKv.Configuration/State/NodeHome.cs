@@ -7,11 +7,9 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Configuration.State;
 
-/// <summary>
-/// A directory below <c>data-dir</c> with the files of one process. A process that has no name is known by its address, and that may change: the directory remembers the last one.
-/// </summary>
+/// <summary>A directory below <c>data-dir</c> with the files of one process. An unnamed process is identified by its address, which may change, so the directory records the last one.</summary>
 /// <param name="Folder">Its name.</param>
-/// <param name="Address">HOST-PORT of the unnamed process that used it last; null: it belongs to the process of its name.</param>
+/// <param name="Address">HOST-PORT of the unnamed process that used it last; null: it belongs to the process that is named like the directory.</param>
 internal sealed partial record NodeHome(string Folder, string? Address)
 {
     private const string FileName = "address.json";
@@ -19,7 +17,7 @@ internal sealed partial record NodeHome(string Folder, string? Address)
     /// <summary>The port of <see cref="Address"/>.</summary>
     public string? Port => Address is null ? null : PortOf(Address);
 
-    /// <summary>All directories below <paramref name="dataDir"/> that hold something of a process.</summary>
+    /// <summary>All directories below <paramref name="dataDir"/> that contain files of a process.</summary>
     public static IReadOnlyList<NodeHome> All(IDisk disk, string dataDir, Func<string, bool> hasFiles)
     {
         try
@@ -28,7 +26,7 @@ internal sealed partial record NodeHome(string Folder, string? Address)
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // There is none yet; what else is wrong with it is said when it is to be written.
+            // The directory does not exist yet. Any other problem is reported when it is first written.
             return [];
         }
     }
@@ -36,7 +34,7 @@ internal sealed partial record NodeHome(string Folder, string? Address)
     /// <summary>The port at the end of an address.</summary>
     public static string PortOf(string address) => address[(address.LastIndexOf('-') + 1)..];
 
-    /// <summary>Notes who uses a directory now.</summary>
+    /// <summary>Records the address of the process that now uses a directory.</summary>
     /// <exception cref="IOException">It cannot be written.</exception>
     public static void Note(IDisk disk, string directory, string address)
     {
@@ -44,7 +42,7 @@ internal sealed partial record NodeHome(string Folder, string? Address)
             DurableFiles.Write(disk, Path.Combine(directory, FileName), JsonSerializer.SerializeToUtf8Bytes(new Dictionary<string, string> { ["format"] = "1", ["address"] = address }));
     }
 
-    /// <summary>Reads whose a directory is. One without a note was made for the process of its name: an address, if it looks like one.</summary>
+    /// <summary>Reads which process a directory belongs to. Without an address file, the directory's name is the process's name, or its address if it looks like one.</summary>
     public static NodeHome Of(IDisk disk, string directory)
     {
         var folder = Path.GetFileName(directory);

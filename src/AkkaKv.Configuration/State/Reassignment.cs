@@ -4,7 +4,7 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Configuration.State;
 
-/// <summary>Writes a node's new shard or cluster to its files between two of its lives, while no actor works in its directory.</summary>
+/// <summary>Writes a node's new shard or cluster to its files between two runs of the node, while no actor uses its directory.</summary>
 internal static class Reassignment
 {
     /// <summary>Records the cluster or the shard for which the node has stopped, and returns their names for the log; null if it stopped for another reason.</summary>
@@ -26,7 +26,7 @@ internal static class Reassignment
         return (settings.Name, change.Place?.Name ?? "no shard");
     }
 
-    /// <summary>Moves the shard that a node got when its cluster was founded into its <see cref="PlaceFile"/>; from then on the sentinels decide. Returns false if there is none.</summary>
+    /// <summary>Moves the shard assignment that a node got at bootstrap into its <see cref="PlaceFile"/>; from then on the sentinels decide. Returns false if there is none.</summary>
     public static bool TakeFirstShard(IDisk disk, NodeSettings settings)
     {
         if (settings.Membership is not { FirstPlace: { } place } member)

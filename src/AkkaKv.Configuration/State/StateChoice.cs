@@ -4,19 +4,15 @@ using AkkaKv.Settings;
 namespace AkkaKv.Configuration.State;
 
 /// <summary>Which directory below <c>data-dir</c> a process keeps its files in.</summary>
-/// <remarks>
-/// A process with a name has that of its name. One without a name is told from others by its address, and must find its files when that has changed: a container gets
-/// another address with every start, and a port is changed in the configuration. Several processes may share <c>data-dir</c>, and must never open each other's files. So a directory goes over to
-/// another address only where it is the only one that it can be, nobody has it open, and the process is not declared to follow a master, whose data would take the place of those that lie there.
-/// </remarks>
+/// <remarks>A named process uses the directory of that name. An unnamed one is identified by its address, and must find its files when that changes: a container gets a new address at every start, and a port may be reconfigured. Several processes may share <c>data-dir</c>, and must never open each other's files. So a directory passes to another address only if it is the only candidate, no process has it open, and the process is not configured as a replica, whose master's data would replace the files.</remarks>
 /// <param name="Folder">The directory's name.</param>
 /// <param name="Before">The address of the process that used it last, if that was another one.</param>
 internal sealed record StateChoice(string Folder, string? Before = null)
 {
-    /// <summary>Whether another port was served from it. Such a process may be about to start, too.</summary>
+    /// <summary>Whether the directory was last used with another port. That process may be about to start, too.</summary>
     public bool HasOtherPort(NodeSettings settings) => Before is not null && NodeHome.PortOf(Before) != NodeHome.PortOf(settings.Name);
 
-    /// <summary>Chooses for a process; looks, and changes nothing.</summary>
+    /// <summary>Chooses the directory for a process, without changing anything on the disk.</summary>
     public static StateChoice Of(IDisk disk, NodeSettings settings)
     {
         if (settings.OwnsDataDir)
@@ -36,7 +32,7 @@ internal sealed record StateChoice(string Folder, string? Before = null)
         settings.FoundShards is null
         && (home.Port == NodeHome.PortOf(settings.Name) || (settings.Replication.ReplicaOf is null && !settings.Cluster.Enabled));
 
-    /// <summary>The directory of the address, unless somebody took that with him to another one.</summary>
+    /// <summary>The directory named after the address, with a number appended if a process with another address now uses that one.</summary>
     private static string FreeFolder(NodeSettings settings, IReadOnlyList<NodeHome> homes)
     {
         var folder = settings.Name;

@@ -7,25 +7,25 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Configuration.State;
 
-/// <summary>The directory of what a process learns, held by one process at a time.</summary>
+/// <summary>The directory of a node's persistent state, locked by one process at a time.</summary>
 internal sealed class StateDirectory : IDisposable
 {
     private const string LockName = "lock";
 
-    /// <summary>Held while a process without a name looks for its directory, so that two that start together do not find the same.</summary>
+    /// <summary>Locked while an unnamed process chooses its directory, so that two that start together do not choose the same one.</summary>
     private const string ChoosingName = ".choosing";
 
-    /// <summary>Somebody may only have looked whether a directory is in use.</summary>
+    /// <summary>How long to wait for a lock: another process may hold it briefly just to check whether the directory is in use.</summary>
     private static readonly TimeSpan LookTimeMax = TimeSpan.FromMilliseconds(300);
 
     private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(10);
 
     private static readonly TimeSpan ChoosingTimeMax = TimeSpan.FromSeconds(30);
 
-    /// <summary>The process that had a directory at another port may be about to start as well.</summary>
+    /// <summary>How long to wait before taking a directory that was used with another port, because its former process may be about to start as well.</summary>
     private static readonly TimeSpan OwnerTimeMax = TimeSpan.FromSeconds(1);
 
-    /// <summary>The lock in a directory that is not the process's alone to fill.</summary>
+    /// <summary>The name of the lock file in a directory that may also contain other files.</summary>
     private const string HiddenLockName = ".akkakv-lock";
 
     private readonly IDiskFile? _lock;
@@ -33,14 +33,11 @@ internal sealed class StateDirectory : IDisposable
 
     private StateDirectory(IDiskFile? held) => _lock = held;
 
-    /// <summary>Whether another process has its files there, too: of two RDB files of one name the last one that is saved stays.</summary>
+    /// <summary>Whether another process keeps its files in the same directory. If both save an RDB file of the same name, the last one wins.</summary>
     public bool IsShared => _lock is null;
 
-    /// <summary>
-    /// Makes the directory if it is missing, checks that it can be written, syncs what it finds there and keeps others out until disposed. Null if another one is to be used by now: then the configuration must be read
-    /// again, as a part of it is there.
-    /// </summary>
-    /// <exception cref="NodeStartException">It cannot be made or written, or another process has it.</exception>
+    /// <summary>Creates the directory if it is missing, checks that it is writable, fsyncs its contents and locks it until disposed. Returns null if another directory must be used by now; the configuration must then be read again, because a part of it is stored there.</summary>
+    /// <exception cref="NodeStartException">The directory cannot be created or written, or another process has locked it.</exception>
     public static StateDirectory? Open(Machine machine, NodeSettings settings)
     {
         if (OpenAlone(machine, settings) is not { } opened)
@@ -94,7 +91,7 @@ internal sealed class StateDirectory : IDisposable
         }
     }
 
-    /// <summary>The last process may have ended between a rename and its fsync. This one must not act on a file that a loss of power could take back.</summary>
+    /// <summary>The last process may have ended between a rename and its fsync. This one must not act on a file that a power loss could revert.</summary>
     private static StateDirectory Synced(IDisk disk, NodeSettings settings, IDiskFile? held)
     {
         try
@@ -134,9 +131,7 @@ internal sealed class StateDirectory : IDisposable
         _lock?.Dispose();
     }
 
-    /// <summary>
-    /// Several servers may be started from one directory, as Redis's are that have no <c>dir</c>. They get in each other's way only with append-only files.
-    /// </summary>
+    /// <summary>Several servers may be started from one directory, as with Redis when <c>dir</c> is not set. They conflict only if they use append-only files.</summary>
     private static IDiskFile? TakeUnlessShared(Machine machine, NodeSettings settings)
     {
         try
@@ -155,7 +150,7 @@ internal sealed class StateDirectory : IDisposable
         return Lock(machine, Path.Combine(path, LockName), LookTimeMax);
     }
 
-    /// <summary>The lock is the system's, on the open file: it ends with the process however that ends.</summary>
+    /// <summary>Takes an operating system lock on the open file, which is released however the process ends.</summary>
     private static IDiskFile Lock(Machine machine, string file, TimeSpan timeMax)
     {
         for (long until = machine.Clock.MonotonicMs + (long)timeMax.TotalMilliseconds; ; Pause(machine, RetryInterval))
@@ -166,7 +161,7 @@ internal sealed class StateDirectory : IDisposable
             }
             catch (IOException e) when (IsHeld(e) && machine.Clock.MonotonicMs < until)
             {
-                // Once more.
+                // Retry.
             }
         }
     }

@@ -4,7 +4,7 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Configuration.State;
 
-/// <summary>What processes leave in their directories.</summary>
+/// <summary>Detects the files that nodes keep in their directories.</summary>
 internal static class StateFiles
 {
     /// <summary>The data that a node with these settings would load from a directory: the names of an RDB file and of an append-only file.</summary>
@@ -23,7 +23,7 @@ internal static class StateFiles
         return found;
     }
 
-    /// <summary>Whether a process of the same roles has left anything that counts.</summary>
+    /// <summary>Whether a directory has data or state files of a process with the same roles.</summary>
     public static bool HasAny(IDisk disk, string directory, NodeSettings settings) =>
         (settings.Has(RoleSet.Data) && (Data(disk, directory, settings).Count > 0 || disk.FileExists(Path.Combine(directory, "settings.json")) || disk.FileExists(Path.Combine(directory, PlaceFile.Name))))
         || (settings.Has(RoleSet.Sentinel) && disk.FileExists(Path.Combine(directory, "sentinel.json")));

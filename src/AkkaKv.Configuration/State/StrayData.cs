@@ -7,21 +7,18 @@ using Microsoft.Extensions.Logging;
 
 namespace AkkaKv.Configuration.State;
 
-/// <summary>
-/// Data that lie where a node does not load them: a backup that was put into <c>data-dir</c> itself, where a Redis would have its files, or the files of another node. They are taken over where
-/// nobody else can be meant, and else named.
-/// </summary>
+/// <summary>Finds data files outside the node's own directory: a backup that was put directly into <c>data-dir</c>, where Redis would keep its files, or the files of another node. They are adopted if they cannot be meant for any other node, and otherwise logged.</summary>
 internal static class StrayData
 {
     private const string Unfinished = ".copying";
 
-    /// <summary>Looks for them, before the node loads its files. Its directory must be held.</summary>
+    /// <summary>Looks for misplaced data files, before the node loads its own. Its directory must be locked.</summary>
     /// <exception cref="NodeStartException">They are meant for this node, and cannot be copied.</exception>
     public static void Look(IDisk disk, NodeSettings settings, ILogger log)
     {
         if (!settings.Has(RoleSet.Data))
             return;
-        // CONFIG SET dir, kept by CONFIG REWRITE: a disk that is not mounted must not look like a node without data.
+        // The directory comes from CONFIG SET dir and CONFIG REWRITE. An unmounted disk must not look like a node without data.
         if (settings.Parameters.FirstOrDefault(parameter => parameter.Name == "dir").Value is { } elsewhere)
         {
             if (!disk.DirectoryExists(elsewhere))
@@ -40,7 +37,7 @@ internal static class StrayData
         ];
         if (given.Count > 0 && own.Count == 0 && others.Length == 0 && settings.Replication.ReplicaOf is null && !settings.Cluster.Enabled)
         {
-            // What is loaded comes first: if this is interrupted, the next start finds it there.
+            // Copy the file that will be loaded first, so that the next start finds it if the copy is interrupted.
             Copy(disk, settings.DataDir, directory, given.OrderBy(name => name == settings.Get(Setting.DbFileName) == settings.Get(Setting.AppendOnly)));
             NodeLog.DataTaken(log, string.Join(", ", given), settings.DataDir, directory);
             own = given;
@@ -56,7 +53,7 @@ internal static class StrayData
             NodeLog.AppendOnlyNotLoaded(log, directory);
     }
 
-    /// <summary>Copies: who put them there may need them again. What has its name is whole.</summary>
+    /// <summary>Copies rather than moves, because the operator may need the originals. A copy gets its final name only when it is complete.</summary>
     private static void Copy(IDisk disk, string from, string to, IEnumerable<string> names)
     {
         try

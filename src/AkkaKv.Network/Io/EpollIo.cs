@@ -6,18 +6,15 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Network.Io;
 
-/// <summary>
-/// By an <see cref="EpollLoop"/>, on Linux. Against <see cref="EventArgsIo"/> it saves the system call that finds nothing after each receive, and a connection
-/// that waits holds no buffer.
-/// </summary>
+/// <summary>Socket I/O through an <see cref="EpollLoop"/>, on Linux. Unlike <see cref="EventArgsIo"/> it needs no extra empty read after each receive, and an idle connection holds no buffer.</summary>
 /// <remarks>
-/// Who receives is decided by one word:
+/// One state variable decides which thread receives:
 /// <code>
 /// idle ──event──► busy ──event──► signaled
 ///   ▲              │ TryWait          │ TryWait
 ///   └──────────────┘                  └──► busy, the caller goes on
 /// </code>
-/// Whoever makes it busy receives, also on behalf of others, until TryWait makes it idle. An event that comes meanwhile is remembered as signaled.
+/// The thread that sets it to busy does all receiving, until TryWait sets it to idle. An event that comes meanwhile is remembered as signaled.
 /// </remarks>
 internal sealed unsafe class EpollIo : SocketIo
 {
@@ -25,16 +22,13 @@ internal sealed unsafe class EpollIo : SocketIo
     private const int Busy = 1;
     private const int Signaled = 2;
 
-    /// <summary>Runs of bytes handed to one send.</summary>
+    /// <summary>The maximum number of buffer segments in one send.</summary>
     private const int RunsMax = 16;
 
     /// <summary>Bytes handed to one send. The kernel copies them in about half a millisecond; in pieces of 256 KB a large value costs a third more.</summary>
     private const int SentAtOnceMax = 2 * 1024 * 1024;
 
-    /// <summary>
-    /// Bytes that the loop's thread sends in a row before it looks after its other sockets. A reader on the same machine empties the socket as fast as it is filled, so
-    /// several megabytes of a snapshot would go in one piece, and a PING would wait for milliseconds.
-    /// </summary>
+    /// <summary>Bytes that the loop's thread sends in a row before it serves its other sockets. A reader on the same machine empties the socket as fast as it is filled, so several megabytes of a snapshot would go in one piece, and a PING would wait for milliseconds.</summary>
     private const int SentInARowMax = 256 * 1024;
 
     private readonly SafeSocketHandle _handle;
@@ -112,11 +106,11 @@ internal sealed unsafe class EpollIo : SocketIo
         if (error != 0 && error != LinuxCalls.WouldBlock)
             return Failed;
 
-        // Who asks again and again has others served in between.
+        // Reset the send limit: a client that waits between requests already lets other sockets be served.
         if (received > 0)
             _sentInARow = 0;
 
-        // A stream that gave less than it was asked for has nothing more, and what comes later is another event; only its end may already have been told.
+        // A short read has drained the socket, and later data raises a new event. The exception is the end of the stream, whose event may already have been delivered.
         _drained = received < 0 || (received > 0 && received < count && !_ending);
         return received < 0 ? Nothing : (int)received;
     }
@@ -158,7 +152,7 @@ internal sealed unsafe class EpollIo : SocketIo
             _loop.Remove(_descriptor, this);
     }
 
-    /// <summary>On the loop's thread: something has changed.</summary>
+    /// <summary>Handles the socket's epoll events, on the loop's thread.</summary>
     public void OnEvents(uint events)
     {
         const uint broken = LinuxCalls.HasHungUp | LinuxCalls.HasFailed;
@@ -179,7 +173,7 @@ internal sealed unsafe class EpollIo : SocketIo
             }
         }
 
-        // A peer that only sends no more may still read. That it has ended comes with every question for room, and is no room.
+        // A half-closed peer may still read. Its shutdown flag comes with every event, and does not mean that the socket is writable.
         if ((events & (LinuxCalls.CanWrite | broken)) != 0 && Volatile.Read(ref _waitsForRoom) != 0 && Interlocked.Exchange(ref _waitsForRoom, 0) != 0)
             _owner.OnWritable();
     }
@@ -204,12 +198,12 @@ internal sealed unsafe class EpollIo : SocketIo
         }
     }
 
-    /// <summary>The owner goes on sending when an event says that there is room; if there is some already, that comes at once, behind those that other sockets have.</summary>
+    /// <summary>Waits until the socket is writable. If it already is, the event comes at once, after those of other sockets.</summary>
     private int AwaitRoom(int descriptor)
     {
         _sentInARow = 0;
 
-        // First the word, then the question.
+        // Set the flag before registering, so that the event cannot be missed.
         Interlocked.Exchange(ref _waitsForRoom, 1);
         return _loop.AddWriting(descriptor) ? Pending : Failed;
     }

@@ -5,14 +5,8 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Network.Io;
 
-/// <summary>
-/// A thread that learns from the system which sockets can be read or written again, and tells their connections, which do their work on it. Edge-triggered: the system
-/// speaks only when something has changed, so a socket costs no call while nothing happens on it.
-/// </summary>
-/// <remarks>
-/// The table is found by descriptor, because the system gives a closed one's number away again: an event that was fetched for the old owner then reaches the
-/// new one, which looks, finds nothing, and waits on.
-/// </remarks>
+/// <summary>A thread that waits for epoll events and passes them to the connections, which do their work on this thread. It is edge-triggered, so an idle socket costs no system calls.</summary>
+/// <remarks>Connections are looked up by descriptor, and the system reuses the number of a closed one. An event fetched for the old owner then reaches the new one, which finds nothing to read and goes on waiting.</remarks>
 public sealed unsafe class EpollLoop
 {
     private const int EventsMax = 512;
@@ -21,7 +15,7 @@ public sealed unsafe class EpollLoop
     private static readonly Lazy<EpollLoop[]> All = new(StartAll);
     private static uint _last;
 
-    /// <summary>What the thread is doing for its loop; null on other threads.</summary>
+    /// <summary>The current thread's round of events; null on threads that run no loop.</summary>
     [ThreadStatic]
     private static Round? _round;
 
@@ -29,7 +23,7 @@ public sealed unsafe class EpollLoop
     private readonly int _epoll;
     private EpollIo?[] _owners = new EpollIo?[256];
 
-    /// <summary>When its thread last had something to do, while it is at that; otherwise 0.</summary>
+    /// <summary>When the loop's thread last woke up; 0 while it waits for events.</summary>
     private long _awakeSince;
 
     private EpollLoop()
@@ -40,16 +34,16 @@ public sealed unsafe class EpollLoop
         Start(new Round(this));
     }
 
-    /// <summary>How many loops there are: as many as the sockets of .NET have threads. The program sets that.</summary>
+    /// <summary>The number of loops, which is the number of .NET's socket threads. The executable sets that.</summary>
     internal static int Count =>
         int.TryParse(Environment.GetEnvironmentVariable("DOTNET_SYSTEM_NET_SOCKETS_THREAD_COUNT"), NumberStyles.None, CultureInfo.InvariantCulture, out var given) && given > 0
             ? given
             : Math.Max(1, Environment.ProcessorCount / 2);
 
-    /// <summary>The loop for a new connection. Unless one is asked for, they take turns.</summary>
+    /// <summary>Chooses the loop for a new connection: the preferred one, or else round-robin.</summary>
     internal static EpollLoop Choose(int? preferred) => All.Value[((uint?)preferred ?? Interlocked.Increment(ref _last)) % (uint)All.Value.Length];
 
-    /// <summary>For how long a loop has not looked after its sockets, milliseconds: the longest of them. Any thread may ask.</summary>
+    /// <summary>The longest time, in milliseconds, since a busy loop last polled its sockets. Safe from any thread.</summary>
     public static long LongestRoundMs
     {
         get
@@ -71,10 +65,7 @@ public sealed unsafe class EpollLoop
     /// <summary>Whether the calling thread serves the sockets of a loop.</summary>
     internal static bool IsThisThread => _round is { IsRelieved: false };
 
-    /// <summary>
-    /// The calling thread will be busy for long with what it was told of: if it is a loop's, another thread takes its place, and it ends when it returns. Costs nothing on other
-    /// threads, and when it was done already.
-    /// </summary>
+    /// <summary>Call before long work. On a loop's thread, a new thread takes over the loop, and this one ends when the work returns. It does nothing on other threads, or if called again.</summary>
     public static void RelieveThisThread()
     {
         if (_round is not { IsRelieved: false } round)
@@ -85,9 +76,7 @@ public sealed unsafe class EpollLoop
         Start(successor);
     }
 
-    /// <summary>
-    /// Has something done when the calling thread has told everybody of the events that it has fetched, before it looks for new ones: once for all of them. False if the thread is no loop's.
-    /// </summary>
+    /// <summary>Runs an action once, after the calling thread has delivered all fetched events and before it polls again. Returns false if the thread runs no loop.</summary>
     public static bool TryAtEndOfRound(Action action)
     {
         if (_round is not { IsRelieved: false } round)
@@ -114,10 +103,10 @@ public sealed unsafe class EpollLoop
         return Control(LinuxCalls.ControlAdd, descriptor, ReadEvents);
     }
 
-    /// <summary>Watches a socket for room to write, too: its owner is told at once if there is some already.</summary>
+    /// <summary>Also watches a socket for writability. If it is writable already, its owner is notified at once.</summary>
     internal bool AddWriting(int descriptor) => Control(LinuxCalls.ControlModify, descriptor, ReadEvents | LinuxCalls.CanWrite);
 
-    /// <summary>Stops telling <paramref name="owner"/>. The system forgets a socket when it is closed.</summary>
+    /// <summary>Stops delivering events to <paramref name="owner"/>. Closing the socket removes it from epoll.</summary>
     internal void Remove(int descriptor, EpollIo owner)
     {
         lock (_gate)
@@ -148,15 +137,15 @@ public sealed unsafe class EpollLoop
 
         public EpollLoop Loop { get; } = loop;
 
-        /// <summary>Whether another thread goes on in this one's place.</summary>
+        /// <summary>Whether another thread has taken over the loop.</summary>
         public bool IsRelieved { get; set; }
 
         public bool HasUntold => _next < _count;
 
-        /// <summary>What is done when all events have been told.</summary>
+        /// <summary>The actions to run after all events have been delivered.</summary>
         public Queue<Action> AtEnd { get; } = new();
 
-        /// <summary>Takes over the events that <paramref name="other"/> has fetched and not told yet. Before this one runs, and on the other's thread.</summary>
+        /// <summary>Takes over the undelivered events of <paramref name="other"/>. Called on the other's thread, before this round runs.</summary>
         public void TakeOver(Round other)
         {
             Volatile.Write(ref Loop._awakeSince, Environment.TickCount64);
@@ -180,7 +169,7 @@ public sealed unsafe class EpollLoop
                     Volatile.Read(ref Loop._owners)[descriptor]?.OnEvents(Unsafe.ReadUnaligned<uint>(current));
                 }
 
-                // What these cause to be done at the end of a round waits for the next: others may have come meanwhile.
+                // Actions that these actions queue wait for the next round, so that new events are handled first.
                 for (var left = AtEnd.Count; left > 0 && !IsRelieved; left--)
                     AtEnd.Dequeue()();
             }

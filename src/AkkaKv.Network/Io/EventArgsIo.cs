@@ -3,7 +3,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Network.Io;
 
-/// <summary>By <see cref="SocketAsyncEventArgs"/>, on every system. A receive that waits holds its buffer.</summary>
+/// <summary>Socket I/O through <see cref="SocketAsyncEventArgs"/>, on every system. A pending receive holds its buffer.</summary>
 internal sealed class EventArgsIo : SocketIo
 {
     /// <summary>Segments handed to one send; the kernel takes no more than 1,024 at a time.</summary>
@@ -79,7 +79,7 @@ internal sealed class EventArgsIo : SocketIo
 
     public override void Stop()
     {
-        // Closing the socket ends what is pending.
+        // Closing the socket ends the pending operations.
     }
 
     /// <summary>The bytes that an operation has moved, or <see cref="SocketIo.Failed"/>.</summary>

@@ -1,26 +1,26 @@
 namespace AkkaKv.Network.Io;
 
-/// <summary>Who is told what has become of the operations of a <see cref="SocketIo"/>: a connection, or what lies between it and the socket.</summary>
+/// <summary>Receives the events and results of a <see cref="SocketIo"/>: a connection, or a layer such as TLS between it and the socket.</summary>
 internal interface ISocketIoOwner
 {
-    /// <summary>Whether nothing is to be begun any more.</summary>
+    /// <summary>Whether the connection is closed, so that no new operation may begin.</summary>
     bool IsClosed { get; }
 
-    /// <summary>Something has arrived; after <see cref="SocketIo.Start"/> and <see cref="SocketIo.TryWait"/>.</summary>
+    /// <summary>The socket has become readable, after <see cref="SocketIo.Start"/> or <see cref="SocketIo.TryWait"/>.</summary>
     void OnReadable();
 
     /// <summary>A receive that was pending has this result.</summary>
     void OnReceived(int result);
 
-    /// <summary>What could not be sent can be tried again.</summary>
+    /// <summary>The socket has become writable, so a blocked send can be retried.</summary>
     void OnWritable();
 
     /// <summary>A send that was pending has this result.</summary>
     void OnSent(int result);
 
-    /// <summary>The peer has ended its stream while nobody receives; told once.</summary>
+    /// <summary>The peer has ended its stream while no receive is running. Called once.</summary>
     void OnPeerEnded();
 
-    /// <summary>The socket is of no use.</summary>
+    /// <summary>Closes the connection, because the socket has become unusable.</summary>
     void Close();
 }

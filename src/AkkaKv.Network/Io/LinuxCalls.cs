@@ -26,10 +26,10 @@ internal static unsafe partial class LinuxCalls
     public static bool AreSupported { get; } =
         OperatingSystem.IsLinux() && RuntimeInformation.ProcessArchitecture is Architecture.X64 or Architecture.Arm64;
 
-    /// <summary>Bytes of an event: four of flags, then eight of the user's, aligned except on x64.</summary>
+    /// <summary>The size of an epoll event: four bytes of flags, then eight of user data, aligned except on x64.</summary>
     public static int EventSize { get; } = RuntimeInformation.ProcessArchitecture == Architecture.X64 ? 12 : 16;
 
-    /// <summary>Where an event has the user's bytes.</summary>
+    /// <summary>The offset of the user data in an event.</summary>
     public static int EventDataAt => EventSize - sizeof(ulong);
 
     [LibraryImport("libc", EntryPoint = "epoll_create1")]

@@ -2,15 +2,12 @@ using System.Net.Sockets;
 
 namespace AkkaKv.Network.Io;
 
-/// <summary>
-/// Receives while the connection does not, on systems that tell the end of a stream only to who receives: a client that hangs up while its command waits must be noticed.
-/// What comes before the end is kept for the connection.
-/// </summary>
+/// <summary>Receives while the connection is paused, on systems that report the end of a stream only to a receive. This detects a client that disconnects while its command is blocked. Data before the end is kept for the connection.</summary>
 internal sealed class ReadAhead
 {
     private const int LengthMin = 256;
 
-    /// <summary>A client that sends more than this behind a command that waits is not watched any longer, until that is read.</summary>
+    /// <summary>A client that sends more than this after a blocked command is no longer watched, until the data is read.</summary>
     private const int LengthMax = 64 * 1024;
 
     private readonly Lock _lock = new();
@@ -25,7 +22,7 @@ internal sealed class ReadAhead
     private Memory<byte> _reader;
 
     /// <param name="socket">The socket.</param>
-    /// <param name="owner">Is told the end, and gets what it asks for while a receive is under way.</param>
+    /// <param name="owner">Is notified of the end of the stream, and gets the result of a receive that it requested while this one was pending.</param>
     public ReadAhead(Socket socket, ISocketIoOwner owner)
     {
         _socket = socket;
@@ -60,9 +57,9 @@ internal sealed class ReadAhead
         ReceiveOn();
     }
 
-    /// <summary>Gives the connection what is there, in the place of a receive of its own. False if there is nothing and nothing is under way.</summary>
-    /// <param name="target">Where to.</param>
-    /// <param name="result">As of <see cref="SocketIo.Receive"/>.</param>
+    /// <summary>Gives the connection the buffered bytes instead of a receive of its own. False if nothing is buffered and no receive is pending.</summary>
+    /// <param name="target">The destination buffer.</param>
+    /// <param name="result">The same as the result of <see cref="SocketIo.Receive"/>.</param>
     public bool TryReceive(Memory<byte> target, out int result)
     {
         lock (_lock)
@@ -95,7 +92,7 @@ internal sealed class ReadAhead
         while (Take(EventArgsIo.Result(_receive)));
     }
 
-    /// <summary>Takes note of what a receive has brought; true if another one is to follow.</summary>
+    /// <summary>Records the result of a receive; true if another one is to follow.</summary>
     private bool Take(int received)
     {
         int? given = null;
@@ -123,7 +120,7 @@ internal sealed class ReadAhead
         return false;
     }
 
-    /// <summary>The bytes that are there, or else the end, or <see cref="SocketIo.Pending"/>.</summary>
+    /// <summary>Copies buffered bytes and returns their number; if there are none, the stream's final result or <see cref="SocketIo.Pending"/>.</summary>
     private int Give(Memory<byte> target)
     {
         var count = Math.Min(_end - _start, target.Length);
@@ -134,7 +131,7 @@ internal sealed class ReadAhead
         return count;
     }
 
-    /// <summary>Whether there is something to wait for, and room for it. Only while nothing is received.</summary>
+    /// <summary>Whether the stream is still open and the buffer has room. Call it only while no receive is pending.</summary>
     private bool MayReceive()
     {
         if (_last is not null)

@@ -3,13 +3,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Network.Io;
 
-/// <summary>
-/// How the bytes of one connection get through its socket. Receiving belongs to one thread at a time, sending to one thread at a time; what could not be done at once
-/// is continued by the callbacks of its <see cref="ISocketIoOwner"/>, on a thread of the implementation's.
-/// </summary>
+/// <summary>Sends and receives on one connection's socket. One thread at a time may receive, and one may send. An operation that cannot complete at once continues through the callbacks of its <see cref="ISocketIoOwner"/>, on a thread of the implementation.</summary>
 internal abstract class SocketIo
 {
-    /// <summary>The result of an operation that goes on later: nothing may be touched any more that belongs to it.</summary>
+    /// <summary>The result of an operation that completes later. Its buffers must not be touched until then.</summary>
     public const int Pending = -1;
 
     /// <summary>The result of a receive that finds nothing: the connection has to <see cref="TryWait"/>.</summary>
@@ -18,18 +15,15 @@ internal abstract class SocketIo
     /// <summary>The result of an operation that can never succeed again.</summary>
     public const int Failed = -2;
 
-    /// <summary>
-    /// Has tests take, on Linux, the way that other systems have: the AppContext switch <c>AkkaKv.Network.PortableSockets</c>, or for a process of its own the environment variable
-    /// <c>DOTNET_AKKAKV_PORTABLE_SOCKETS=1</c>.
-    /// </summary>
+    /// <summary>Lets tests on Linux use the portable implementation: the AppContext switch <c>AkkaKv.Network.PortableSockets</c>, or for a child process the environment variable <c>DOTNET_AKKAKV_PORTABLE_SOCKETS=1</c>.</summary>
     private static readonly bool IsPortable =
         (AppContext.TryGetSwitch("AkkaKv.Network.PortableSockets", out var isOn) && isOn)
         || Environment.GetEnvironmentVariable("DOTNET_AKKAKV_PORTABLE_SOCKETS") == "1";
 
-    /// <summary>The best way that this system has for a socket.</summary>
+    /// <summary>Creates the fastest implementation that this system has for a socket.</summary>
     /// <param name="socket">The socket.</param>
-    /// <param name="owner">Who is told.</param>
-    /// <param name="isOutgoing">Whether the socket has connected itself: then .NET watches it already, and a second watch would only cost.</param>
+    /// <param name="owner">Receives the events.</param>
+    /// <param name="isOutgoing">Whether it is an outgoing socket. .NET already watches those, so a second watch would only add cost.</param>
     /// <param name="thread">See <see cref="ConnectedSocket.PreferredThread"/>.</param>
     public static SocketIo Over(Socket socket, ISocketIoOwner owner, bool isOutgoing, int? thread = null) =>
         LinuxCalls.AreSupported && !IsPortable && !isOutgoing ? new EpollIo(socket, owner, thread) : new EventArgsIo(socket, owner);
@@ -49,24 +43,24 @@ internal abstract class SocketIo
     /// <summary>The user names in a client's verified certificate (tls-auth-clients-user). Known once input has arrived.</summary>
     public virtual IReadOnlyList<string> CertifiedNames => [];
 
-    /// <summary>Called once, before anything is received. True if the caller is to begin receiving, false if the connection will be told.</summary>
+    /// <summary>Called once, before anything is received. True if the caller should begin receiving, false if the owner will be notified of input.</summary>
     public abstract bool Start();
 
-    /// <summary>Leaves receiving until something arrives, of which the connection is told. False if something has: the caller goes on.</summary>
+    /// <summary>Suspends receiving until input arrives, and then notifies the owner. False if input has already arrived: the caller goes on receiving.</summary>
     public abstract bool TryWait();
 
-    /// <summary>Receives what is there, as far as it fits: the number of bytes, 0 at the end of the stream, <see cref="Nothing"/>, <see cref="Failed"/> or <see cref="Pending"/>.</summary>
+    /// <summary>Receives as many available bytes as fit. Returns their number, 0 at the end of the stream, <see cref="Nothing"/>, <see cref="Failed"/> or <see cref="Pending"/>.</summary>
     public abstract int Receive(Memory<byte> target);
 
-    /// <summary>The connection will not receive for a while, and wants to be told all the same when the peer ends its stream. Only for who may receive.</summary>
+    /// <summary>Asks for a notification if the peer ends its stream while the connection is not receiving. Only the receiving thread may call it.</summary>
     public virtual void WatchPeer()
     {
     }
 
-    /// <summary>Sends the beginning of what is there: the number of bytes, <see cref="Pending"/> or <see cref="Failed"/>.</summary>
+    /// <summary>Sends from the start of the buffer. Returns the number of bytes sent, <see cref="Pending"/> or <see cref="Failed"/>.</summary>
     public abstract int Send(OutputBuffer output);
 
-    /// <summary>Tells the peer, if the protocol has words for it, that the stream ends here and was not cut off. Only for who may send; does not wait.</summary>
+    /// <summary>Signals an orderly close to the peer if the protocol supports it, as TLS does. Only the sending thread may call it; it does not wait.</summary>
     public virtual void SayGoodbye()
     {
     }

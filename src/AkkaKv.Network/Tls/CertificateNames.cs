@@ -7,7 +7,7 @@ namespace AkkaKv.Network.Tls;
 /// <summary>The field of a client's certificate that names its user (tls-auth-clients-user).</summary>
 public enum TlsUserField
 {
-    /// <summary>Certificates log nobody in.</summary>
+    /// <summary>Certificates are not used for login.</summary>
     Off,
 
     /// <summary>The subject's first common name.</summary>

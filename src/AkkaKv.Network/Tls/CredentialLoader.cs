@@ -12,7 +12,7 @@ internal sealed class CredentialLoader(TlsSettings settings, TlsFiles files)
 
     private TlsFailure? _truncation;
 
-    /// <summary>Loads the files; a setting that is empty means that there is no such thing.</summary>
+    /// <summary>Loads the files, and skips those whose setting is empty.</summary>
     /// <exception cref="TlsFailure">One cannot be loaded.</exception>
     public TlsCredentials Load()
     {
@@ -60,7 +60,7 @@ internal sealed class CredentialLoader(TlsSettings settings, TlsFiles files)
         {
             var leaf = isEncrypted ? Decrypt(certificate, key, passwords) : X509Certificate2.CreateFromPem(certificate, key);
 
-            // Windows takes no key that is only in memory.
+            // Windows cannot use a key that exists only in memory.
             if (OperatingSystem.IsWindows())
                 leaf = X509CertificateLoader.LoadPkcs12(leaf.Export(X509ContentType.Pkcs12), null);
             chain.RemoveAt(0);
@@ -87,7 +87,7 @@ internal sealed class CredentialLoader(TlsSettings settings, TlsFiles files)
         }
     }
 
-    /// <summary>.NET passes over an incomplete certificate, which would make half a bundle look like a smaller one.</summary>
+    /// <summary>.NET silently skips an incomplete certificate, which would make a truncated bundle look valid.</summary>
     private X509Certificate2Collection Import(string setting, string file, string text)
     {
         var certificates = new X509Certificate2Collection();
@@ -102,7 +102,7 @@ internal sealed class CredentialLoader(TlsSettings settings, TlsFiles files)
     {
         try
         {
-            // Other things may lie there, too.
+            // The directory may also contain other files.
             foreach (var file in files.List(directory))
             {
                 var text = files.ReadText(file);

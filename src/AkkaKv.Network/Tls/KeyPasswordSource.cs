@@ -3,8 +3,8 @@ using AkkaKv.Platform;
 namespace AkkaKv.Network.Tls;
 
 /// <summary>The password of a key that comes from a file.</summary>
-/// <param name="secret">What the file holds now.</param>
-/// <param name="atStart">What it held when the settings were read.</param>
+/// <param name="secret">The file's current content.</param>
+/// <param name="atStart">The file's content when the settings were read.</param>
 public sealed class KeyPasswordSource(RotatingSecret secret, string atStart)
 {
     /// <summary>The passwords to try. The parameter keeps its start value while the file changes, so it counts only after CONFIG SET.</summary>

@@ -4,15 +4,12 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace AkkaKv.Network.Tls;
 
-/// <summary>
-/// TLS between the processes of one cluster. Both show the certificate that they show to clients, and it must be of a trusted authority and good for a server; one that
-/// was issued to a client is not, if it says what it is for. No name is asked for: nodes know each other by addresses.
-/// </summary>
+/// <summary>TLS between the nodes of one cluster. Both sides present their server certificate, which must come from a trusted authority and be valid for server authentication; a certificate restricted to clients is refused. Host names are not verified, because nodes know each other by address.</summary>
 public static class NodeTls
 {
-    /// <summary>The caller's side. It trusts the other one before it says anything.</summary>
-    /// <exception cref="AuthenticationException">The other side is no process of this cluster; the message says why.</exception>
-    /// <exception cref="IOException">The connection broke, or the other side speaks no TLS.</exception>
+    /// <summary>The connecting side's handshake. It verifies the peer before it sends any data.</summary>
+    /// <exception cref="AuthenticationException">The peer is not a node of this cluster; the message says why.</exception>
+    /// <exception cref="IOException">The connection broke, or the peer does not use TLS.</exception>
     public static async Task<Stream> ConnectAsync(Stream connection, TlsContext context, CancellationToken cancellation)
     {
         string? refusal = null;
@@ -29,10 +26,8 @@ public static class NodeTls
         }
     }
 
-    /// <summary>
-    /// The called side. Who is no process of this cluster gets an encrypted connection nevertheless, so that it can be told; the caller of this method must do that and hang up.
-    /// </summary>
-    /// <returns>The connection, and what is wrong with the other side; null: nothing.</returns>
+    /// <summary>The accepting side's handshake. It completes even for an untrusted peer, so that the caller can send the reason for the refusal; the caller must then close the connection.</summary>
+    /// <returns>The connection, and why the peer is refused; null if it is trusted.</returns>
     /// <inheritdoc cref="ConnectAsync"/>
     public static async Task<(Stream Stream, string? Refusal)> AcceptAsync(Stream connection, TlsContext context, CancellationToken cancellation)
     {

@@ -6,13 +6,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Network.Tls;
 
-/// <summary>
-/// The encrypted side of a TLS connection: a <see cref="SocketIo"/> as a stream, so that TLS is driven by the same threads as everything else and waits without holding a
-/// buffer. One read and one write at a time; what is awaited goes on, on the thread that was told by the system.
-/// </summary>
+/// <summary>The encrypted side of a TLS connection: a <see cref="SocketIo"/> as a stream, so that TLS runs on the normal socket threads and waits without holding a buffer. One read and one write at a time; continuations run on the thread that got the socket event.</summary>
 /// <remarks>
-/// The end of the connection may come at any moment, on any thread. It ends a read that waits, but not one that is receiving: the reader's memory is in use then. What is
-/// written is copied first, so a write can always be ended. Who sets the state back to idle finishes the operation.
+/// Any thread may close the connection at any moment. That ends a waiting read, but not one that is receiving, because the reader's memory is in use then. Written
+/// bytes are copied first, so a write can always be ended. The thread that sets the state back to idle completes the operation.
 /// <code>
 /// idle ──ReadAsync──► receiving ◄──► waiting ──End──► idle
 ///   ▲──────────────────────┘
@@ -37,7 +34,7 @@ internal sealed class SocketIoStream : Stream, ISocketIoOwner, IValueTaskSource<
 
     /// <summary>Takes over a connected socket.</summary>
     /// <param name="socket">The socket.</param>
-    /// <param name="isOutgoing">Whether the socket has connected itself.</param>
+    /// <param name="isOutgoing">Whether it is an outgoing connection.</param>
     public SocketIoStream(Socket socket, bool isOutgoing) =>
         _io = SocketIo.Over(socket, this, isOutgoing);
 
@@ -47,10 +44,10 @@ internal sealed class SocketIoStream : Stream, ISocketIoOwner, IValueTaskSource<
     /// <inheritdoc cref="SocketIo.WatchPeer"/>
     public void WatchPeer() => _io.WatchPeer();
 
-    /// <summary>Whether a read that waits holds no memory of the reader's.</summary>
+    /// <summary>Whether a pending read leaves the reader's buffer unused.</summary>
     public bool WaitsWithoutBuffer => _io.WaitsWithoutBuffer;
 
-    /// <summary>Whether what is awaited goes on in the pool, because it may take long, or on the socket's thread.</summary>
+    /// <summary>Whether continuations run on the thread pool, because they may take long, instead of on the socket's thread.</summary>
     public bool ContinuesInPool
     {
         set => _read.RunContinuationsAsynchronously = _written.RunContinuationsAsynchronously = value;
@@ -79,15 +76,15 @@ internal sealed class SocketIoStream : Stream, ISocketIoOwner, IValueTaskSource<
     }
 
     /// <summary>Begins. True if the caller is to read, false if it must wait for the first bytes.</summary>
-    /// <param name="connection">Is told when the socket is of no use, or the peer ends while nobody reads. A client's stream is older than its connection.</param>
-    /// <param name="firstArrived">Called once when the first bytes have arrived, in place of waking a reader; null: the handshake is over.</param>
+    /// <param name="connection">Is notified when the socket becomes unusable, or the peer ends its stream while no read is pending. It is passed here because an outgoing stream is created before its connection.</param>
+    /// <param name="firstArrived">Called once when the first bytes have arrived, instead of waking a reader; null: the handshake is over.</param>
     public bool Start(ISocketIoOwner connection, Action? firstArrived)
     {
         (_connection, _firstArrived) = (connection, firstArrived);
         return _io.Start();
     }
 
-    /// <summary>The socket is about to be closed: whoever waits hears of it.</summary>
+    /// <summary>Fails the pending read and write, because the socket is about to be closed.</summary>
     public void End()
     {
         _ended = true;
@@ -214,14 +211,14 @@ internal sealed class SocketIoStream : Stream, ISocketIoOwner, IValueTaskSource<
     void IValueTaskSource.OnCompleted(Action<object?> continuation, object? state, short token, ValueTaskSourceOnCompletedFlags flags) =>
         _written.OnCompleted(continuation, state, token, flags);
 
-    /// <summary>Receives into the target: the number of bytes or <see cref="SocketIo.Failed"/>; <see cref="SocketIo.Pending"/> when the result comes, or has come, from elsewhere.</summary>
+    /// <summary>Receives into the target. Returns the number of bytes, <see cref="SocketIo.Failed"/>, or <see cref="SocketIo.Pending"/> if a callback or another thread completes the read.</summary>
     private int Receive()
     {
         while (!_ended)
         {
             if (_io.IsDrained)
             {
-                // From the moment of the question on another thread may be told that there is something.
+                // Set the state first: once TryWait is called, another thread may be notified of input.
                 Volatile.Write(ref _readState, Waiting);
                 var waits = _io.TryWait();
                 if (waits && !_ended)
@@ -231,7 +228,7 @@ internal sealed class SocketIoStream : Stream, ISocketIoOwner, IValueTaskSource<
                 continue;
             }
 
-            // A read of nothing asks whether there is something.
+            // A zero-length read only waits until input is available.
             if (_target.IsEmpty)
                 return 0;
             var received = _io.Receive(_target);

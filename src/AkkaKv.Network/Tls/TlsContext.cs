@@ -4,10 +4,7 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace AkkaKv.Network.Tls;
 
-/// <summary>
-/// TLS of one process: who it is and whom it trusts. It can be changed while it is used: handshakes that begin afterwards are by the new certificates, connections that
-/// are open stay. Used from any thread.
-/// </summary>
+/// <summary>The TLS certificates and trusted authorities of one process. They can be changed while in use: later handshakes use the new ones, and open connections stay. Safe from any thread.</summary>
 public sealed class TlsContext
 {
     /// <summary>The purpose "TLS server" of a certificate.</summary>
@@ -16,11 +13,11 @@ public sealed class TlsContext
     private readonly Lock _changing = new();
     private volatile State _state;
 
-    /// <summary>Loads what the settings name.</summary>
+    /// <summary>Loads the files that the settings name.</summary>
     /// <exception cref="TlsFailure">It cannot be loaded.</exception>
     public TlsContext(TlsSettings settings) => _state = LoadFromDisk(settings);
 
-    /// <summary>What is in force.</summary>
+    /// <summary>The current settings.</summary>
     public TlsSettings Settings => _state.Settings;
 
     /// <summary>Whether one of the files is a pipe. A second read of it would find nothing, or block.</summary>
@@ -52,7 +49,7 @@ public sealed class TlsContext
     /// <summary>Raised on any thread with the reason for which a client's handshake failed.</summary>
     public event Action<string>? HandshakeFailed;
 
-    /// <summary>Loads everything anew, also files that have kept their names. After an error everything stays as it was.</summary>
+    /// <summary>Reloads all files, including those whose names are unchanged. After an error nothing has changed.</summary>
     /// <exception cref="TlsFailure">It cannot be loaded.</exception>
     public void Change(TlsSettings settings)
     {
@@ -99,11 +96,11 @@ public sealed class TlsContext
     /// <summary>Raises <see cref="HandshakeFailed"/>.</summary>
     internal void ReportFailure(string reason) => HandshakeFailed?.Invoke(reason);
 
-    /// <summary>For a handshake with a client.</summary>
+    /// <summary>The options for a handshake with a client.</summary>
     internal SslServerAuthenticationOptions ServerOptions() =>
         _state.Server ?? throw new InvalidOperationException("A TLS port needs a certificate.");
 
-    /// <summary>For a handshake with a server.</summary>
+    /// <summary>The options for a handshake with a server.</summary>
     /// <param name="host">The name that was connected to.</param>
     internal SslClientAuthenticationOptions ClientOptions(string host)
     {
@@ -123,7 +120,7 @@ public sealed class TlsContext
         };
     }
 
-    /// <summary>For a handshake with a process of this cluster that was called.</summary>
+    /// <summary>The options for an outgoing handshake with another node of this cluster.</summary>
     /// <param name="isTrusted">Judges its certificate.</param>
     internal SslClientAuthenticationOptions NodeClientOptions(Func<X509Certificate?, X509Chain?, bool> isTrusted) => new()
     {
@@ -135,7 +132,7 @@ public sealed class TlsContext
         RemoteCertificateValidationCallback = (_, certificate, chain, _) => isTrusted(certificate, chain),
     };
 
-    /// <summary>For a handshake with a process of this cluster that has called.</summary>
+    /// <summary>The options for an incoming handshake from another node of this cluster.</summary>
     /// <inheritdoc cref="NodeClientOptions"/>
     internal SslServerAuthenticationOptions NodeServerOptions(Func<X509Certificate?, X509Chain?, bool> isTrusted) => new()
     {
@@ -150,11 +147,8 @@ public sealed class TlsContext
 
     private SslStreamCertificateContext NodeCertificate => _state.Credentials.Server ?? throw new InvalidOperationException("There is no certificate.");
 
-    /// <summary>
-    /// Why the owner of a certificate is no process of this cluster; null if it is one. It must be good for a server, which a certificate that was issued to a client is not
-    /// if it says what it is for.
-    /// </summary>
-    /// <param name="certificate">What the other side has shown.</param>
+    /// <summary>Why a certificate is not accepted from a node of this cluster; null if it is. It must be valid for server authentication, so a certificate restricted to clients is refused.</summary>
+    /// <param name="certificate">The peer's certificate.</param>
     /// <param name="sent">The chain that came with it; its other certificates may be needed to get to an authority.</param>
     internal string? WhyNoNode(X509Certificate2 certificate, X509Chain? sent)
     {
@@ -213,7 +207,7 @@ public sealed class TlsContext
         return new State(settings, credentials, suites, server);
     }
 
-    /// <summary>Nobody is trusted because the system trusts them, and nothing is fetched from the network during a handshake.</summary>
+    /// <summary>Trusts only the configured authorities, not the system's, and downloads nothing during a handshake.</summary>
     private static X509ChainPolicy TrustOnly(X509Certificate2Collection authorities)
     {
         var policy = new X509ChainPolicy

@@ -1,11 +1,11 @@
 namespace AkkaKv.Network.Tls;
 
-/// <summary>TLS cannot be as the settings say.</summary>
-/// <param name="setting">The setting's last name: <c>cert-file</c>.</param>
-/// <param name="message">What is wrong; never with a secret in it.</param>
-/// <param name="inner">What it comes from.</param>
+/// <summary>The TLS settings cannot be applied.</summary>
+/// <param name="setting">The last part of the setting's path, such as <c>cert-file</c>.</param>
+/// <param name="message">The problem; it never contains a secret.</param>
+/// <param name="inner">The cause.</param>
 public sealed class TlsFailure(string setting, string message, Exception? inner = null) : Exception(message, inner)
 {
-    /// <summary>The setting's last name.</summary>
+    /// <summary>The last part of the setting's path.</summary>
     public string Setting => setting;
 }

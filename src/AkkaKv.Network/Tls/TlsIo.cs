@@ -6,16 +6,11 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Network.Tls;
 
-/// <summary>
-/// TLS over another <see cref="SocketIo"/>. A server's handshake is done on threads of the pool, within a bounded time, before the first byte is received or sent; what is
-/// to be sent waits for it. After that everything runs on the threads that the socket has anyway.
-/// </summary>
-/// <remarks>
-/// By .NET's <see cref="SslStream"/>: OpenSSL called directly would know more of its own configuration language (DH parameters, HIGH:!aNULL), but would be ours to keep secure.
-/// </remarks>
+/// <summary>TLS over another <see cref="SocketIo"/>. A server's handshake runs on the thread pool with a timeout, before any data is received or sent; output waits for it. After that everything runs on the socket's own threads.</summary>
+/// <remarks>It uses .NET's <see cref="SslStream"/>. Calling OpenSSL directly would support more of its configuration (DH parameters, HIGH:!aNULL), but we would have to keep that code secure.</remarks>
 internal sealed class TlsIo : SocketIo
 {
-    /// <summary>Runs of bytes shorter than this are put together before they are encrypted: each piece costs a record of its own.</summary>
+    /// <summary>Segments shorter than this are joined before they are encrypted, because each write costs a TLS record.</summary>
     private const int GatherBelow = 8 * 1024;
 
     private readonly TlsSession _session;
@@ -74,7 +69,7 @@ internal sealed class TlsIo : SocketIo
     /// <inheritdoc/>
     public override bool TryWait()
     {
-        // A read of nothing completes when there is something to read.
+        // A zero-length read completes when input is available.
         var arriving = BeginRead(Memory<byte>.Empty).ConfigureAwait(false).GetAwaiter();
         _isDrained = false;
         if (arriving.IsCompleted)
@@ -136,7 +131,7 @@ internal sealed class TlsIo : SocketIo
             }
             catch (Exception e) when (IsEnd(e))
             {
-                // Who has gone needs no goodbye.
+                // The peer has already disconnected.
             }
         }
     }
@@ -232,14 +227,14 @@ internal sealed class TlsIo : SocketIo
         return _gathered.AsMemory(0, length);
     }
 
-    /// <summary>Whether the sender has to wait. It is told when the handshake is done: first the word, then the question.</summary>
+    /// <summary>Whether the sender has to wait; it is notified when the handshake is done. The flag is set before the check, so that the notification cannot be missed.</summary>
     private bool WaitsForHandshake()
     {
         Interlocked.Exchange(ref _sendWaits, 1);
         return !_isEstablished || Interlocked.Exchange(ref _sendWaits, 0) == 0;
     }
 
-    /// <summary>Signing takes about as long as a thousand commands: not on a thread that other clients wait for.</summary>
+    /// <summary>Runs the handshake on the thread pool: signing takes about as long as a thousand commands, and would delay the socket thread's other clients.</summary>
     private void BeginHandshake() => ThreadPool.UnsafeQueueUserWorkItem(static io => _ = io.HandshakeAsync(), this, preferLocal: false);
 
     private async Task HandshakeAsync()

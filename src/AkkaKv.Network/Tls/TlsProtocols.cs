@@ -3,17 +3,17 @@ using System.Security.Authentication;
 
 namespace AkkaKv.Network.Tls;
 
-/// <summary>Versions and ciphers as Redis's configuration writes them, which is how OpenSSL does.</summary>
+/// <summary>Parses TLS versions and ciphers in the OpenSSL notation that Redis's configuration uses.</summary>
 internal static class TlsProtocols
 {
-    /// <summary>What is offered of TLS 1.2 where only suites of TLS 1.3 are given: keys that are forgotten, and authenticated ciphers.</summary>
+    /// <summary>The TLS 1.2 ciphers to offer if only TLS 1.3 suites are configured: those with forward secrecy and authenticated encryption.</summary>
     private const string DefaultCiphers =
         "ECDHE-ECDSA-AES256-GCM-SHA384:ECDHE-RSA-AES256-GCM-SHA384:ECDHE-ECDSA-CHACHA20-POLY1305:ECDHE-RSA-CHACHA20-POLY1305:ECDHE-ECDSA-AES128-GCM-SHA256:ECDHE-RSA-AES128-GCM-SHA256";
 
     private const string DefaultCipherSuites = "TLS_AES_256_GCM_SHA384:TLS_CHACHA20_POLY1305_SHA256:TLS_AES_128_GCM_SHA256";
 
     /// <summary>"TLSv1.2 TLSv1.3", in any case and order; both if it is empty.</summary>
-    /// <exception cref="TlsFailure">Something else, or an older version.</exception>
+    /// <exception cref="TlsFailure">A version is unknown, or older than 1.2.</exception>
     public static SslProtocols Versions(string text)
     {
         var versions = SslProtocols.None;
@@ -44,7 +44,7 @@ internal static class TlsProtocols
             suites.Add(Named("ciphers", name, StandardName(name)));
         try
         {
-#pragma warning disable CA1416 // Other systems say so by themselves.
+#pragma warning disable CA1416 // Unsupported systems throw, which is handled below.
             return new CipherSuitesPolicy(suites);
 #pragma warning restore CA1416
         }

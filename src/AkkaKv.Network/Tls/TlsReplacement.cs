@@ -13,7 +13,7 @@ internal static class TlsReplacement
         differs |= CheckChain("client-cert-file", settings.ClientCertFile, inUse.ClientChain, next.ClientChain, now);
         if (!AreSame(inUse.Authorities, next.Authorities))
         {
-            // During a rotation a bundle may hold an authority that is over, or one that has yet to begin.
+            // During a rotation a bundle may contain an authority that has expired, or one that is not valid yet.
             if (next.Authorities.Count > 0 && next.Authorities.All(authority => WhyInvalid(authority, now) is not null))
                 throw new TlsFailure("ca-file", $"no authority is valid: {WhyInvalid(next.Authorities[0], now)}");
             differs = true;

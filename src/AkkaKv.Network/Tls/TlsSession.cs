@@ -4,7 +4,7 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace AkkaKv.Network.Tls;
 
-/// <summary>TLS over one socket: as the client it comes with the handshake done, as the server <see cref="TlsIo"/> does it when the client begins to speak.</summary>
+/// <summary>TLS over one socket. A client session is created with its handshake done; for a server session <see cref="TlsIo"/> runs it when the client's first bytes arrive.</summary>
 public sealed class TlsSession : IDisposable
 {
     private readonly TlsContext _context;
@@ -20,10 +20,10 @@ public sealed class TlsSession : IDisposable
     /// <summary>Whether the handshake is done.</summary>
     internal bool IsEstablished { get; }
 
-    /// <summary>The socket's side.</summary>
+    /// <summary>The encrypted stream, on the socket's side.</summary>
     internal SocketIoStream Encrypted { get; }
 
-    /// <summary>Our side.</summary>
+    /// <summary>The plaintext stream, on the application's side.</summary>
     internal TlsStream Stream { get; }
 
     /// <summary>How long a client may take for the handshake.</summary>
@@ -38,10 +38,10 @@ public sealed class TlsSession : IDisposable
     /// <summary>The client's end, with the handshake done.</summary>
     /// <param name="socket">A connected socket; it is the caller's to dispose, also after an error.</param>
     /// <param name="host">The name that was connected to.</param>
-    /// <param name="context">Whom to trust, and who we are.</param>
+    /// <param name="context">Our certificate and the trusted authorities.</param>
     /// <param name="cancellation">Ends the attempt, and the socket.</param>
     /// <exception cref="AuthenticationException">The server is not trusted, or there is no common protocol.</exception>
-    /// <exception cref="IOException">The connection broke; also when the server does not like our certificate.</exception>
+    /// <exception cref="IOException">The connection broke, or the server has refused our certificate.</exception>
     /// <exception cref="OperationCanceledException">It was cancelled.</exception>
     public static async Task<TlsSession> ConnectAsync(Socket socket, string host, TlsContext context, CancellationToken cancellation)
     {

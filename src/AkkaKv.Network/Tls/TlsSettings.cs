@@ -6,10 +6,10 @@ public enum TlsClientAuth
     /// <summary>They are not asked for one.</summary>
     No,
 
-    /// <summary>Whoever shows one must show a valid one.</summary>
+    /// <summary>A certificate is optional, but must be valid if presented.</summary>
     Optional,
 
-    /// <summary>Nobody is served without a valid one.</summary>
+    /// <summary>Every client must present a valid certificate.</summary>
     Yes,
 }
 
@@ -61,7 +61,7 @@ public sealed record TlsSettings
     /// <summary>Cipher suites of TLS 1.3, with colons between them; empty: the system's.</summary>
     public string CipherSuites { get; init; } = "";
 
-    /// <summary>Whether a client that comes back may continue its session and save the handshake.</summary>
+    /// <summary>Whether a returning client may resume its session and skip the full handshake.</summary>
     public bool SessionCaching { get; init; } = true;
 
     /// <summary>Whether the certificate of a server that this process connects to must name the host; its authority is always verified.</summary>

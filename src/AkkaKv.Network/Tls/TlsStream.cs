@@ -2,9 +2,9 @@ using System.Net.Security;
 
 namespace AkkaKv.Network.Tls;
 
-/// <summary>A TLS stream that remembers why the other side's certificate was refused; the exception of the handshake does not tell.</summary>
+/// <summary>A TLS stream that remembers why the peer's certificate was refused, because the handshake's exception does not say.</summary>
 internal sealed class TlsStream(Stream encrypted) : SslStream(encrypted, leaveInnerStreamOpen: true)
 {
-    /// <summary>What is wrong with the other side's certificate; null if nothing is.</summary>
+    /// <summary>Why the peer's certificate was refused; null if it was not.</summary>
     public string? Refusal { get; set; }
 }

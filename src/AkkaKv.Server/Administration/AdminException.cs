@@ -1,4 +1,4 @@
 namespace AkkaKv.Server.Administration;
 
-/// <summary>What an operator has asked for cannot be done; the message is for the operator.</summary>
+/// <summary>An operator's command has failed; the message is for the operator.</summary>
 internal sealed class AdminException(string message) : Exception(message);

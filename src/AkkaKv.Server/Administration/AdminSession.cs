@@ -7,25 +7,25 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Server.Administration;
 
-/// <summary>An operator's connections to the processes of a cluster, and what the operator is told.</summary>
+/// <summary>The connections and the output of one <c>akkakv cluster</c> command.</summary>
 /// <param name="tls">The certificates; null: without TLS.</param>
 /// <param name="login">The request that logs in; empty: none.</param>
-/// <param name="isDryRun">Nothing is to be changed.</param>
-/// <param name="output">What the operator reads.</param>
+/// <param name="isDryRun">Whether to show the plan without changing anything.</param>
+/// <param name="output">Receives the lines for the operator.</param>
 internal sealed class AdminSession(TlsContext? tls, string[] login, bool isDryRun, TextWriter output) : IDisposable
 {
     private static readonly TimeSpan AnswerMax = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>Longer than a master tries a move that does not advance.</summary>
+    /// <summary>The longest wait without progress. It exceeds the time after which a master gives up a stalled slot move.</summary>
     private static readonly TimeSpan StillMax = TimeSpan.FromSeconds(45);
 
     private readonly Dictionary<HostPort, RespClient> _clients = [];
 
-    /// <summary>Tells the operator.</summary>
+    /// <summary>Prints a line for the operator.</summary>
     public void Say(string line) => output.WriteLine(line);
 
-    /// <summary>To be asked between the plan and the first change. In a dry run it says so, and returns false.</summary>
+    /// <summary>Call between showing the plan and the first change. In a dry run it prints a note and returns false.</summary>
     public bool MayChange()
     {
         if (isDryRun)
@@ -34,7 +34,7 @@ internal sealed class AdminSession(TlsContext? tls, string[] login, bool isDryRu
     }
 
     /// <summary>Sends a request, and returns its reply.</summary>
-    /// <exception cref="AdminException">There is none, or it is an error.</exception>
+    /// <exception cref="AdminException">There is no reply, or it is an error.</exception>
     public async Task<RespValue> CallAsync(HostPort address, params string[] request)
     {
         using var deadline = new CancellationTokenSource(AnswerMax);
@@ -44,7 +44,7 @@ internal sealed class AdminSession(TlsContext? tls, string[] login, bool isDryRu
             {
                 _clients[address] = client = await RespClient.ConnectAsync(address, tls, deadline.Token).ConfigureAwait(false);
 
-                // ERR: this process has no password, as sentinels often have none where data nodes do.
+                // Ignore ERR, which means that this node has no password. Sentinels often have none even if data nodes do.
                 if (login.Length > 0 && await client.CallAsync(deadline.Token, login).ConfigureAwait(false) is { IsError: true } refusal && !refusal.Text.StartsWith("ERR", StringComparison.Ordinal))
                     throw new AdminException($"{address}: {refusal.Text}");
             }
@@ -62,8 +62,8 @@ internal sealed class AdminSession(TlsContext? tls, string[] login, bool isDryRu
         }
     }
 
-    /// <summary>Shows how something advances until it is done. False: it has stopped advancing.</summary>
-    /// <param name="look">How far it is, in words; null: it is done.</param>
+    /// <summary>Polls and prints progress until the work is done. Returns false if it has stalled.</summary>
+    /// <param name="look">Returns the progress as text; null: the work is done.</param>
     public async Task<bool> FollowAsync(Func<Task<string?>> look)
     {
         var still = Stopwatch.StartNew();

@@ -4,15 +4,15 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Server.Administration;
 
-/// <summary>Steers what a cluster moves by itself. Each sentinel has these settings for itself and any of them asks for moves, so all are told.</summary>
-/// <param name="session">The operator.</param>
+/// <summary>Controls automatic slot balancing. Each sentinel has its own copy of these settings, and any of them can start a move, so changes are sent to all.</summary>
+/// <param name="session">The command's connections and output.</param>
 /// <param name="sentinel">Any sentinel.</param>
 internal sealed class BalanceControl(AdminSession session, HostPort sentinel)
 {
     private const string Balance = "balance";
     private const string Pinned = "balance-except";
 
-    /// <summary>Says what is set, what moves and what is about to.</summary>
+    /// <summary>Prints the balancing settings, and the running and planned moves.</summary>
     public async Task ShowPlanAsync()
     {
         RespValue options = await OptionsAsync().ConfigureAwait(false);
@@ -22,7 +22,7 @@ internal sealed class BalanceControl(AdminSession session, HostPort sentinel)
             session.Say(line);
     }
 
-    /// <summary>Pauses the balance, or lets it go on.</summary>
+    /// <summary>Pauses or resumes balancing.</summary>
     public async Task SwitchAsync(bool isOn)
     {
         await ShowPlanAsync().ConfigureAwait(false);
@@ -30,7 +30,7 @@ internal sealed class BalanceControl(AdminSession session, HostPort sentinel)
         await SetAsync(Balance, isOn ? "yes" : "no").ConfigureAwait(false);
     }
 
-    /// <summary>Takes shards out of the balance, or back in.</summary>
+    /// <summary>Excludes shards from balancing, or includes them again.</summary>
     public async Task PinAsync(string[] shards, bool isPinned)
     {
         string[] before = (await OptionsAsync().ConfigureAwait(false)).Field(Pinned).Split(' ', StringSplitOptions.RemoveEmptyEntries);
@@ -54,7 +54,7 @@ internal sealed class BalanceControl(AdminSession session, HostPort sentinel)
 
     private async Task<string[]> ShardsAsync() => [.. (await session.CallAsync(sentinel, "ROLE").ConfigureAwait(false))[1].Items.Select(name => name.Text)];
 
-    /// <summary>A sentinel that is away keeps nobody from telling the others: the balance may have to be paused just then.</summary>
+    /// <summary>Sets the option on every reachable sentinel, even if one is down: balancing may have to be paused just then.</summary>
     private async Task SetAsync(string option, string value)
     {
         if (await ShardsAsync().ConfigureAwait(false) is not [var any, ..])

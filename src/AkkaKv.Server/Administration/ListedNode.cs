@@ -7,32 +7,32 @@ namespace AkkaKv.Server.Administration;
 
 /// <summary>A line of CLUSTER NODES.</summary>
 /// <param name="Id">The node's id.</param>
-/// <param name="Address">What it announces.</param>
+/// <param name="Address">The node's announced address.</param>
 /// <param name="Flags">Its flags.</param>
 /// <param name="MasterId">The id of its shard's master, which may be its own.</param>
 /// <param name="Slots">A master's slots.</param>
 internal sealed record ListedNode(string Id, HostPort Address, string[] Flags, string MasterId, IReadOnlyList<SlotRange> Slots)
 {
-    /// <summary>It is the node that was asked.</summary>
+    /// <summary>Whether this is the node that was asked.</summary>
     public bool IsMyself => Flags.Contains("myself");
 
-    /// <summary>It leads its shard.</summary>
+    /// <summary>Whether the node is its shard's master.</summary>
     public bool IsMaster => MasterId == Id;
 
-    /// <summary>The sentinels do not hear it.</summary>
+    /// <summary>Whether the sentinels see the node as down.</summary>
     public bool IsDown => Flags.Contains("fail");
 
     /// <summary>How many slots it has.</summary>
     public int SlotCount => Slots.Sum(range => range.Count);
 
-    /// <summary>All nodes, as one of them knows them.</summary>
+    /// <summary>Asks a node for its list of all nodes.</summary>
     public static async Task<List<ListedNode>> AskAsync(AdminSession session, HostPort node) =>
         [.. (await session.CallAsync(node, "CLUSTER", "NODES").ConfigureAwait(false)).Text.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(Parse)];
 
-    /// <summary>A node, as it knows itself.</summary>
+    /// <summary>Asks a node for its own line.</summary>
     public static async Task<ListedNode> AskItselfAsync(AdminSession session, HostPort node) => (await AskAsync(session, node).ConfigureAwait(false)).First(one => one.IsMyself);
 
-    /// <summary>Those of some slots that it has.</summary>
+    /// <summary>The given slots that this node owns.</summary>
     public List<SlotRange> Owned(IEnumerable<SlotRange> slots) => SlotRange.Join(
         slots.SelectMany(_ => Slots, (some, own) => new SlotRange(Math.Max(some.First, own.First), Math.Min(some.Last, own.Last))).Where(both => both.Count > 0));
 
@@ -40,7 +40,7 @@ internal sealed record ListedNode(string Id, HostPort Address, string[] Flags, s
     {
         string[] words = line.Split(' ');
 
-        // An IPv6 address stands without brackets here.
+        // An IPv6 address has no brackets here.
         string address = words[1].Split('@')[0];
         int colon = address.LastIndexOf(':');
         return new ListedNode(

@@ -4,11 +4,11 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Server.Administration;
 
-/// <summary>Moves slots to one shard, from all that have some of them, one after the other.</summary>
+/// <summary>Moves slots to one shard from their current owners, one owner at a time.</summary>
 internal sealed class ManualMove(AdminSession session)
 {
     /// <summary>Ends when the shard of <paramref name="node"/> has the slots.</summary>
-    /// <exception cref="AdminException">It has not got all of them.</exception>
+    /// <exception cref="AdminException">The shard has not received all of the slots.</exception>
     public async Task RunAsync(HostPort node, IReadOnlyList<SlotRange> slots)
     {
         List<ListedNode> nodes = await ListedNode.AskAsync(session, node).ConfigureAwait(false);
@@ -20,7 +20,7 @@ internal sealed class ManualMove(AdminSession session)
         if (!session.MayChange())
             return;
 
-        // A shard that was drained would give them away again.
+        // Cancel an earlier drain, or the shard would give the slots away again.
         if (target.SlotCount == 0)
             await session.CallAsync(target.Address, "CLUSTER", "LEAVE", "OFF").ConfigureAwait(false);
         foreach ((HostPort from, List<SlotRange> part) in moves)
@@ -28,7 +28,7 @@ internal sealed class ManualMove(AdminSession session)
         session.Say($"{target.Address} has the slots {string.Join(' ', SlotRange.Join(slots))}.");
     }
 
-    /// <summary>How far a move of CLUSTER GETSLOTMIGRATIONS is.</summary>
+    /// <summary>Formats the progress of a move from CLUSTER GETSLOTMIGRATIONS.</summary>
     public static string Progress(RespValue move) => $"{move.Field("slot_ranges")}: {move.Field("state")}, {move.Field("keys_sent")} keys sent";
 
     private async Task MoveAsync(HostPort from, List<SlotRange> slots, ListedNode target)
@@ -40,7 +40,7 @@ internal sealed class ManualMove(AdminSession session)
         RespValue? own = null;
         bool isOver = await session.FollowAsync(async () =>
         {
-            // Until its turn has come, the progress is that of the move before it.
+            // While this move is queued, show the progress of the one before it.
             RespValue moves = await MovesAsync().ConfigureAwait(false);
             own = moves.Items.FirstOrDefault(move => !earlier.Contains(move.Field("name")) && move.Field("slot_ranges") == ranges);
             return own?.Field("state") is "success" or "failed" or "cancelled" ? null : Progress(moves[0]);

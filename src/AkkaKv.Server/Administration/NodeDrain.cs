@@ -4,16 +4,16 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Server.Administration;
 
-/// <summary>Makes a data node dispensable with as little as it takes: a master gives its role to a replica, and a shard that cannot go on without the node gives its slots to the others.</summary>
+/// <summary>Prepares a data node to be stopped, with the least work: a master hands over to a replica, and a shard that cannot run without the node moves its slots to the other shards.</summary>
 internal sealed class NodeDrain(AdminSession session)
 {
-    /// <summary>So long a master holds writes back for a replica that lacks something, in milliseconds.</summary>
+    /// <summary>How long a master pauses writes for a replica to catch up, in milliseconds.</summary>
     private const string HandoverMaxMs = "5000";
 
     /// <summary>Ends when the node can be stopped.</summary>
     /// <param name="address">The node.</param>
-    /// <param name="isWholeShard">Its shard is emptied in any case.</param>
-    /// <exception cref="AdminException">It cannot be.</exception>
+    /// <param name="isWholeShard">Whether to empty the node's shard even if it could run without the node.</param>
+    /// <exception cref="AdminException">The node cannot be drained.</exception>
     public async Task RunAsync(HostPort address, bool isWholeShard)
     {
         List<ListedNode> nodes = await ListedNode.AskAsync(session, address).ConfigureAwait(false);
@@ -37,7 +37,7 @@ internal sealed class NodeDrain(AdminSession session)
             session.Say($"{node.Address} is a replica, and its shard goes on without it. It can be stopped.");
     }
 
-    /// <summary>Those that have the shard's data, by their own word: a replica that is still loading them is no help.</summary>
+    /// <summary>The nodes that report that they have the shard's data. A replica that is still loading does not count.</summary>
     private async Task<List<ListedNode>> InStepAsync(IEnumerable<ListedNode> nodes)
     {
         var inStep = new List<ListedNode>();
@@ -73,7 +73,7 @@ internal sealed class NodeDrain(AdminSession session)
         return best.Address;
     }
 
-    /// <summary>The sentinels lead this, so it goes on if the operator's terminal does not.</summary>
+    /// <summary>Moves all slots off a shard. The sentinels drive the moves, so they continue if this command is interrupted.</summary>
     private async Task EmptyAsync(ListedNode master, List<ListedNode> shard, bool hasOthers)
     {
         if (!hasOthers)

@@ -5,7 +5,7 @@ namespace AkkaKv.Server.Administration;
 /// <summary>Reads replies that consist of names and values.</summary>
 internal static class ReplyFields
 {
-    /// <summary>A field of a reply in which names and values take turns; empty if it has none of that name.</summary>
+    /// <summary>A field of a reply with alternating names and values; empty if there is none of that name.</summary>
     public static string Field(this RespValue reply, string name) => reply.Items.Chunk(2).FirstOrDefault(pair => pair[0].Text == name)?[^1].Text ?? "";
 
     /// <summary>The fields of a section of INFO.</summary>

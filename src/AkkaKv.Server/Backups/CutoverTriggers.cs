@@ -23,7 +23,7 @@ internal sealed class CutoverTriggers : IDisposable
 
     public bool HasFired => _hasFired;
 
-    /// <summary>.NET has no name for it.</summary>
+    /// <summary>SIGUSR1, for which .NET has no constant.</summary>
     private static PosixSignal UserSignal1 => (PosixSignal)(OperatingSystem.IsLinux() ? 10 : 30);
 
     /// <summary>Logs how to ask, and reads the input. A Unix terminal is not read, because that would stop a copy that runs in the shell's background.</summary>

@@ -102,7 +102,7 @@ internal sealed class JobOutput(bool isJson) : ILog
 /// <summary>How a job has ended, for people and for scripts.</summary>
 internal sealed record JobResult(IEnumerable<string> Lines, Func<JsonObject> Fields, int ExitCode = 0)
 {
-    /// <summary>What the process still has to do when the result is printed.</summary>
+    /// <summary>Work that follows after the result is printed.</summary>
     public Func<Task> Afterwards { get; init; } = () => Task.CompletedTask;
 
     public static JobResult Failed(int exitCode, string message) => new([message], () => [], exitCode);

@@ -45,7 +45,7 @@ internal sealed record JobRun(ParseResult Arguments, ToolLoop Loop, JobProgress 
         return command;
     }
 
-    /// <summary>Has renewed certificates loaded for the job's later connections.</summary>
+    /// <summary>Reloads renewed certificates for the job's later connections.</summary>
     public ServerAccess WatchCertificates(ServerAccess access)
     {
         if (access.Tls is not { } tls)

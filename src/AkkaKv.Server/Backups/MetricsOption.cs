@@ -22,7 +22,7 @@ internal sealed class MetricsOption
         command.Add(_address);
     }
 
-    /// <summary>Null without the option.</summary>
+    /// <summary>Opens the metrics port; null if the option is not given.</summary>
     public HttpPort? Open(JobRun run)
     {
         if (run.Arguments.GetValue(_address) is not { } text)

@@ -32,7 +32,7 @@ internal sealed class ProgressMeter(JobProgress progress, long startedAtMs)
     }
 }
 
-/// <summary>A job's progress at one moment. What is not known is null.</summary>
+/// <summary>A job's progress at one moment. Unknown values are null.</summary>
 internal sealed record ProgressSample(string Phase, long DoneBytes, long? TotalBytes, long BytesPerSecond, long? RemainingMs, long? LagMs)
 {
     public override string ToString() => string.Concat(

@@ -52,7 +52,7 @@ internal sealed class S3Calls(Func<AmazonS3Client> connect, string bucket, TimeS
         AmazonClientException when error.Message.Contains("credentials", StringComparison.OrdinalIgnoreCase) =>
             (Failure.Denied, "no usable AWS credentials were found. Set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AWS_PROFILE, or give the machine a role"),
 
-        // The SDK lets many more types through. A follower should outlast them all.
+        // The SDK throws many other exception types. Treat them as transient, so that a continuous backup survives them.
         _ => (Failure.Unreachable, error.Message),
     };
 

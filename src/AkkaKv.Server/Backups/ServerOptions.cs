@@ -44,7 +44,7 @@ internal sealed class ServerOptions
 
     public ServerAccess Read(ParseResult parsed)
     {
-        // The text is not repeated, because a URL may hold a password.
+        // The error does not echo the text, because a URL may hold a password.
         if (parsed.GetValue(_address) is not { } text || text.AsSpan().ContainsAny('@', '/') || !HostPort.TryParse(text, out var address))
             throw new BackupException(Failure.Usage, $"{_address.Name} needs HOST:PORT, such as 127.0.0.1:6379");
         if (_tls.Load(parsed, out var tls) is { } problem)

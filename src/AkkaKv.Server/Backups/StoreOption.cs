@@ -4,7 +4,7 @@ using AkkaKv.Backup.Stores;
 
 namespace AkkaKv.Server.Backups;
 
-/// <summary><c>--endpoint</c>, and the store that the name of an archive stands for.</summary>
+/// <summary>The option <c>--endpoint</c>. It also opens the store for an archive's name.</summary>
 internal sealed class StoreOption
 {
     private readonly Option<string?> _endpoint = new("--endpoint", "--endpoint-url")

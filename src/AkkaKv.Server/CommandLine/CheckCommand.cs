@@ -26,7 +26,7 @@ internal static class CheckCommand
         return command;
     }
 
-    /// <summary>Loads them as a start does.</summary>
+    /// <summary>Loads the certificates as a starting node would, and adds any failure to the problems.</summary>
     private static LoadedConfiguration CheckCertificates(LoadedConfiguration loaded)
     {
         try

@@ -8,7 +8,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Server.CommandLine;
 
-/// <summary><c>akkakv cluster …</c>: what an operator does to a cluster of shards by hand. Each command says what it will do, does it, and ends when it is done.</summary>
+/// <summary><c>akkakv cluster …</c>: manual operations on a sharded cluster. Each command prints its plan, carries it out, and waits until it is done.</summary>
 internal sealed class ClusterCommand
 {
     /// <summary>redis-cli's variable: a password on the command line would show in the list of processes.</summary>

@@ -4,7 +4,7 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Server.CommandLine;
 
-/// <summary>The files and --set that name a configuration, as several commands take them.</summary>
+/// <summary>The file arguments and --set options that several commands take to name a configuration.</summary>
 internal sealed class ConfigurationOptions
 {
     private readonly Argument<string[]> _files = new("FILE")
@@ -21,19 +21,19 @@ internal sealed class ConfigurationOptions
         AllowMultipleArgumentsPerToken = false,
     };
 
-    /// <summary>Makes the command take them.</summary>
+    /// <summary>Adds the arguments and options to a command.</summary>
     public void AddTo(Command command)
     {
         command.Add(_files);
         command.Add(_sets);
     }
 
-    /// <summary>Loads what the command line names, with this process's environment.</summary>
+    /// <summary>Loads the configuration from the command line and this process's environment.</summary>
     public LoadedConfiguration Load(ParseResult parsed) => ConfigurationLoader.Load(
         SystemDisk.Instance,
         parsed.GetValue(_files) ?? [], parsed.GetValue(_sets) ?? [], Environment.GetEnvironmentVariables());
 
-    /// <summary>Writes what is wrong, one line each, and says whether there was anything.</summary>
+    /// <summary>Prints the configuration's errors, one per line, and returns whether there were any.</summary>
     public static bool Report(LoadedConfiguration loaded, TextWriter error)
     {
         foreach (string problem in loaded.Problems)

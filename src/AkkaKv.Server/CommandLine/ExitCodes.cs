@@ -1,6 +1,6 @@
 namespace AkkaKv.Server.CommandLine;
 
-/// <summary>What the process answers to its parent.</summary>
+/// <summary>The exit codes of the process.</summary>
 internal static class ExitCodes
 {
     /// <summary>Done, or stopped as asked.</summary>

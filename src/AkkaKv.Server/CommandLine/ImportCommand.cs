@@ -5,7 +5,7 @@ using AkkaKv.Server.RedisConf;
 
 namespace AkkaKv.Server.CommandLine;
 
-/// <summary><c>akkakv import FILE</c>: writes a redis.conf or sentinel.conf as HOCON, and says what has no counterpart.</summary>
+/// <summary><c>akkakv import FILE</c>: prints a redis.conf or sentinel.conf as HOCON, and lists the directives that have no equivalent.</summary>
 internal static class ImportCommand
 {
     /// <summary>Describes the command.</summary>

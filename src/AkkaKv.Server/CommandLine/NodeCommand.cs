@@ -55,7 +55,7 @@ internal static class NodeCommand
             Span<byte> ignored = stackalloc byte[64];
             while (input.Read(ignored) > 0)
             {
-                // Nothing is expected here; only the end counts.
+                // Discard the input; only its end matters.
             }
             signals.Insist();
         },

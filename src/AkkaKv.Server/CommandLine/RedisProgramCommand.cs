@@ -24,7 +24,7 @@ internal static class RedisProgramCommand
         return Programs.Contains(name) ? [name, .. arguments] : null;
     }
 
-    /// <summary>Runs the server, or says what such a program says.</summary>
+    /// <summary>Runs the server, or prints the version or help as Redis's programs do.</summary>
     public static async Task<int> RunAsync(string[] arguments)
     {
         bool isSentinel = Sentinels.Contains(arguments[0]) || arguments.Contains("--sentinel");
@@ -69,7 +69,7 @@ internal static class RedisProgramCommand
         return await NodeCommand.ServeAsync(() => Interlocked.Exchange(ref loaded, null) ?? Load(settings, file), endWithInput: false).ConfigureAwait(false);
     }
 
-    /// <summary>Redis works in the directory that <c>dir</c> names: all other files are seen from there.</summary>
+    /// <summary>Changes to the directory that <c>dir</c> names. As in Redis, all relative paths start there.</summary>
     private static bool Enter(TranslatedSettings settings)
     {
         if (settings.Directory is not { } directive)
@@ -122,7 +122,7 @@ internal static class RedisProgramCommand
         return null;
     }
 
-    /// <summary>The settings of the node; null if something is wrong with them, which is then said.</summary>
+    /// <summary>Loads the node's settings; returns null if they are invalid, after printing why.</summary>
     private static LoadedConfiguration? Load(TranslatedSettings translated, string file)
     {
         LoadedConfiguration loaded = ConfigurationLoader.Load(SystemDisk.Instance, translated.Defaults, translated.Layer, Environment.GetEnvironmentVariables());

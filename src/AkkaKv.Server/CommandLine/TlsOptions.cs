@@ -11,7 +11,7 @@ internal sealed class TlsOptions
     private readonly Option<string?> _certFile;
     private readonly Option<string?> _keyFile;
 
-    /// <summary>Adds them to a command and those below it.</summary>
+    /// <summary>Adds the TLS options to a command and its subcommands.</summary>
     /// <param name="command">The command.</param>
     /// <param name="prefix">The start of each option's name.</param>
     public TlsOptions(Command command, string prefix = "--")
@@ -24,7 +24,7 @@ internal sealed class TlsOptions
             command.Add(option);
     }
 
-    /// <summary>Loads the files; null: no TLS is asked for. False if one cannot be used, which has been said then.</summary>
+    /// <summary>Loads the certificate files; the context is null without TLS. Returns false if a file is unusable, after printing why.</summary>
     public bool TryLoad(ParseResult parsed, out TlsContext? tls)
     {
         if (Load(parsed, out tls) is not { } problem)
@@ -33,7 +33,7 @@ internal sealed class TlsOptions
         return false;
     }
 
-    /// <summary>The same, but returns the problem, or null.</summary>
+    /// <summary>Like <see cref="TryLoad"/>, but returns the problem, or null, instead of printing it.</summary>
     public string? Load(ParseResult parsed, out TlsContext? tls)
     {
         var files = new TlsSettings { CaFile = parsed.GetValue(_caFile) ?? "", CertFile = parsed.GetValue(_certFile) ?? "", KeyFile = parsed.GetValue(_keyFile) ?? "" };

@@ -18,14 +18,14 @@ internal sealed class StatusClient(TlsContext? tls, string[] login)
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
 
-    /// <summary>The document.</summary>
-    /// <exception cref="AdminException">There is none.</exception>
+    /// <summary>Fetches the status document.</summary>
+    /// <exception cref="AdminException">The status cannot be fetched.</exception>
     public async Task<string> FetchAsync(string address)
     {
         var url = Uri.TryCreate(address, UriKind.Absolute, out var parsed) && parsed is { Scheme: "http" or "https", UserInfo: "" } ? parsed : null;
         HostPort port = default;
 
-        // The text is not repeated, because a URL may hold a password.
+        // The error does not echo the text, because a URL may hold a password.
         if (url is null && (address.AsSpan().ContainsAny('@', '/') || !HostPort.TryParse(address, out port)))
             throw new AdminException("ADDRESS: expected host:port, such as 127.0.0.1:7000, or an HTTP URL without a login");
         using var deadline = new CancellationTokenSource(Patience);
@@ -55,7 +55,7 @@ internal sealed class StatusClient(TlsContext? tls, string[] login)
 
     private static bool NeedsLogin(RespValue reply) => reply.IsError && reply.Text.Split(' ')[0] is "NOAUTH" or "NOPERM";
 
-    /// <summary>Null if the port does not speak RESP.</summary>
+    /// <summary>Fetches the status over RESP; null if the port does not speak it.</summary>
     private async Task<string?> TryRespAsync(HostPort address, CancellationToken cancel)
     {
         using var client = await RespClient.ConnectAsync(address, tls, cancel).ConfigureAwait(false);
@@ -69,7 +69,7 @@ internal sealed class StatusClient(TlsContext? tls, string[] login)
             return null;
         }
 
-        // The login waits until it is asked for, because a router without masters cannot answer it.
+        // Log in only when the server demands it, because a router without masters cannot answer AUTH.
         for (var mayLogIn = login.Length > 0; ; reply = await AskAsync().ConfigureAwait(false))
         {
             if (NeedsLogin(reply) && mayLogIn)

@@ -9,7 +9,7 @@ namespace AkkaKv.Server.Health;
 /// <summary><c>akkakv status ADDRESS</c>: the cluster on one screen. The exit code is its <see cref="HealthLevel"/>, or <see cref="Unknown"/>.</summary>
 internal sealed class StatusCommand
 {
-    /// <summary>The command's word.</summary>
+    /// <summary>The command's name.</summary>
     public const string Name = "status";
 
     /// <summary>The exit code when there is no status, for whatever reason.</summary>

@@ -6,9 +6,9 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Server.Health;
 
 /// <summary>A status as text: the problems first, then as many shards as fit on the screen, the worst first.</summary>
-/// <param name="status">What is shown.</param>
+/// <param name="status">The status to show.</param>
 /// <param name="showsAll">Whether nothing is folded or shortened.</param>
-/// <param name="width">Where paragraphs are wrapped.</param>
+/// <param name="width">The column at which paragraphs are wrapped.</param>
 internal sealed class StatusText(ClusterStatus status, bool showsAll, int width)
 {
     private const int ScreenLines = 40;

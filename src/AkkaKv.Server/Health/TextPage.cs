@@ -9,10 +9,10 @@ internal sealed class TextPage(int width)
 
     public int LineCount => _lines.Count;
 
-    /// <summary>Names come from other processes, and must not steer the terminal.</summary>
+    /// <summary>Adds a line. Control characters are replaced, because names from other processes must not control the terminal.</summary>
     public void Line(string text = "") => _lines.Add(string.Concat(text.Select(letter => char.IsControl(letter) ? ' ' : letter)).TrimEnd());
 
-    /// <summary>Further lines are indented as far as the label is long.</summary>
+    /// <summary>Adds a wrapped paragraph, whose further lines are indented by the label's length.</summary>
     public void Paragraph(string label, string text)
     {
         var line = new StringBuilder(label);

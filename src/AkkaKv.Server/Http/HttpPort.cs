@@ -9,10 +9,10 @@ namespace AkkaKv.Server.Http;
 /// </summary>
 internal sealed class HttpPort : IDisposable
 {
-    /// <summary>Connections at a time; operators and scrapers are few.</summary>
+    /// <summary>The maximum number of concurrent connections; operators and scrapers are few.</summary>
     private const int ConnectionsMax = 64;
 
-    /// <summary>How long a client may take for a request, and to take its answer.</summary>
+    /// <summary>How long a client may take to send a request and read the response.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
 
     private readonly Func<string, Task<HttpResponse>> _answer;
@@ -50,7 +50,7 @@ internal sealed class HttpPort : IDisposable
         {
             try
             {
-                // The sockets' own threads serve everybody's data; what is done here must not hold them up.
+                // Leave the socket thread, which also serves data clients and must not be delayed.
                 await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
                 if (Interlocked.Increment(ref _connections) <= ConnectionsMax)
                     await ServeRequestsAsync(socket).ConfigureAwait(false);

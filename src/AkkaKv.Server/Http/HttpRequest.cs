@@ -3,20 +3,20 @@ using System.Text;
 
 namespace AkkaKv.Server.Http;
 
-/// <summary>How far a request could be read.</summary>
+/// <summary>The result of parsing an HTTP request.</summary>
 internal enum HttpReadStatus
 {
-    /// <summary>It is there.</summary>
+    /// <summary>The request is complete.</summary>
     Ok,
 
-    /// <summary>Its end has not arrived yet.</summary>
+    /// <summary>The request is not complete yet.</summary>
     Incomplete,
 
-    /// <summary>It is none, or one with a body, which nothing here takes.</summary>
+    /// <summary>The request is malformed, or has a body, which is not supported.</summary>
     Refused,
 }
 
-/// <summary>What matters of an HTTP/1.x request for pages that are only read.</summary>
+/// <summary>The parts of an HTTP/1.x request that a read-only server needs.</summary>
 /// <param name="Method">GET, HEAD, …</param>
 /// <param name="Path">The path without its query.</param>
 /// <param name="KeepsAlive">The client may send another request on the same connection.</param>
@@ -27,8 +27,8 @@ internal readonly record struct HttpRequest(string Method, string Path, bool Kee
 
     private static readonly SearchValues<byte> TokenEnds = SearchValues.Create(" \t\r\n"u8);
 
-    /// <summary>Reads the request at the beginning of what was received.</summary>
-    /// <param name="received">What was received.</param>
+    /// <summary>Parses the request at the start of the received bytes.</summary>
+    /// <param name="received">The received bytes.</param>
     /// <param name="request">The request.</param>
     /// <param name="length">How many bytes it took.</param>
     public static HttpReadStatus TryRead(ReadOnlySpan<byte> received, out HttpRequest request, out int length)

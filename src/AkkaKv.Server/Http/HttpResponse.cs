@@ -3,9 +3,9 @@ using System.Text;
 
 namespace AkkaKv.Server.Http;
 
-/// <summary>What a request is answered with.</summary>
+/// <summary>An HTTP response.</summary>
 /// <param name="Status">The status code.</param>
-/// <param name="ContentType">What the body is.</param>
+/// <param name="ContentType">The body's media type.</param>
 /// <param name="Body">The body.</param>
 internal sealed record HttpResponse(int Status, string ContentType, byte[] Body)
 {
@@ -14,7 +14,7 @@ internal sealed record HttpResponse(int Status, string ContentType, byte[] Body)
     /// <summary>A line of text.</summary>
     public static HttpResponse Text(int status, string text) => new(status, PlainText, Encoding.UTF8.GetBytes(text + "\n"));
 
-    /// <summary>The response as it is sent. What is shown is of this moment, loads nothing from elsewhere, and belongs into nobody's frame.</summary>
+    /// <summary>Encodes the response. Its headers forbid caching, loading from other origins, and framing.</summary>
     /// <param name="withBody">Whether the body follows: not for HEAD.</param>
     /// <param name="keepsAlive">Whether the connection stays open.</param>
     public byte[] ToBytes(bool withBody, bool keepsAlive)

@@ -6,7 +6,7 @@ namespace AkkaKv.Server.Local;
 /// A running process of the topology. It watches its standard input and stops when that ends, so it cannot outlive this process, however this one
 /// ends; its log goes to a file.
 /// </summary>
-/// <remarks>Linux's death signal would not do: it is bound to the thread that started the child, and threads of a pool come and go.</remarks>
+/// <remarks>Linux's parent-death signal is not enough: it is bound to the thread that started the child, and pool threads come and go.</remarks>
 internal sealed class ChildProcess : IDisposable
 {
     /// <summary>Tells a node to stop when its standard input ends.</summary>
@@ -29,7 +29,7 @@ internal sealed class ChildProcess : IDisposable
         _logs = Task.WhenAll(Pump(process.StandardOutput, logFile, count), Pump(process.StandardError, logFile + ".errors", count));
     }
 
-    /// <summary>What it is.</summary>
+    /// <summary>The process's role and configuration.</summary>
     public PlannedProcess Plan { get; }
 
     /// <summary>Its process id.</summary>
@@ -41,7 +41,7 @@ internal sealed class ChildProcess : IDisposable
     /// <summary>How many lines it has written.</summary>
     public long Lines => Interlocked.Read(ref _lines);
 
-    /// <summary>How long it has worked; zero once it has ended.</summary>
+    /// <summary>The processor time that it has used; zero once it has ended.</summary>
     public TimeSpan ProcessorTime
     {
         get
@@ -74,7 +74,7 @@ internal sealed class ChildProcess : IDisposable
     };
 
     /// <summary>Starts a process with the configuration file <paramref name="file"/>.</summary>
-    /// <param name="plan">What it is.</param>
+    /// <param name="plan">The process's role and configuration.</param>
     /// <param name="file">Its configuration, already written.</param>
     /// <param name="options">Settings for every process, and where the logs go.</param>
     /// <param name="logFile">The file to write its log to.</param>
@@ -84,16 +84,16 @@ internal sealed class ChildProcess : IDisposable
         bool isOneOfMany = options.Slowdown > 1 && plan.Role is LocalRole.Master or LocalRole.Replica;
         ProcessStartInfo info = OwnExecutable.StartInfo([.. Arguments(file, options), EndWithInputOption]);
         info.RedirectStandardInput = info.RedirectStandardOutput = info.RedirectStandardError = true;
-        // What is meant for one node must not reach all of them; --set is for that.
+        // Do not pass AKKAKV_ variables on, since they are meant for a single node. --set applies a setting to all.
         foreach (string variable in info.Environment.Keys.Where(name => name.StartsWith("AKKAKV_", StringComparison.Ordinal)).ToArray())
             info.Environment.Remove(variable);
         info.Environment.Remove(ServiceManager.Variable);
         SpareThreads.KeepCompiler(info.Environment);
-        // Else each of them compiles all that it does at rest a second time, which takes longer than its start.
+        // Without this, each node would recompile its idle code paths, which takes longer than its start.
         if (isOneOfMany)
             info.Environment.TryAdd("DOTNET_TieredCompilation", "0");
         Process process = Process.Start(info) ?? throw new InvalidOperationException($"{info.FileName} did not start");
-        // A sentinel works for all shards, and would get no more of a processor than each of their nodes.
+        // Lower the data nodes' priority: a sentinel works for all shards, but would otherwise get no more processor time than one node.
         if (isOneOfMany)
             process.PriorityClass = ProcessPriorityClass.BelowNormal;
         return new ChildProcess(plan, process, logFile, echo);
@@ -122,7 +122,7 @@ internal sealed class ChildProcess : IDisposable
         }
     }
 
-    /// <summary>Everything that it has written, for the report of a failed start.</summary>
+    /// <summary>The last lines of its output, for the report of a failed start.</summary>
     public async Task<IEnumerable<string>> LastLinesAsync(int count)
     {
         await _logs.ConfigureAwait(false);
@@ -133,10 +133,7 @@ internal sealed class ChildProcess : IDisposable
     /// <inheritdoc/>
     public void Dispose() => _process.Dispose();
 
-    /// <summary>
-    /// Has a thread of its own: reading from a child's pipe holds one up until something comes. Fourteen threads of the pool were held up so, and while it made new ones, two a
-    /// second, nobody heard of a child's end.
-    /// </summary>
+    /// <summary>Copies a child's output on a dedicated thread, because reading a pipe blocks. On the thread pool these reads would starve it, and delay noticing that a child has ended.</summary>
     private static Task Pump(StreamReader lines, string file, Action<string>? echo) =>
         Task.Factory.StartNew(() => Copy(lines, file, echo), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 

@@ -17,7 +17,7 @@ internal sealed class FailoverTimeline
     private long? _ended;
     private string? _lastSwitch;
 
-    /// <summary>A data node's process has ended: if it was the master, this is the beginning.</summary>
+    /// <summary>Records that a data node's process has ended. If it was the master, the failover's timeline starts here.</summary>
     public void ProcessEnded(long nowMs)
     {
         _ended = nowMs;
@@ -29,7 +29,7 @@ internal sealed class FailoverTimeline
     /// <summary>Takes one event; returns the lines to show when it completes a failover, else null.</summary>
     /// <param name="nowMs">When it arrived.</param>
     /// <param name="name">The event, which is its channel: <c>+sdown</c>.</param>
-    /// <param name="payload">What it says: <c>master mymaster 127.0.0.1 7001</c>; of +switch-master: name, old address, new address.</param>
+    /// <param name="payload">The event's text: <c>master mymaster 127.0.0.1 7001</c>; for +switch-master: name, old address, new address.</param>
     public string? Observe(long nowMs, string name, string payload)
     {
         string[] words = payload.Split(' ');
@@ -38,7 +38,7 @@ internal sealed class FailoverTimeline
         if (Array.TrueForAll(Steps, step => step.Event != name))
             return null;
         if (name == "+switch-master" && (words.Length < 5 || payload == _lastSwitch))
-            return null; // the other sentinels tell the same
+            return null; // the other sentinels report the same switch
         _first.TryAdd(name, nowMs);
         if (name != "+switch-master")
             return null;
@@ -62,7 +62,7 @@ internal sealed class FailoverTimeline
         {
             if (!_first.TryGetValue(name, out long at))
                 continue;
-            // The sentinels' messages come over connections of their own; what is told later cannot have happened after what followed from it.
+            // Events arrive over separate connections and may be reordered, so no step is dated later than the one that follows it.
             later = Math.Min(later, at);
             steps.Insert(0, $"{step} {later - zero} ms");
         }

@@ -7,10 +7,7 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Server.Local;
 
-/// <summary>
-/// The certificates of a local topology with TLS: an authority made for it, and one certificate for all its processes and for clients. The authority's key is kept nowhere, so
-/// nobody else can get a certificate. Files that are there from an earlier start are used again.
-/// </summary>
+/// <summary>The certificates of a local topology with TLS: a generated authority, and one certificate for all processes and clients. The authority's key is discarded, so no further certificate can be issued. Files from an earlier start are reused.</summary>
 internal sealed class LocalCertificates
 {
     private static readonly TimeSpan Validity = TimeSpan.FromDays(3650);
@@ -34,10 +31,10 @@ internal sealed class LocalCertificates
     /// <summary>The settings in HOCON, for every process.</summary>
     public string Hocon => $"tls {{ ca-file = {HoconText.Quote(CaFile)}, cert-file = {HoconText.Quote(CertFile)}, key-file = {HoconText.Quote(KeyFile)} }}";
 
-    /// <summary>What redis-cli needs to connect.</summary>
+    /// <summary>The options that redis-cli needs to connect.</summary>
     public string RedisCliOptions => $"--tls --cacert {CaFile} --cert {CertFile} --key {KeyFile}";
 
-    /// <summary>Makes the files, or uses those that are there.</summary>
+    /// <summary>Creates the certificate files, or reuses existing ones.</summary>
     public static LocalCertificates In(string directory)
     {
         var certificates = new LocalCertificates(directory);
@@ -46,7 +43,7 @@ internal sealed class LocalCertificates
         return certificates;
     }
 
-    /// <summary>For this process's own connections to the topology.</summary>
+    /// <summary>The TLS context for this process's own connections to the topology.</summary>
     public TlsContext ToContext() => new(new TlsSettings { CaFile = CaFile, CertFile = CertFile, KeyFile = KeyFile });
 
     private void Create()

@@ -1,6 +1,6 @@
 namespace AkkaKv.Server.Local;
 
-/// <summary>What <c>akkakv local</c> was asked for.</summary>
+/// <summary>The options of <c>akkakv local</c>.</summary>
 /// <param name="BasePort">Port of the router; all others follow from it.</param>
 /// <param name="Replicas">Number of replicas, 0 to <see cref="ReplicasMax"/>.</param>
 /// <param name="Sentinels">Number of sentinels, 1 to <see cref="SentinelsMax"/>.</param>
@@ -13,31 +13,28 @@ internal sealed record LocalOptions(int BasePort, int Replicas, int Sentinels, s
     /// <summary>Number of masters, each with <see cref="Replicas"/>; with more than one they share the keys.</summary>
     public int Shards { get; init; } = 1;
 
-    /// <summary>The processors that all of it runs on.</summary>
+    /// <summary>The number of processors that the topology runs on.</summary>
     public int Processors { get; init; } = Environment.ProcessorCount;
 
-    /// <summary>
-    /// By this factor the processes look after each other more slowly where many shards share each processor, which would else have nothing left for clients. A node that stands still is
-    /// missed so much later; the death of a process is noticed at once in any case.
-    /// </summary>
+    /// <summary>The factor by which heartbeats and timeouts are slowed when many shards share each processor, so that time is left for clients. A frozen node is detected that much later; a dead process is still detected at once.</summary>
     public int Slowdown => Shards <= ShardsOfFew ? 1 : Math.Clamp(Shards * (Replicas + 1) / (NodesPerProcessor * Processors), 1, 10);
 
-    /// <summary>So many processes start at the same time: all sentinels, because none of them can do without the others, and what the processors can bear.</summary>
+    /// <summary>How many processes start at the same time: all sentinels, because they need each other, plus as many as the processors can handle.</summary>
     public int StartingMax => Sentinels + (Slowdown > 1 ? Processors : NodesPerProcessor * Processors);
 
-    /// <summary>So many data nodes a processor keeps alive at full pace without feeling it.</summary>
+    /// <summary>How many data nodes one processor can run at the full heartbeat rate without noticeable load.</summary>
     private const int NodesPerProcessor = 4;
 
-    /// <summary>Up to so many shards the settings are the same on every machine.</summary>
+    /// <summary>Up to this many shards, the settings do not depend on the number of processors.</summary>
     private const int ShardsOfFew = 16;
 
-    /// <summary>As many as anybody starts on one machine.</summary>
+    /// <summary>The maximum number of shards on one machine.</summary>
     public const int ShardsMax = 128;
 
-    /// <summary>The data nodes of the second shard have ports that are so much higher than those of the first, and so on.</summary>
+    /// <summary>The distance between the ports of consecutive shards.</summary>
     public const int ShardOffset = 100;
 
-    /// <summary>The largest base port with so many shards: the last port for operators must still be one.</summary>
+    /// <summary>The largest base port for a number of shards, so that the last HTTP port is still valid.</summary>
     public static int BasePortMaxOf(int shards) => BasePortMax - ((shards - 1) * ShardOffset);
 
     /// <summary>Data nodes take the ports from base + 1, below those of the sentinels at base + 11.</summary>
@@ -49,9 +46,9 @@ internal sealed record LocalOptions(int BasePort, int Replicas, int Sentinels, s
     /// <summary>Distance from a process's port to its remoting port.</summary>
     public const int RemotingOffset = 20;
 
-    /// <summary>Distance from a process's port to its port for operators.</summary>
+    /// <summary>Distance from a process's port to its HTTP port.</summary>
     public const int HttpOffset = 40;
 
-    /// <summary>The largest base port: the last port for operators must still be one.</summary>
+    /// <summary>The largest base port, so that the last HTTP port is still valid.</summary>
     public const int BasePortMax = 65535 - HttpOffset - 10 - SentinelsMax;
 }

@@ -7,7 +7,7 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Server.Local;
 
-/// <summary>What a process of the local topology is at the start.</summary>
+/// <summary>The initial role of a process in the local topology.</summary>
 internal enum LocalRole
 {
     /// <summary>The data node that starts as master.</summary>
@@ -24,15 +24,15 @@ internal enum LocalRole
 }
 
 /// <summary>One process of the local topology.</summary>
-/// <param name="Role">What it is at the start.</param>
+/// <param name="Role">Its initial role.</param>
 /// <param name="Name">Its name in the cluster.</param>
 /// <param name="Address">Its RESP port.</param>
 /// <param name="RemotingPort">Its port in the cluster.</param>
-/// <param name="HttpPort">Its port for operators.</param>
+/// <param name="HttpPort">Its HTTP port.</param>
 /// <param name="Hocon">Its configuration file.</param>
 internal sealed record PlannedProcess(LocalRole Role, string Name, HostPort Address, int RemotingPort, int HttpPort, string Hocon);
 
-/// <summary>Who runs where in a local topology, and with which configuration.</summary>
+/// <summary>The processes of a local topology, with their ports and configurations.</summary>
 internal sealed class LocalPlan
 {
     /// <summary>The name under which the sentinels know the master.</summary>
@@ -40,7 +40,7 @@ internal sealed class LocalPlan
 
     private const string Host = "127.0.0.1";
 
-    /// <summary>With fewer everything would stop while one node is away.</summary>
+    /// <summary>The fewest replicas for which the quorum is turned on. With fewer, the shard would stop while one node is down.</summary>
     private const int ReplicasForQuorum = 2;
 
     /// <summary>The names of the masters: <see cref="MasterName"/>, or one for each shard.</summary>
@@ -137,7 +137,7 @@ internal sealed class LocalPlan
         };
     }
 
-    /// <summary>See <see cref="LocalOptions.Slowdown"/>. The sentinels carry the gossip; the others seldom begin any.</summary>
+    /// <summary>The settings for <see cref="LocalOptions.Slowdown"/>. The sentinels drive the gossip; the other nodes seldom start a round.</summary>
     private static string SlowPace(LocalRole role, int slowdown) => $$"""
         akkakv { cluster.pulse-interval = {{50 * slowdown}}ms, keyspace.hz = {{Math.Max(2, 10 / slowdown)}} }
         akka.remote.dot-netty.tcp.connection-timeout = {{5 * slowdown}}s
@@ -165,7 +165,7 @@ internal sealed class LocalPlan
           {{(options.Replicas >= ReplicasForQuorum ? Quorum(options) : "")}}
         """;
 
-    /// <summary>No acknowledged write is lost, not even when all processes are killed.</summary>
+    /// <summary>The quorum and AOF settings, with which no acknowledged write is lost even when all processes are killed.</summary>
     private static string Quorum(LocalOptions options)
     {
         string nodes = options.Shards > 1

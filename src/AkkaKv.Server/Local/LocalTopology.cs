@@ -6,11 +6,11 @@ using AkkaKv.Server.CommandLine;
 
 namespace AkkaKv.Server.Local;
 
-/// <summary>Starts a whole topology as child processes, shows it, reports what happens to it, and ends it.</summary>
-/// <remarks>A killed process is reported with the line that starts it again, and not started by itself: one who kills it wants to see what the others do.</remarks>
+/// <summary>Starts a whole topology as child processes, shows it, reports failures and failovers, and stops it.</summary>
+/// <remarks>A killed process is not restarted, because the user wants to see how the others react. The command that restarts it is printed instead.</remarks>
 internal sealed class LocalTopology(LocalOptions options, Screen screen)
 {
-    /// <summary>How long nothing may move while processes start.</summary>
+    /// <summary>The longest time without progress while processes start.</summary>
     private static readonly TimeSpan StillMax = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan ProbeInterval = TimeSpan.FromMilliseconds(50);
 
@@ -59,7 +59,7 @@ internal sealed class LocalTopology(LocalOptions options, Screen screen)
                 await StartAllAsync(plan, directory, progress, stop).ConfigureAwait(false);
                 progress($"{_children.Count} processes started");
 
-                // One at a time: asking all of them ever again would take the processors that they need.
+                // Poll one process at a time, because polling all of them would take processor time from their start.
                 foreach (ChildProcess child in _children.OrderBy(child => child.Plan.Role))
                 {
                     await WaitAsync(child, () => Readiness.IsReadyAsync(child.Plan, plan, stop), stop).ConfigureAwait(false);
@@ -114,10 +114,7 @@ internal sealed class LocalTopology(LocalOptions options, Screen screen)
         return true;
     }
 
-    /// <summary>
-    /// Sentinels first, and only so many processes at a time. Where all start at once the sentinels get too little of the processors to let anybody in, and those who ask again and
-    /// again keep it so.
-    /// </summary>
+    /// <summary>Starts the sentinels first, and a limited number of processes at a time. If all start at once, the sentinels get too little processor time to admit any node, and the join retries keep them overloaded.</summary>
     private async Task StartAllAsync(LocalPlan plan, string directory, Action<string> progress, CancellationToken stop)
     {
         foreach (PlannedProcess process in plan.Processes.OrderBy(process => process.Role != LocalRole.Sentinel))
@@ -200,7 +197,7 @@ internal sealed class LocalTopology(LocalOptions options, Screen screen)
         screen.Say("  " + OwnExecutable.ShellLine(ChildProcess.Arguments(ConfigurationFile(child.Plan, directory), options)));
     }
 
-    /// <summary>Ends first who would react to the end of a master, then the data nodes.</summary>
+    /// <summary>Stops the sentinels and the router first, so that they do not react to the masters' end, and then the data nodes.</summary>
     private async Task StopAsync()
     {
         _stopping = true;

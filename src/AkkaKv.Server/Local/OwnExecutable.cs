@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace AkkaKv.Server.Local;
 
-/// <summary>How to start this very executable again, as a child or by the user.</summary>
+/// <summary>Builds the command that starts this executable again, as a child process or from a shell.</summary>
 internal static class OwnExecutable
 {
     /// <summary>The program and the arguments before ours: the executable itself, or <c>dotnet</c> and the assembly.</summary>

@@ -12,7 +12,7 @@ internal static class Readiness
 {
     private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(2);
 
-    /// <summary>Sentinels and the router have something to do for each.</summary>
+    /// <summary>Extra timeout per master, because the work of sentinels and the router grows with their number.</summary>
     private static readonly TimeSpan TimeoutPerMaster = TimeSpan.FromMilliseconds(100);
 
     /// <summary>True if the process does what the plan expects of it. Never throws for a process that does not answer yet.</summary>
@@ -23,11 +23,11 @@ internal static class Readiness
         _ => await IsDataNodeReadyAsync(client, plan, deadline).ConfigureAwait(false),
     });
 
-    /// <summary>True if the process is through with what it can do before all data nodes are there.</summary>
+    /// <summary>True if the process has finished the part of its start that does not need all data nodes.</summary>
     public static Task<bool> HasJoinedAsync(PlannedProcess process, LocalPlan plan, CancellationToken cancel) => AskAsync(process, plan, cancel, (client, deadline) =>
         process.Role is LocalRole.Router or LocalRole.Sentinel ? Task.FromResult(true) : KnowsShardsAsync(client, plan, deadline));
 
-    /// <summary>What the process is at this moment, as it says itself; null if it does not answer.</summary>
+    /// <summary>The role that the process currently reports; null if it does not answer.</summary>
     public static async Task<string?> RoleAsync(HostPort address, TlsContext? tls, CancellationToken cancel)
     {
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);

@@ -2,19 +2,19 @@ using Spectre.Console;
 
 namespace AkkaKv.Server.Local;
 
-/// <summary>What the user sees of a local topology: colours and a spinner on a terminal, plain lines otherwise.</summary>
+/// <summary>The output of a local topology: colours and a spinner on a terminal, plain lines otherwise.</summary>
 internal abstract class Screen
 {
     /// <summary>The screen that fits standard output.</summary>
     public static Screen ForOutput() => Console.IsOutputRedirected ? new PlainScreen() : new TerminalScreen();
 
-    /// <summary>Runs the start of the topology; <paramref name="start"/> gets a way to tell progress.</summary>
+    /// <summary>Runs the start of the topology; <paramref name="start"/> gets a callback for progress lines.</summary>
     public abstract Task WhileStarting(Func<Action<string>, Task> start);
 
-    /// <summary>Something happened.</summary>
+    /// <summary>Prints a line.</summary>
     public abstract void Say(string line);
 
-    /// <summary>Something happened that somebody should look at.</summary>
+    /// <summary>Prints a warning.</summary>
     public abstract void Warn(string line);
 
     /// <summary>A table with a header row.</summary>

@@ -4,9 +4,7 @@ using Microsoft.Extensions.Logging.Console;
 
 namespace AkkaKv.Server.Logging;
 
-/// <summary>
-/// Log lines in a file. It is opened for each line, as Redis does it, so that it can be moved away and a new one begins: tools that rotate logs need not tell anybody.
-/// </summary>
+/// <summary>Writes log lines to a file. As in Redis, it is opened for each line, so log rotation needs no signal.</summary>
 internal sealed class FileLoggerProvider(string path, ConsoleFormatter formatter) : ILoggerProvider
 {
     private readonly Lock _gate = new();

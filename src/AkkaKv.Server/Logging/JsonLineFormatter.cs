@@ -13,7 +13,7 @@ internal sealed class JsonLineFormatter() : ConsoleFormatter(FormatterName)
     /// <summary>The name under which the console logger finds this formatter.</summary>
     public const string FormatterName = "json-line";
 
-    // Events keep their plus sign: +switch-master. Lines are read by programs, never put into a page.
+    // Relaxed escaping keeps the plus sign of events such as +switch-master. It is safe, because the lines are never embedded in HTML.
     private static readonly JsonWriterOptions Options = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     /// <inheritdoc/>

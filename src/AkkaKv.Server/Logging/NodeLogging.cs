@@ -9,10 +9,10 @@ namespace AkkaKv.Server.Logging;
 /// <summary>Log lines on standard output or in a file, and in the system's log, in the form and from the severity that the settings ask for.</summary>
 internal static class NodeLogging
 {
-    /// <summary>The category of what the process says of itself.</summary>
+    /// <summary>The category of the process's own log lines.</summary>
     public const string ProcessCategory = NodeProcess.LogCategory;
 
-    /// <summary>Creates the loggers of a node. Disposing the factory writes what is still queued.</summary>
+    /// <summary>Creates the loggers of a node. Disposing the factory flushes the queued lines.</summary>
     public static ILoggerFactory Create(LogSettings settings)
     {
         LogLevel level = settings.Level switch
@@ -38,15 +38,12 @@ internal static class NodeLogging
             NodeLog.Doubt(loggers.CreateLogger(ProcessCategory), problem);
     }
 
-    /// <summary>
-    /// Put together by hand: the container that <see cref="LoggerFactory.Create"/> builds is a tenth of the time that a node takes to start. Only the process's own lines are held back
-    /// here; what actors say is where it is said, so that CONFIG SET loglevel can change it.
-    /// </summary>
+    /// <summary>Builds the factory by hand: the container of <see cref="LoggerFactory.Create"/> would take a tenth of a node's start time. Only the process's own lines are filtered here; actors filter theirs at the source, so that CONFIG SET loglevel can change the level.</summary>
     private static LoggerFactory Create(LogLevel level, ILoggerProvider provider)
     {
         var filter = new LoggerFilterOptions { MinLevel = LogLevel.Debug, Rules = { new LoggerFilterRule(null, ProcessCategory, level, null) } };
         var factory = new LoggerFactory([], filter);
-        // Added afterwards, because the factory does not dispose what its constructor is given: the last lines of a process that ends at once were lost.
+        // Added afterwards, because the factory does not dispose providers from its constructor, which would lose the last lines at exit.
         factory.AddProvider(provider);
         return factory;
     }

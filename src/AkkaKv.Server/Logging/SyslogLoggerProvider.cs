@@ -4,16 +4,16 @@ using Microsoft.Extensions.Logging;
 
 namespace AkkaKv.Server.Logging;
 
-/// <summary>Log lines in the system's log, which adds the time, our name and the process's number itself.</summary>
+/// <summary>Writes log lines to syslog, which adds the time, the program's name and the process id.</summary>
 internal sealed partial class SyslogLoggerProvider : ILoggerProvider
 {
-    /// <summary>Where the log of a Linux system listens.</summary>
+    /// <summary>The syslog socket on Linux.</summary>
     private const string Listener = "/dev/log";
 
     /// <summary>LOG_PID, LOG_NDELAY and LOG_NOWAIT, as Redis has them.</summary>
     private const int Options = 0x01 | 0x08 | 0x10;
 
-    /// <summary>The system keeps the pointer, and not what it points to.</summary>
+    /// <summary>The name for openlog, which keeps the pointer instead of copying the string.</summary>
     private readonly nint _ident;
 
     private SyslogLoggerProvider(SyslogSettings settings)
@@ -23,8 +23,8 @@ internal sealed partial class SyslogLoggerProvider : ILoggerProvider
     }
 
     /// <summary>Opens the system's log.</summary>
-    /// <param name="settings">How our lines are marked there.</param>
-    /// <param name="problem">What an operator must know who looks for them there; null: nothing.</param>
+    /// <param name="settings">The name and facility of our lines.</param>
+    /// <param name="problem">A warning if syslog is unavailable; otherwise null.</param>
     /// <returns>Null if this system has no such log.</returns>
     public static SyslogLoggerProvider? Create(SyslogSettings settings, out string? problem)
     {
@@ -42,7 +42,7 @@ internal sealed partial class SyslogLoggerProvider : ILoggerProvider
         Marshal.FreeCoTaskMem(_ident);
     }
 
-    /// <summary>Redis's four levels have the priorities that they have there; it knows no errors beside warnings.</summary>
+    /// <summary>Maps log levels to the syslog priorities that Redis uses. Redis has no error level above warning.</summary>
     private static int Priority(LogLevel level) => level switch
     {
         LogLevel.Trace or LogLevel.Debug => 7, // LOG_DEBUG
@@ -51,7 +51,7 @@ internal sealed partial class SyslogLoggerProvider : ILoggerProvider
         _ => 3, // LOG_ERR
     };
 
-    // The text is the format, so that there are no variable arguments, which some systems pass in other places than ours.
+    // Passes the escaped text as the format, to avoid variadic arguments, which some platforms pass differently from fixed ones.
     private static void Write(int priority, string line) => Send(priority, line.Replace("%", "%%", StringComparison.Ordinal));
 
     [LibraryImport("libc", EntryPoint = "openlog")]

@@ -166,7 +166,7 @@ internal static class InfoMetrics
         }
     }
 
-    /// <summary>INFO leaves empty databases out. Who watches one must see that it is empty, and not that the metric is gone.</summary>
+    /// <summary>Writes zeros for the empty databases, which INFO leaves out, so that their metrics do not disappear.</summary>
     public static void WriteEmptyDatabases(InfoLines info, int databases, PrometheusText text)
     {
         for (int index = 0; index < databases; index++)

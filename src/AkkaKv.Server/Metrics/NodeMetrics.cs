@@ -8,7 +8,7 @@ namespace AkkaKv.Server.Metrics;
 internal static class NodeMetrics
 {
     /// <summary>The text that Prometheus reads.</summary>
-    /// <param name="report">What the roles say.</param>
+    /// <param name="report">The report of the node's roles.</param>
     /// <param name="databases">How many databases a data node has.</param>
     public static string Write(NodeReport report, int databases)
     {

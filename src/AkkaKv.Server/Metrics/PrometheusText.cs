@@ -3,10 +3,10 @@ using System.Text;
 
 namespace AkkaKv.Server.Metrics;
 
-/// <summary>Metrics in Prometheus's text format 0.0.4. Samples of one name stand together, whatever the order in which they come.</summary>
+/// <summary>Metrics in Prometheus's text format 0.0.4. Samples of one metric are grouped, in whatever order they are added.</summary>
 internal sealed class PrometheusText
 {
-    /// <summary>What the text is, for HTTP.</summary>
+    /// <summary>The HTTP content type of the format.</summary>
     public const string ContentType = "text/plain; version=0.0.4; charset=utf-8";
 
     private readonly Dictionary<string, StringBuilder> _samples = new(StringComparer.Ordinal);
@@ -20,7 +20,7 @@ internal sealed class PrometheusText
     public void Counter(string name, string help, double value, params ReadOnlySpan<(string Name, string Value)> labels) =>
         Add(Family(name, "counter", help), name, value, labels);
 
-    /// <summary>How something is distributed: some percentiles, the sum, the count.</summary>
+    /// <summary>Adds a summary: some percentiles, the sum and the count.</summary>
     public void Summary(string name, string help, IEnumerable<(string Quantile, double Value)> percentiles, double sum, double count, (string Name, string Value) label)
     {
         StringBuilder samples = Family(name, "summary", help);
@@ -30,9 +30,9 @@ internal sealed class PrometheusText
         Add(samples, name + "_count", count, [label]);
     }
 
-    /// <summary>How something is distributed over buckets.</summary>
+    /// <summary>Adds a histogram.</summary>
     /// <param name="name">Its name.</param>
-    /// <param name="help">What it is.</param>
+    /// <param name="help">The metric's description.</param>
     /// <param name="counts">How many values fell into each bucket, not cumulative.</param>
     /// <param name="boundOf">The upper bound of a bucket. The last one has none.</param>
     /// <param name="sum">The sum of all values.</param>

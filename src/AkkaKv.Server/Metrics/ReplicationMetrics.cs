@@ -2,10 +2,10 @@ using AkkaKv.Node.Operations;
 
 namespace AkkaKv.Server.Metrics;
 
-/// <summary>INFO's section on replication as metrics: those that have the other side as labels.</summary>
+/// <summary>The metrics from INFO replication, labelled with the address of the master or replica.</summary>
 internal static class ReplicationMetrics
 {
-    /// <summary>Writes them.</summary>
+    /// <summary>Adds the replication metrics to the text.</summary>
     public static void Write(InfoLines info, PrometheusText text)
     {
         if (info["role"] == "slave")

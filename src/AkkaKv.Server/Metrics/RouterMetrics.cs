@@ -10,7 +10,7 @@ internal static class RouterMetrics
 {
     private const double NanosecondsPerSecond = 1e9;
 
-    /// <summary>Adds them to the text.</summary>
+    /// <summary>Adds the router's metrics to the text.</summary>
     public static void Write(RouterReport router, bool isStopping, PrometheusText text)
     {
         text.Gauge("akkakv_router_ready", "Whether the router can serve new clients", NodeHealth.RouterProblem(router, isStopping) is null ? 1 : 0);

@@ -5,7 +5,7 @@ namespace AkkaKv.Server.Metrics;
 /// <summary>The metrics of a process's certificates.</summary>
 internal static class TlsMetrics
 {
-    /// <summary>Writes the worst of the reports: a copy has one for each side. Null stands for no TLS.</summary>
+    /// <summary>Writes the worst values of the reports; <c>akkakv copy</c> has one for each side. A null report means no TLS.</summary>
     public static void Write(IReadOnlyList<TlsReport?> reports, PrometheusText text)
     {
         text.Gauge("akkakv_tls_reload_failed", "Whether changed certificate files cannot be used", reports.Any(report => report?.ReloadProblem is not null) ? 1 : 0);

@@ -13,7 +13,7 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Server.Operations;
 
-/// <summary>The port for operators of one node: health, metrics, and the page with what it shows.</summary>
+/// <summary>A node's HTTP port for operators: health checks, metrics, and the status page with its data.</summary>
 internal static class OperationsPort
 {
     /// <summary>Opens the port of a node, which need not have started yet; null if its settings have none.</summary>

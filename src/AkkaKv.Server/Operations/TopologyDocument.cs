@@ -5,13 +5,13 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Server.Operations;
 
-/// <summary>What the page shows, as JSON: the node itself, its own replication, and what each sentinel of its cluster sees. Nothing secret is in it.</summary>
+/// <summary>The JSON of /topology: the node itself, its replication links, and each sentinel's view of the cluster. It contains no secrets.</summary>
 internal static class TopologyDocument
 {
-    /// <summary>Writes it.</summary>
+    /// <summary>Writes the document.</summary>
     /// <param name="settings">The node's settings.</param>
-    /// <param name="report">What it is doing.</param>
-    /// <param name="sentinels">What the sentinels see, a JSON object each.</param>
+    /// <param name="report">The node's current state.</param>
+    /// <param name="sentinels">Each sentinel's view, as a JSON object.</param>
     public static byte[] Write(NodeSettings settings, NodeReport report, IReadOnlyList<string> sentinels)
     {
         using var stream = new MemoryStream();
@@ -50,7 +50,7 @@ internal static class TopologyDocument
         json.WriteEndObject();
     }
 
-    /// <summary>What a data node knows by itself: its master, or its replicas. For nodes that no sentinel watches.</summary>
+    /// <summary>Writes the data node's own view of its master or its replicas, for nodes that no sentinel watches.</summary>
     private static void WriteReplication(Utf8JsonWriter json, NodeSettings settings, InfoLines info)
     {
         var self = new HostPort(settings.Gateway.ReachableHost, (int)info.Number("tcp_port"));

@@ -5,7 +5,7 @@ namespace AkkaKv.Server.Page;
 /// <summary>Serves the status page: the files of this folder, embedded under their paths at the HTTP port.</summary>
 internal static class PageFiles
 {
-    /// <summary>Null if the page has no such file.</summary>
+    /// <summary>Returns a file of the status page; null if there is no such file.</summary>
     public static HttpResponse? Find(string path) => Path.GetExtension(path) switch
     {
         _ when path == "/" => Read("/page/index.html", "text/html"),

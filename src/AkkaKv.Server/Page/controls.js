@@ -1,4 +1,4 @@
-// What the user can do. Handlers sit on the document and only change the view, because elements come and go.
+// The page's controls. Handlers are attached to the document and only change the view, because elements are replaced.
 
 const copiedNoticeMs = 2000;
 

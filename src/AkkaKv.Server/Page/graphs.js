@@ -39,7 +39,7 @@ function graph(field, totals) {
     make('p', { class: 'axis' }, quiet(`last ${duration(spanMs / 1000)}`), quiet(`peak ${format(peak)}`)));
 }
 
-/** A sample stands for the second before it, so that a single one is a line, too. */
+/** Splits the samples at gaps. Each sample covers the second before it, so that a single one is drawn as a line, too. */
 function unbrokenRuns(field) {
   const runs = [];
   samples.forEach((sample, index) => {

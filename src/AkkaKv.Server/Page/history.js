@@ -1,4 +1,4 @@
-// What has happened: failovers with their timelines, and the sentinels' events.
+// Recent history: failovers with their timelines, and the sentinels' events.
 import { make } from './dom.js';
 import { duration, milliseconds } from './format.js';
 import { address, card, foldedList, quiet } from './widgets.js';

@@ -1,4 +1,4 @@
-// Asks the node for the status document, and shows it. The verdict is the server's; the page only withdraws it when it is not current.
+// Asks the node for the status document, and shows it. The server judges the health; the page only marks it as unknown when it is stale.
 import { attachControls, shardInUrl } from './controls.js';
 import { make, patch } from './dom.js';
 import { graphs, recordSample } from './graphs.js';

@@ -1,4 +1,4 @@
-// What the cluster has beside its shards: zones, sentinels, spare nodes, and the node that serves the page.
+// The cluster's parts other than shards: zones, sentinels, spare nodes, and the node that serves the page.
 import { make } from './dom.js';
 import { count, duration, number, percent, some } from './format.js';
 import { address, card, figures, foldedList, healthOfState, mark, memory, quiet } from './widgets.js';

@@ -1,4 +1,4 @@
-// The top of the page: how the cluster is, what is wrong, and what to do about it.
+// The top of the page: the cluster's health, its problems, and advice for each.
 import { make } from './dom.js';
 import { clock } from './format.js';
 import { foldedList, mark, quiet, shapes } from './widgets.js';

@@ -2,22 +2,22 @@ using System.Globalization;
 
 namespace AkkaKv.Server.RedisConf;
 
-/// <summary>The lines of a redis.conf on Redis Cluster. A node with them waits for <c>redis-cli --cluster create</c>, as Redis's does.</summary>
+/// <summary>Translates the Redis Cluster directives of a redis.conf. As in Redis, a node with them waits for <c>redis-cli --cluster create</c>.</summary>
 internal sealed class ClusterDirectives(TranslatedSettings settings)
 {
-    /// <summary>Redis's default for the port of the bus, counted from that of the clients.</summary>
+    /// <summary>Redis's default distance from the client port to the cluster bus port.</summary>
     private const int ToBusPort = 10_000;
 
     private readonly Dictionary<string, RedisDirective> _lines = new(StringComparer.Ordinal);
 
-    /// <summary>Takes note of a line.</summary>
+    /// <summary>Remembers a directive if it concerns the cluster.</summary>
     public void Note(RedisDirective directive)
     {
         if ((directive.Name.StartsWith("cluster-", StringComparison.Ordinal) || directive.Name == "tls-cluster") && directive.Words.Count == 1)
             _lines[directive.Name] = directive;
     }
 
-    /// <summary>The settings that follow, if the lines want a cluster.</summary>
+    /// <summary>Adds the resulting settings, if cluster mode is enabled.</summary>
     /// <param name="port">The port of the clients.</param>
     public void End(int port)
     {

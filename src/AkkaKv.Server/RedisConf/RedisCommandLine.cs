@@ -3,14 +3,12 @@ using AkkaKv.Settings.RedisConf;
 
 namespace AkkaKv.Server.RedisConf;
 
-/// <summary>
-/// The arguments of redis-server and redis-sentinel: a file, <c>-</c> for standard input, and options, each of which is a line behind those of the file: <c>--port 7001 --save "" --bind a b</c>.
-/// </summary>
+/// <summary>The arguments of redis-server and redis-sentinel: a file, <c>-</c> for standard input, and options, each of which counts as a line after those of the file: <c>--port 7001 --save "" --bind a b</c>.</summary>
 internal sealed class RedisCommandLine
 {
     private readonly StringBuilder _options = new();
 
-    /// <summary>Takes the arguments apart.</summary>
+    /// <summary>Parses the arguments.</summary>
     public RedisCommandLine(IReadOnlyList<string> arguments)
     {
         int first = 0;
@@ -29,7 +27,7 @@ internal sealed class RedisCommandLine
                 // "--port 7001" may be one word, too.
                 _options.Append(_options.Length > 0 ? "\n" : "").Append(argument, 2, argument.Length - 2).Append(' ');
                 bool isBare = !argument.Trim().Contains(' ');
-                // Scripts put a command line together from lists that may be empty.
+                // An option may lack its value, because scripts build command lines from lists that may be empty.
                 bool isAlone = at == arguments.Count - 1 || arguments[at + 1].StartsWith("--", StringComparison.Ordinal);
                 bool isSave = argument.Trim().Equals("--save", StringComparison.OrdinalIgnoreCase);
                 if (isBare && isAlone && isSave)
@@ -50,8 +48,8 @@ internal sealed class RedisCommandLine
     /// <summary>Whether standard input has more of the configuration.</summary>
     public bool ReadsInput { get; }
 
-    /// <summary>All lines, in the order in which they count: the last one of a parameter holds.</summary>
-    /// <param name="input">What standard input had; empty without it.</param>
+    /// <summary>All directives in order; the last one for a parameter wins.</summary>
+    /// <param name="input">The bytes of standard input; empty if it is not read.</param>
     public IEnumerable<RedisDirective> Read(byte[] input)
     {
         int lines = 0;

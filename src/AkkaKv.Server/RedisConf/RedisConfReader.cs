@@ -11,13 +11,13 @@ internal static class RedisConfReader
 
     private static readonly UTF8Encoding Strict = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
 
-    /// <summary>All directives of a file, those of included files in their places.</summary>
+    /// <summary>All directives of a file, with each include replaced by the included file's directives.</summary>
     /// <exception cref="RedisConfException">A line cannot be read.</exception>
     /// <exception cref="IOException">A file cannot be read.</exception>
     /// <exception cref="UnauthorizedAccessException">This user may not read a file.</exception>
     public static IEnumerable<RedisDirective> ReadFile(string file) => Read(Plain(File.ReadAllBytes(file)), file, before: 0, depth: 0);
 
-    /// <summary>The same of a text that stands behind <paramref name="before"/> other lines.</summary>
+    /// <summary>All directives of a text, numbered as if <paramref name="before"/> other lines preceded it.</summary>
     public static IEnumerable<RedisDirective> ReadText(byte[] text, string source, int before) => Read(Plain(text), source, before, depth: 0);
 
     private static IEnumerable<RedisDirective> Read(byte[] text, string source, int before, int depth)
@@ -52,7 +52,7 @@ internal static class RedisConfReader
         }
         catch (DecoderFallbackException)
         {
-            // A password would silently become another one.
+            // Refuse invalid UTF-8, which would silently change a password.
             throw new RedisConfException(place, number, text, "The line is not in UTF-8: save the file in that encoding");
         }
     }
@@ -66,7 +66,7 @@ internal static class RedisConfReader
         return Files(directive.Words[0], source).SelectMany(file => Read(Plain(File.ReadAllBytes(file)), file, before: 0, depth + 1));
     }
 
-    /// <summary>Redis looks from where it was started; who keeps files together writes them as seen from the including one.</summary>
+    /// <summary>Resolves an include relative to the working directory, as Redis does, or else relative to the including file.</summary>
     private static IEnumerable<string> Files(string name, string source)
     {
         string beside = Path.Combine(Path.GetDirectoryName(source) ?? "", name);
@@ -85,7 +85,7 @@ internal static class RedisConfReader
             : [.. Directory.EnumerateFiles(folder).Where(file => GlobPattern.IsMatch(name, Encoding.UTF8.GetBytes(Path.GetFileName(file)))).Order(StringComparer.Ordinal)];
     }
 
-    /// <summary>Editors of Windows write a mark before the text, or two bytes for each character.</summary>
+    /// <summary>Removes a byte order mark and converts UTF-16, both of which Windows editors may write.</summary>
     private static byte[] Plain(byte[] text) => text switch
     {
         [0xEF, 0xBB, 0xBF, ..] => text[3..],

@@ -2,13 +2,13 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Server.RedisConf;
 
-/// <summary>From the lines of a redis.conf or sentinel.conf to settings, for whoever takes such a file.</summary>
+/// <summary>Translates the directives of a redis.conf or sentinel.conf into settings.</summary>
 internal static class RedisConfTranslator
 {
-    /// <summary>Takes all lines.</summary>
+    /// <summary>Translates all directives.</summary>
     /// <param name="directives">The lines.</param>
     /// <param name="isSentinel">Whether they are a sentinel's.</param>
-    /// <param name="isForThisProcess">Whether this process is to run as they say.</param>
+    /// <param name="isForThisProcess">Whether this process will run with the settings, rather than only print them.</param>
     public static TranslatedSettings Translate(IEnumerable<RedisDirective> directives, bool isSentinel, bool isForThisProcess = false)
     {
         var settings = new TranslatedSettings { IsForThisProcess = isForThisProcess };
@@ -19,7 +19,7 @@ internal static class RedisConfTranslator
         {
             foreach (RedisDirective directive in directives)
             {
-                // Alone it is the option that says what the process is.
+                // Without arguments it is the --sentinel option, which only selects the mode.
                 if (directive is { Name: "sentinel", Words.Count: 0 })
                     continue;
                 if (directive.Name == "sentinel" && !isSentinel)
@@ -34,7 +34,7 @@ internal static class RedisConfTranslator
         }
         catch (Exception e) when (settings.Errors.Count > 0 && e is IOException or UnauthorizedAccessException)
         {
-            // A file that is included further down; the first wrong line counts.
+            // Ignore an unreadable include after an earlier error; the first error is reported.
         }
 
         if (ofSentinel is null)

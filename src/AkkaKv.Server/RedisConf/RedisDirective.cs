@@ -2,19 +2,19 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Server.RedisConf;
 
-/// <summary>One line of a configuration of Redis's.</summary>
-/// <param name="Place">File and line, as compilers write them.</param>
-/// <param name="Line">The line's number as redis-server counts, for which the options of the command line are lines behind the file's.</param>
-/// <param name="Text">The line as it stands there.</param>
-/// <param name="Name">The first word, in small letters.</param>
-/// <param name="Words">The others, unquoted.</param>
+/// <summary>One directive of a Redis configuration.</summary>
+/// <param name="Place">The location, as file:line.</param>
+/// <param name="Line">The line number as redis-server counts it, with the command line's options after the file's lines.</param>
+/// <param name="Text">The line's original text.</param>
+/// <param name="Name">The first word, in lower case.</param>
+/// <param name="Words">The arguments, unquoted.</param>
 internal sealed record RedisDirective(string Place, int Line, string Text, string Name, IReadOnlyList<string> Words);
 
-/// <summary>A line with which Redis does not start.</summary>
+/// <summary>A configuration line that prevents the start, as it would in Redis.</summary>
 /// <param name="place">File and line.</param>
 /// <param name="line">See <see cref="RedisDirective.Line"/>.</param>
-/// <param name="text">The line as it stands there.</param>
-/// <param name="reason">Why, in Redis's words where it has some.</param>
+/// <param name="text">The line's original text.</param>
+/// <param name="reason">The error, in Redis's wording where it has one.</param>
 internal sealed class RedisConfException(string place, int line, string text, string reason) : FormatException($"{place}: {reason}")
 {
     public RedisConfException(RedisDirective directive, string reason)
@@ -22,7 +22,7 @@ internal sealed class RedisConfException(string place, int line, string text, st
     {
     }
 
-    /// <summary>Says it as redis-server does; tools look for these lines.</summary>
+    /// <summary>Prints the error as redis-server does; tools look for these lines.</summary>
     public void Write(TextWriter error)
     {
         error.WriteLine();
@@ -32,7 +32,7 @@ internal sealed class RedisConfException(string place, int line, string text, st
         error.WriteLine(reason);
     }
 
-    /// <summary>The line without what it says of a password: what a container prints goes into logs that many read.</summary>
+    /// <summary>Masks the passwords in a line, because a container's output goes into widely read logs.</summary>
     private static string Masked(string line)
     {
         string[] words = line.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries);

@@ -12,7 +12,7 @@ internal sealed class SentinelDirectives(TranslatedSettings settings)
     private const string NoMaster = "No such master with specified name.";
     private const string RebootPeriod = "master-reboot-down-after-period";
 
-    /// <summary>What a sentinel has in common with a data node, under another path.</summary>
+    /// <summary>The directives that a sentinel shares with a data node, with their setting paths for a sentinel.</summary>
     private static readonly Dictionary<string, string> Common = new(StringComparer.Ordinal)
     {
         ["port"] = $"{At}.port",
@@ -50,7 +50,7 @@ internal sealed class SentinelDirectives(TranslatedSettings settings)
     private readonly Dictionary<(string Master, string Setting), (List<string> Items, RedisDirective First)> _lists = [];
 
     /// <summary>Takes a directive. Those about masters wait for <see cref="End"/>: a master may be named before it is declared.</summary>
-    /// <returns>False if it is the same for a data node.</returns>
+    /// <returns>False if the directive is to be translated as for a data node.</returns>
     public bool Take(RedisDirective directive)
     {
         if (directive.Name == "sentinel")
@@ -89,7 +89,7 @@ internal sealed class SentinelDirectives(TranslatedSettings settings)
         return true;
     }
 
-    /// <summary>Takes what is about masters, and Redis's defaults, where they are others than ours.</summary>
+    /// <summary>Translates the directives about masters, and adds Redis's defaults where they differ from ours.</summary>
     public void End()
     {
         foreach (RedisDirective directive in _ofSentinel.OrderBy(directive => directive.Words is ["monitor", ..] ? 0 : 1))
@@ -107,7 +107,7 @@ internal sealed class SentinelDirectives(TranslatedSettings settings)
         settings.SetDefault("akkakv.data-dir", ".");
     }
 
-    /// <summary>What a sentinel has no use for is left out, as Redis's ignores it.</summary>
+    /// <summary>Skips a directive that only a data node uses, as Redis Sentinel does. Returns whether it was one.</summary>
     private bool IsForDataAlone(RedisDirective directive)
     {
         if (directive.Name == "rename-command")
@@ -143,7 +143,7 @@ internal sealed class SentinelDirectives(TranslatedSettings settings)
             case ("known-replica" or "known-slave", 4):
                 return Add(directive, words[1], "known-replicas", $"{words[2]} {words[3]}");
             case ("known-sentinel", 4 or 5):
-                // Without its id it is not known well enough.
+                // Ignore a known sentinel without an id.
                 return words.Length == 4 ? null : Add(directive, words[1], "known-sentinels", $"{words[4]} {words[2]} {words[3]}");
             case ("config-epoch" or "leader-epoch", 3):
                 return Of(directive, words[1], option, words[2]);

@@ -14,7 +14,7 @@ internal sealed class ServerDirectives(TranslatedSettings settings)
     private const string WrongCount = "wrong number of arguments";
     private const string Unknown = "Bad directive or wrong number of arguments";
 
-    /// <summary>Directives that have no counterpart and are no parameters of CONFIG either: what Redis and Valkey take from old files and do nothing with.</summary>
+    /// <summary>Obsolete directives that Redis and Valkey accept and ignore. They are not CONFIG parameters either.</summary>
     private static readonly HashSet<string> Meaningless =
     [
         "close-on-replica-write-error", "close-on-slave-write-error", "lua-replicate-commands", "list-max-ziplist-entries", "list-max-ziplist-value", "events-per-io-thread",
@@ -28,7 +28,7 @@ internal sealed class ServerDirectives(TranslatedSettings settings)
     private readonly HashSet<string> _users = new(StringComparer.Ordinal);
     private RedisDirective? _lastSave;
 
-    /// <summary>The last line that names no address to listen on, if none comes after it, and the one that has no port.</summary>
+    /// <summary>The last bind directive, if it names no address, and the directive that sets port 0.</summary>
     private RedisDirective? _deaf;
     private RedisDirective? _portless;
 
@@ -40,10 +40,10 @@ internal sealed class ServerDirectives(TranslatedSettings settings)
             settings.Refuse(directive, problem + (directive.Words.Any(word => word.StartsWith('#')) ? "\nA comment is a line of its own in this file" : ""));
     }
 
-    /// <summary>What holds for the file as a whole, and Redis's defaults, where they are others than ours.</summary>
+    /// <summary>Applies the rules that concern the whole file, and adds Redis's defaults where they differ from ours.</summary>
     public void End()
     {
-        // The lines of a file are many where tools write it: what adds up is put together once.
+        // Join cumulative directives once, at the end, because generated files may have many of them.
         if (_lastSave is { } save)
             settings.Set("akkakv.persistence.save", string.Join(' ', _savePoints), save);
         if (_renamed.Count > 0)
@@ -57,7 +57,7 @@ internal sealed class ServerDirectives(TranslatedSettings settings)
         settings.SetDefault("akkakv.own-data-dir", "on");
     }
 
-    /// <summary>Takes a directive, or says in Redis's words why it cannot be taken.</summary>
+    /// <summary>Translates a directive, or returns Redis's error text for it.</summary>
     private string? Problem(RedisDirective directive)
     {
         var words = directive.Words;
@@ -109,7 +109,7 @@ internal sealed class ServerDirectives(TranslatedSettings settings)
         }
     }
 
-    /// <summary>Without an address there is the Unix socket alone, and without that nothing; in our own settings no port means any.</summary>
+    /// <summary>Without a bind address only the Unix socket is opened, and without that the start is refused. In our own settings, port 0 would mean any free port.</summary>
     private void CheckListens()
     {
         if (_deaf is not null)
@@ -122,7 +122,7 @@ internal sealed class ServerDirectives(TranslatedSettings settings)
             settings.Refuse((_deaf ?? _portless)!, "Configured to not listen anywhere, exiting.");
     }
 
-    /// <summary>Each line adds points; the empty text takes away those before it.</summary>
+    /// <summary>Each save directive adds save points; an empty one removes the earlier ones.</summary>
     private string? Save(RedisDirective directive)
     {
         if (directive.Words is [""])
@@ -143,7 +143,7 @@ internal sealed class ServerDirectives(TranslatedSettings settings)
         if (!_users.Add(name))
             return $"Error in user declaration '{name}': Duplicate user found. A user can only be defined once in config files";
         string rules = string.Join(' ', directive.Words.Skip(1));
-        // What is wrong with commands is said when all lines are read: in Redis a module further down may have them.
+        // Unknown commands are reported after all lines are read, because in Redis a module loaded later may define them.
         if (AclFile.CheckUser(AclFile.AsBytes(name), AclFile.AsBytes(rules), CommandTable.Default) is { } wrong && !wrong.StartsWith("Unknown command", StringComparison.Ordinal))
             return $"Error in user declaration '{name}': {wrong}";
         settings.Set($"{SettingPath.Join($"{Gateway}.users", name)}.rules", rules, directive);
@@ -171,7 +171,7 @@ internal sealed class ServerDirectives(TranslatedSettings settings)
         return null;
     }
 
-    /// <summary>Each line finds the commands as those before it have left them.</summary>
+    /// <summary>Each rename-command sees the command names that the earlier ones have left.</summary>
     private string? Rename(string command, string name)
     {
         if (_commands.Find(Encoding.UTF8.GetBytes(command)) is not { } row)
@@ -220,7 +220,7 @@ internal sealed class ServerDirectives(TranslatedSettings settings)
         return SetParameter(parameter, string.Join(' ', directive.Words), directive);
     }
 
-    /// <summary>It becomes a setting by <see cref="ClusterDirectives"/>.</summary>
+    /// <summary>Validates a parameter's value, and records it for CONFIG GET only. <see cref="ClusterDirectives"/> turns the cluster parameters into settings.</summary>
     private string? Show(ConfigParameter parameter, string value)
     {
         if (parameter.Change(_values, value) is { } wrong)
@@ -245,7 +245,7 @@ internal sealed class ServerDirectives(TranslatedSettings settings)
             return Show(parameter, value);
         }
 
-        // As CONFIG GET shows it: words in small letters, sizes in bytes.
+        // Use the value as CONFIG GET shows it: words in lower case, sizes in bytes.
         foreach ((string path, string text) in RedisParameters.ToSettings(parameter, parameter.Show(_values)))
             settings.Set(path, text, directive);
         return null;

@@ -3,26 +3,26 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Server.RedisConf;
 
-/// <summary>What came out of a configuration of Redis's: settings, each with the line that it is from, and what could not become one.</summary>
+/// <summary>The result of translating a Redis configuration: the settings, each with its source line, and the directives that could not be translated.</summary>
 internal sealed class TranslatedSettings
 {
     private readonly List<string> _notes = [];
     private readonly List<string> _meaningless = [];
     private readonly Dictionary<string, RedisDirective> _places = new(StringComparer.Ordinal);
 
-    /// <summary>Whether this process is to run as the configuration says; else it is only written down.</summary>
+    /// <summary>Whether this process will run with the settings, rather than only print them.</summary>
     public bool IsForThisProcess { get; init; }
 
     /// <summary>The settings that were given.</summary>
     public SettingsLayer Layer { get; } = new();
 
-    /// <summary>What holds in Redis without a word about it, and not here.</summary>
+    /// <summary>Redis's defaults, where they differ from ours.</summary>
     public SettingsLayer Defaults { get; } = new();
 
-    /// <summary>Parameters that nothing here obeys, with the values that CONFIG GET shows.</summary>
+    /// <summary>Parameters without an effect in AkkaKv, with the values that CONFIG GET shows.</summary>
     public List<(string Name, string Value)> Shown { get; } = [];
 
-    /// <summary>The last line that says where the files are; null without one.</summary>
+    /// <summary>The last dir directive; null if there is none.</summary>
     public RedisDirective? Directory { get; set; }
 
     /// <summary>How the process is to run.</summary>
@@ -31,7 +31,7 @@ internal sealed class TranslatedSettings
     /// <summary>The lines with which Redis would not start.</summary>
     public List<RedisConfException> Errors { get; } = [];
 
-    /// <summary>What an operator must know, a line each.</summary>
+    /// <summary>Warnings for the operator, one per line.</summary>
     public IEnumerable<string> Notes => _meaningless.Count == 0
         ? _notes
         : [.. _notes, $"left out, because they mean nothing here: {string.Join(", ", _meaningless.Distinct())}"];
@@ -50,10 +50,10 @@ internal sealed class TranslatedSettings
     /// <summary>Adds one of Redis's defaults.</summary>
     public void SetDefault(string path, string text, IReadOnlyList<string>? items = null) => Defaults.Set(path, new SettingEntry(text, items), new SettingSource("Redis's default"));
 
-    /// <summary>A directive with which Redis would not start.</summary>
+    /// <summary>Records an error that prevents the start.</summary>
     public void Refuse(RedisDirective directive, string reason) => Errors.Add(new RedisConfException(directive, reason));
 
-    /// <summary>A directive asks for what is not here: no process starts without it in silence, and who has the file translated is told.</summary>
+    /// <summary>Records a directive that needs an unsupported feature: an error if this process is to run with it, otherwise a warning.</summary>
     public void Miss(RedisDirective directive, string reason)
     {
         if (IsForThisProcess)
@@ -65,22 +65,22 @@ internal sealed class TranslatedSettings
     /// <summary>A directive is left out, with a consequence that the operator must know.</summary>
     public void Note(RedisDirective directive, string consequence) => _notes.Add($"{directive.Place}: {directive.Name}: {consequence}");
 
-    /// <summary>The directive is about how Redis's own process runs.</summary>
+    /// <summary>Records an ignored directive, which only concerns how Redis's own process runs.</summary>
     public void LeaveOut(RedisDirective directive)
     {
         if (!IsForThisProcess || directive.Name is not ("daemonize" or "pidfile" or "supervised"))
             _meaningless.Add(directive.Name);
     }
 
-    /// <summary>The directive that a problem with the settings is about, which begins with its place; null if it is about none.</summary>
+    /// <summary>Finds the directive whose location begins a problem's text; null if there is none.</summary>
     public RedisDirective? Find(string problem) =>
         _places.FirstOrDefault(place => problem.StartsWith(place.Key + ": ", StringComparison.Ordinal)).Value;
 }
 
-/// <summary>What directives say about the process itself.</summary>
+/// <summary>The directives about the process itself.</summary>
 internal sealed class ProcessDirectives
 {
-    /// <summary>daemonize: it goes on in the background.</summary>
+    /// <summary>daemonize: whether the process runs in the background.</summary>
     public bool IsDaemon { get; set; }
 
     /// <summary>pidfile; null if there is none.</summary>

@@ -4,19 +4,17 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Settings.RedisConf;
 
-/// <summary>
-/// Brings a redis.conf up to date as CONFIG REWRITE of Redis 7.0 does: comments and the order stay, a parameter's new lines take the places of its old ones, and what has no place yet goes to the end.
-/// </summary>
+/// <summary>Updates a redis.conf as CONFIG REWRITE of Redis 7.0 does: comments and the order are kept, a parameter's new lines replace its old ones, and any others are appended.</summary>
 /// <remarks>
-/// <para>It reads and writes no files. With the engine at hand:</para>
+/// <para>It reads and writes no files itself. Typical use:</para>
 /// <code>
 /// var present = RedisConfValues.Of(engine.Settings, engine.Definitions.GetUserLines(), defaults);
 /// var text = RedisConfRewriter.Rewrite(disk.ReadAllBytes(path), present);
 /// DurableFiles.Rewrite(disk, path, text);
 /// </code>
 /// <para>
-/// As in Redis, several empty lines become one, blanks around a line go, and a line that is no directive becomes a comment that begins with <c># ???</c>. Lines of <c>include</c>, <c>rename-command</c>,
-/// <c>loadmodule</c> and of whatever else is not given stay as they are; included files are not looked at. The time it takes grows with the length of the file.
+/// As in Redis, several empty lines become one, blanks around a line are removed, and a line that is not a directive becomes a comment that begins with <c># ???</c>. Lines of <c>include</c>, <c>rename-command</c>,
+/// <c>loadmodule</c> and of any other parameter that is not passed stay unchanged; included files are not read. The run time grows with the length of the file.
 /// </para>
 /// </remarks>
 public sealed class RedisConfRewriter
@@ -30,13 +28,13 @@ public sealed class RedisConfRewriter
 
     private readonly List<ReadOnlyMemory<byte>> _lines = [];
 
-    /// <summary>By parameter the lines that it has and that no new one has replaced.</summary>
+    /// <summary>For each parameter, the indexes of its old lines that have not been replaced yet.</summary>
     private readonly Dictionary<string, Queue<int>> _places = [];
     private bool _isSigned;
 
     private RedisConfRewriter(ReadOnlyMemory<byte> text)
     {
-        // Editors of other systems begin a file with a mark that Redis cannot read.
+        // Skip a byte order mark, which Redis cannot read.
         var left = text.Span.StartsWith(Encoding.UTF8.Preamble) ? text[Encoding.UTF8.Preamble.Length..] : text;
         while (!left.IsEmpty)
         {
@@ -50,7 +48,7 @@ public sealed class RedisConfRewriter
 
     /// <summary>The new text of a file.</summary>
     /// <param name="text">The old text, in any encoding that has ASCII in it; empty: there is no file yet.</param>
-    /// <param name="present">What is in force, from <see cref="RedisConfValues.Of"/>. What is missing in the file is added in this order.</param>
+    /// <param name="present">The current values, from <see cref="RedisConfValues.Of"/>. Those that the file lacks are appended in this order.</param>
     public static byte[] Rewrite(ReadOnlyMemory<byte> text, IEnumerable<RedisConfParameter> present)
     {
         var file = new RedisConfRewriter(text);

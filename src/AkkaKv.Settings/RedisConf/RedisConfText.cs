@@ -4,10 +4,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Settings.RedisConf;
 
-/// <summary>How words and sizes stand in a redis.conf.</summary>
+/// <summary>Formats strings and sizes for a redis.conf.</summary>
 public static class RedisConfText
 {
-    /// <summary>A text in quotes as Redis writes it: what is not printable ASCII becomes <c>\xHH</c>, each byte of UTF-8 by itself.</summary>
+    /// <summary>Quotes a text as Redis does: each UTF-8 byte that is not printable ASCII becomes <c>\xHH</c>.</summary>
     public static string Quote(string text)
     {
         var quoted = new StringBuilder();

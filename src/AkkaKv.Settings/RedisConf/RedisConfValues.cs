@@ -3,15 +3,13 @@ using AkkaKv.Commands.Parameters;
 
 namespace AkkaKv.Settings.RedisConf;
 
-/// <summary>What is in force as lines of a redis.conf, in the forms in which Redis 7.0 writes them.</summary>
+/// <summary>Formats the current settings as lines of a redis.conf, as Redis 7.0 writes them.</summary>
 public static class RedisConfValues
 {
-    /// <summary>
-    /// The parameters of a server, for <see cref="RedisConfRewriter.Rewrite"/>. What cannot change while it runs and is as it is without any file is left out, so that the file keeps what it says of it.
-    /// </summary>
-    /// <param name="present">What is in force.</param>
+    /// <summary>The parameters of a server, for <see cref="RedisConfRewriter.Rewrite"/>. Immutable parameters with their default value are left out, so that the file keeps its lines for them.</summary>
+    /// <param name="present">The current settings.</param>
     /// <param name="userLines">The users, lines of "user NAME rules" with a character for each byte (<see cref="Commands.Host.Definitions.GetUserLines"/>). With an <c>aclfile</c> they are not written.</param>
-    /// <param name="defaults">What would be in force if no file said anything: for a node, <see cref="RedisDefaults"/>. Null: <see cref="ServerSettings"/> as it is made.</param>
+    /// <param name="defaults">The settings without any file: for a node, <see cref="RedisDefaults"/>. Null: a new <see cref="ServerSettings"/>.</param>
     public static IReadOnlyList<RedisConfParameter> Of(ServerSettings present, string userLines, ServerSettings? defaults = null)
     {
         defaults ??= new ServerSettings();

@@ -2,7 +2,7 @@ using AkkaKv.Commands.Parameters;
 
 namespace AkkaKv.Settings.RedisConf;
 
-/// <summary>Redis's defaults, where ours are others. They hold for a node that is started with a redis.conf, so CONFIG REWRITE may leave out only these values.</summary>
+/// <summary>Redis's defaults, where ours differ. They apply to a node that is started with a redis.conf, so CONFIG REWRITE may leave out only these values.</summary>
 public static class RedisDefaults
 {
     /// <summary>The parameters, with their values as CONFIG GET shows them.</summary>
@@ -11,7 +11,7 @@ public static class RedisDefaults
         (Setting.Bind, "* -::*"), (Setting.DebugCommand, "no"), (Setting.ActiveDefrag, "no"), (Setting.ReplBacklogSize, "1048576"), (Setting.FullSyncDelay, "5"),
     ];
 
-    /// <summary>What is in force with an empty file.</summary>
+    /// <summary>The settings that result from an empty redis.conf.</summary>
     public static ServerSettings CreateSettings()
     {
         var settings = new ServerSettings();

@@ -55,7 +55,7 @@ groups:
           description: Look in its log for a refused login or a resynchronisation that keeps starting over.
 
       - alert: AkkaKvRouterErrors
-        # The other kinds are the clients' own doing. The errors of one failover leave the window before the alert fires.
+        # The other kinds of error are caused by clients. The errors of one failover leave the window before the alert fires.
         expr: rate(akkakv_router_errors_total{job=~".*akkakv.*", kind=~"no_master|unknown_outcome|state_lost|memory_limit"}[5m]) > 0
         for: 10m
         labels: { severity: warning }

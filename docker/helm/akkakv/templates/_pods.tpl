@@ -58,7 +58,7 @@ podAntiAffinity:
   {{- end }}
 {{- end }}
 
-{{/* A container but for its name and command. An optional middle argument names the component whose archive it uses. */}}
+{{/* A container without its name and command. An optional middle argument names the component whose archive it uses. */}}
 {{- define "akkakv.container" -}}
 {{- $ := first . -}}
 {{- $component := last . -}}
@@ -176,7 +176,7 @@ readinessProbe:
   timeoutSeconds: 3
 {{- end }}
 
-{{/* What akkakv.checkCluster compares at the next upgrade. Takes $. */}}
+{{/* The values that akkakv.checkCluster compares at the next upgrade. Takes $. */}}
 {{- define "akkakv.layoutAnnotations" -}}
 akkakv/chart: {{ .Release.Name }}/{{ .Chart.Name }}
 akkakv/layout: {{ include "akkakv.layout" . | quote }}

@@ -15,7 +15,7 @@ spec:
       terminationGracePeriodSeconds: {{ add .Values.data.leaveTimeoutSeconds .Values.data.saveTimeoutSeconds }}
       containers:
         - {{ include "akkakv.server" $data | indent 10 | trim }}
-            # The sentinels need a moment to hear that the node counts again. Disruption budgets ignore minReadySeconds.
+            # The sentinels need a moment to learn that the node is a quorum member again. Disruption budgets ignore minReadySeconds.
             successThreshold: 2
             failureThreshold: 2
       volumes: {{- include "akkakv.volumes" $data | nindent 8 }}

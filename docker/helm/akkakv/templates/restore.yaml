@@ -15,7 +15,7 @@
 {{- end }}
 
 {{- if and (eq .Values.mode "cluster") .Values.restore.archive }}
-{{- /* No hook: with --wait that would run only when the routers are ready, which wait for it. A Job cannot be changed, so other values make a new one. */}}
+{{- /* Not a Helm hook: with --wait a hook runs only when the routers are ready, and they wait for the restore. A Job is immutable, so changed values create a new one. */}}
 {{- $pod := include "akkakv.restorePod" . -}}
 apiVersion: batch/v1
 kind: Job

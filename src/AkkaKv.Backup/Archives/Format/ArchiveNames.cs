@@ -38,7 +38,7 @@ internal static partial class ArchiveNames
             ? sequence
             : null;
 
-    /// <summary>Begins the name of a segment, page or chain. No such name is ever used twice.</summary>
+    /// <summary>The prefix of the name of a segment, page or chain. No such name is ever used twice.</summary>
     public static string Serial(int run, long number) => $"{run:D6}-{number:D10}";
 
     /// <summary>The run that wrote a segment, page or chain; null for any other name.</summary>
@@ -56,7 +56,7 @@ internal static partial class ArchiveNames
 
     public static string FolderOf(string chainId) => chainId.Replace("_", "/chains/", StringComparison.Ordinal);
 
-    /// <summary>A number that is close for chains of a similar age.</summary>
+    /// <summary>A sort key for a chain, which is close for chains of a similar age.</summary>
     public static long KeyOf(string chainId) => ChainName().Match(chainId) is { Success: true } match ? (Number(match, "run") << 32) + Number(match, "number") : -1;
 
     public static bool IsFile(string name) => name == Base || FileName().IsMatch(name);

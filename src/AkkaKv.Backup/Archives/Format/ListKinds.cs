@@ -1,6 +1,6 @@
 namespace AkkaKv.Backup.Archives.Format;
 
-/// <summary>How many items of a type make a page, the keys by which they are found, and what is required of those that are read.</summary>
+/// <summary>Describes one type of paged list: the number of items per page, their search keys, and how items are validated when read.</summary>
 internal sealed record ListKind<T>(int PageItems, Func<T, (long Min, long Max)> Keys, Func<T, bool> IsValidItem)
 {
     private const int LevelMax = 16;

@@ -1,14 +1,14 @@
 namespace AkkaKv.Backup.Archives.Format;
 
 /// <summary>The root of one backup, from which all of its files are reached. These records are the JSON of docs/archive-format.md: renaming a property changes the format.</summary>
-/// <param name="Sequence">The number in the file's name. The highest one counts.</param>
+/// <param name="Sequence">The number in the file's name. The manifest with the highest one is current.</param>
 /// <param name="Run">Counts the starts of the follower.</param>
 /// <param name="Writer">Random for each run, so that two writers never write the same bytes.</param>
 /// <param name="ClusterId">Empty if the source has none.</param>
 /// <param name="Points">By time, which strictly ascends.</param>
-/// <param name="Periods">The times in which points are close together.</param>
-/// <param name="Chains">Those that may still grow.</param>
-/// <param name="EndedChains">The others, in the order in which they ended.</param>
+/// <param name="Periods">The time ranges in which restore points follow each other without a gap.</param>
+/// <param name="Chains">The chains that may still grow.</param>
+/// <param name="EndedChains">The chains that have ended, in the order in which they did.</param>
 internal sealed record Manifest(
     long Sequence, int Run, string Writer, string ClusterId, PagedList<RestorePoint> Points, PagedList<Period> Periods, StoredChain[] Chains, PagedList<StoredChain> EndedChains)
 {

@@ -2,7 +2,7 @@ using AkkaKv.Backup.Archives.Format;
 
 namespace AkkaKv.Backup.Archives.Writing;
 
-/// <summary>What the next manifest will add.</summary>
+/// <summary>The chains, log data and restore points that the next manifest will add.</summary>
 internal sealed class Batch
 {
     public List<StoredChain> NewChains { get; } = [];
@@ -11,7 +11,7 @@ internal sealed class Batch
 
     public List<RestorePoint> Points { get; } = [];
 
-    /// <summary>About how much memory it holds.</summary>
+    /// <summary>The approximate memory that the batch uses.</summary>
     public long Bytes { get; set; }
 
     /// <summary>Whether a caller of FlushAsync waits for it.</summary>
@@ -41,7 +41,7 @@ internal sealed class ChainChange
 
     public bool HasEnded { get; set; }
 
-    /// <summary>Cuts the commands only if they are larger than a segment.</summary>
+    /// <summary>Appends commands to the last segment. They are split only if they are larger than a segment.</summary>
     public void Append(ReadOnlySpan<byte> commands)
     {
         while (!commands.IsEmpty)

@@ -22,7 +22,7 @@ internal sealed class BatchCommitter(ArchiveFiles files, BackupFolder backup, Pa
 
     public RestorePoint? LastStored { get; private set; } = backup.Manifest.NewestPoint();
 
-    /// <summary>Deletes what earlier runs of the follower have left. They can no longer commit it.</summary>
+    /// <summary>Deletes the uncommitted files of the follower's earlier runs, which can no longer commit them.</summary>
     public void Sweep()
     {
         var manifest = _manifest;
@@ -73,7 +73,7 @@ internal sealed class BatchCommitter(ArchiveFiles files, BackupFolder backup, Pa
         Clean(() => DeleteAsync(unused));
     }
 
-    /// <summary>Never after <see cref="LastStored"/>, which a reader may pick while the next manifest is on its way.</summary>
+    /// <summary>The oldest time to keep. It is never after <see cref="LastStored"/>, which a reader may pick while the next manifest is being stored.</summary>
     private long? FindRetentionStart() => options.RetentionMs is { } retentionMs && LastStored is { } last
         ? Math.Min(Math.Min(files.Loop.Machine.Clock.UnixMs() - retentionMs, last.TimeMs), KeepFromMs ?? long.MaxValue)
         : null;
@@ -117,7 +117,7 @@ internal sealed class BatchCommitter(ArchiveFiles files, BackupFolder backup, Pa
         }
         catch (OperationCanceledException)
         {
-            // The next run finds what is left.
+            // The next run deletes the remaining files.
         }
         catch (Exception e)
         {

@@ -8,7 +8,7 @@ internal sealed class ManifestBuilder(BackupFolder backup, PageWriter pages, Can
     /// <summary>A smaller segment is replaced by one that also has the next commands, so that a quiet shard does not leave a file for each of them.</summary>
     private const int SmallSegmentBytes = 32 * 1024;
 
-    /// <summary>The distance of the points that are kept while nothing changes.</summary>
+    /// <summary>The interval between the restore points that are kept while no data changes.</summary>
     private const long IdleStepMs = 1_000;
 
     private readonly Dictionary<string, PooledBytes> _smallSegments = [];
@@ -47,13 +47,13 @@ internal sealed class ManifestBuilder(BackupFolder backup, PageWriter pages, Can
         };
     }
 
-    /// <summary>Drops what no time from <paramref name="keepFromMs"/> on needs. That time itself needs the last point before it.</summary>
+    /// <summary>Drops the chains and points that are not needed to restore <paramref name="keepFromMs"/> or later. That time itself needs the last point before it.</summary>
     public async Task<Manifest> PruneAsync(Manifest manifest, long keepFromMs)
     {
         if (await pages.Reader.FindLastAsync(backup.Index, ListKinds.Points, manifest.Points, keepFromMs, stop) is not { TimeMs: var oldestMs })
             return manifest;
 
-        // Nothing is unused if a damaged page ends this half way.
+        // Collected separately, so that no file is deleted if a damaged page aborts the pruning.
         var dropped = new Leftovers();
         manifest = manifest with
         {

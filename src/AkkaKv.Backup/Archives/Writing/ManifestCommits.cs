@@ -29,7 +29,7 @@ internal static class ManifestCommits
         if (!await files.TryCreateAsync(name, bytes, stop))
             return false;
 
-        // The name is also free if another follower has used it and has gone on since.
+        // The name is also free if another follower has used it, committed a later manifest and deleted this one.
         var entries = await files.ListAsync(backup.Name, stop);
         var isOvertaken = entries.Files.Any(file => ArchiveNames.SequenceOf(file, ArchiveNames.ManifestPrefix) > manifest.Sequence);
         var predecessor = manifest.Sequence > 1 ? Path.GetFileName(ArchiveNames.Root(backup.Name, ArchiveNames.ManifestPrefix, manifest.Sequence - 1)) : ArchiveNames.Unfinished;

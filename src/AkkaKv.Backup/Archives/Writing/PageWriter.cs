@@ -25,7 +25,7 @@ internal sealed class PageWriter(ArchiveFiles files, int run, CancellationToken 
             : throw new BackupException(Failure.InUse, $"Another process has written {files.PathOf($"{folder}/{name}")}. Run only one follower for each archive.");
     }
 
-    /// <summary>Makes a list of pages and the items behind them, and moves what is too much into new pages.</summary>
+    /// <summary>Builds a list from pages and the items after them, and moves surplus items into new pages.</summary>
     public async Task<PagedList<T>> BuildAsync<T>(string folder, ListKind<T> kind, PageLink[] pages, T[] items)
     {
         var paged = Math.Max(0, items.Length - KeptItems) / kind.PageItems * kind.PageItems;
@@ -43,7 +43,7 @@ internal sealed class PageWriter(ArchiveFiles files, int run, CancellationToken 
     public async Task<PagedList<T>> CloseAsync<T>(string folder, ListKind<T> kind, PagedList<T> list) =>
         list.Pages.Length + list.Items.Length <= KeptItems ? list : new PagedList<T>([await WritePageAsync(folder, kind, list)], []);
 
-    /// <summary>Removes items from the front for as long as <paramref name="drops"/> says so. Pages whose keys are all below <paramref name="unreadBelow"/> go without being read.</summary>
+    /// <summary>Removes items from the front while <paramref name="drops"/> returns true. Pages whose keys are all below <paramref name="unreadBelow"/> are dropped without being read.</summary>
     public async Task<PagedList<T>> DropAsync<T>(string folder, ListKind<T> kind, PagedList<T> list, Func<T, bool> drops, long unreadBelow, Leftovers unused)
     {
         foreach (var (i, link) in list.Pages.Index())

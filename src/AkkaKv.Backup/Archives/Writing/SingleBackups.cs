@@ -6,14 +6,14 @@ namespace AkkaKv.Backup.Archives.Writing;
 /// <summary>Deletes single backups that have expired or were interrupted. Damaged ones are left to the operator.</summary>
 internal static class SingleBackups
 {
-    /// <summary>Nothing but its age tells an interrupted backup from one that is still being written.</summary>
+    /// <summary>The age at which an unfinished backup counts as interrupted. Nothing else distinguishes it from one that is still being written.</summary>
     public const long AbandonedAfterMs = 24 * 3_600_000;
 
     public static async Task PruneAsync(ArchiveFiles files, long? keepFromMs, CancellationToken stop)
     {
         var backups = (await BackupFolder.LoadAllAsync(files, stop)).FindAll(backup => !backup.IsContinuous);
 
-        // The last backup before the period is the one that restores its beginning.
+        // Keep the last backup before the retention period: it is needed to restore the period's beginning.
         var oldestMs = backups.Select(backup => backup.Manifest.NewestPoint()?.TimeMs).Where(timeMs => timeMs <= keepFromMs).Max();
         foreach (var backup in backups)
         {
@@ -27,7 +27,7 @@ internal static class SingleBackups
 
     public static async Task DeleteAsync(ArchiveFiles files, string backup, bool keepsFinished, CancellationToken stop)
     {
-        // A writer looks for this mark after it has stored its manifest, so at least one of us sees the other.
+        // A writer checks for this mark after it has stored its manifest, so either it sees the mark or we see the manifest.
         var mark = $"{backup}/{ArchiveNames.Deleting}";
         await files.TryCreateAsync(mark, default, stop);
         var entries = await files.ListAsync(backup, stop);
