@@ -215,15 +215,15 @@ public sealed record NodeSettings
             {
                 "data" => RoleSet.Data,
                 "sentinel" => RoleSet.Sentinel,
-                "gateway" => RoleSet.Gateway,
+                "router" or "gateway" => RoleSet.Gateway,
                 _ => RoleSet.None,
             };
             if (role == RoleSet.None)
-                reader.Report(Path, $"expected a list of data, sentinel and gateway, found '{word}'");
+                reader.Report(Path, $"expected a list of data, sentinel and router, found '{word}'");
             roles |= role;
         }
         if (words.Count == 0 && reader.Problems.Count == 0)
-            reader.Report(Path, "expected at least one of data, sentinel and gateway");
+            reader.Report(Path, "expected at least one of data, sentinel and router");
         return roles;
     }
 
@@ -260,7 +260,7 @@ public sealed record NodeSettings
             }
         }
         if (settings.Has(RoleSet.Gateway) && settings.Router.Sentinels.Count == 0)
-            reader.Report("akkakv.router.sentinels", "expected at least one host:port, because this process has the role gateway");
+            reader.Report("akkakv.router.sentinels", "expected at least one host:port, because this process has the role router");
         if (settings is { Cluster.Enabled: true, Gateway.HasTcpPort: false } && settings.Has(RoleSet.Data))
             reader.Report("akkakv.gateway.port", "expected a port, because akkakv.cluster.port is set: the other nodes cannot connect to a Unix socket");
         settings.Replication.Quorum.Check(settings, reader);

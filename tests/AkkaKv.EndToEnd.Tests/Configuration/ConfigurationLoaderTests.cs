@@ -1,4 +1,5 @@
 using System.Collections;
+using AkkaKv.Actors.Composition;
 using AkkaKv.Commands.Parameters;
 using AkkaKv.Configuration;
 using AkkaKv.EndToEnd.Tests.Harness;
@@ -145,7 +146,7 @@ public sealed class ConfigurationLoaderTests : IDisposable
     [Theory]
     [InlineData("akkakv { gateway { port = abc } }", "FILE:1: akkakv.gateway.port: expected a port from 0 to 65535, found 'abc'")]
     [InlineData("akkakv {\n\n  gateway.port = 70000\n}", "FILE:3: akkakv.gateway.port: expected a port from 0 to 65535, found '70000'")]
-    [InlineData("akkakv.roles = [data, master]", "FILE:1: akkakv.roles: expected a list of data, sentinel and gateway, found 'master'")]
+    [InlineData("akkakv.roles = [data, master]", "FILE:1: akkakv.roles: expected a list of data, sentinel and router, found 'master'")]
     [InlineData("akkakv.log.level = loud", "FILE:1: akkakv.log.level: expected one of debug, verbose, info, warning, error, nothing, found 'loud'")]
     [InlineData("akkakv.parameters.maxmemory = 7", "FILE:1: akkakv.parameters.maxmemory: expected akkakv.keyspace.max-memory instead, which is the same")]
     [InlineData("akkakv.parameters.no-such = 7", "FILE:1: akkakv.parameters.no-such: is not a parameter that can be set here")]
@@ -172,7 +173,7 @@ public sealed class ConfigurationLoaderTests : IDisposable
     [InlineData("akkakv { cluster { port = 7021, secret = 12345678 }, replication.quorum.nodes = [\"a:1\", \"b:1\", \"c:1\"] }", "FILE:1: akkakv.replication.quorum.nodes: expected a list that has this data node in it, ")]
     [InlineData("akkakv { cluster { port = 7021, secret = 12345678 }, gateway.announce-host = a, replication.quorum.nodes = [\"a:6379\", \"b:1\"] }",
         "FILE:1: akkakv.replication.quorum.nodes: expected at least 3 data nodes, found 2: with two, everything stops while one is away")]
-    [InlineData("akkakv.roles = [gateway]", "akkakv.router.sentinels: expected at least one host:port, because this process has the role gateway")]
+    [InlineData("akkakv.roles = [gateway]", "akkakv.router.sentinels: expected at least one host:port, because this process has the role router")]
     [InlineData("akkakv { roles = [data, gateway], router { port = 6379, sentinels = [\"a:1\"] } }",
         "FILE:1: akkakv.router.port: expected another port than akkakv.gateway.port, found 6379 in both")]
     public void What_is_wrong_is_named_by_line_path_and_expectation(string hocon, string expected)
@@ -224,6 +225,27 @@ public sealed class ConfigurationLoaderTests : IDisposable
     [Fact]
     public void A_setting_is_taken_from_the_environment_though_its_name_resembles_those_of_service_discovery() =>
         Assert.Equal(TimeSpan.FromSeconds(7), Valid(Load(environment: new() { ["AKKAKV_GATEWAY_TCP_KEEPALIVE"] = "7s" })).Get(Setting.TcpKeepalive));
+
+    [Theory]
+    [InlineData("router")]
+    [InlineData("gateway")]
+    public void Router_and_gateway_name_the_same_role(string role)
+    {
+        const string sentinels = "akkakv.router.sentinels=a:1";
+        NodeSettings[] loaded =
+        [
+            Valid(Load([Write("router.conf", $"akkakv.roles = [{role}]")], sets: [sentinels])),
+            Valid(Load(environment: new() { ["AKKAKV_ROLES"] = role }, sets: [sentinels])),
+            Valid(Load(sets: [$"akkakv.roles={role}", sentinels])),
+        ];
+        foreach (NodeSettings settings in loaded)
+        {
+            Assert.Equal(RoleSet.Gateway, settings.Roles);
+
+            // Nodes of earlier releases know the role only by its old name.
+            Assert.Equal("gateway", Assert.Single(ActorSystemConfiguration.Roles(settings)));
+        }
+    }
 
     [Fact]
     public void Lists_are_written_with_commas_outside_of_files()
