@@ -129,7 +129,7 @@ internal static partial class ConfigurationLoader
             var file = new PlaceFile(disk, settings.StateDirectory);
             DeclaredShard? place = file.Read();
             if (place is null && !file.IsPuttingAside && StateFiles.Data(disk, settings.StateDirectory, settings) is { Count: > 0 } data)
-                problems.Add($"{settings.StateDirectory} has data ({string.Join(", ", data)}) of a node without a place among the shards, which would be lost: akkakv.shards = [\"*\"] is for new nodes. Start it without that and copy its keys, or move the files away");
+                problems.Add($"{settings.StateDirectory} has data ({string.Join(", ", data)}) of a node without a shard assignment, which would be lost: akkakv.shards = [\"*\"] is for new nodes. Start it without that and copy its keys, or move the files away");
             return settings.At(place);
         }
         catch (Exception e) when (e is FormatException or IOException or UnauthorizedAccessException)
@@ -198,7 +198,7 @@ internal static partial class ConfigurationLoader
         foreach ((string key, HoconValue value) in document.Items)
         {
             if (key is not ("akkakv" or "akka" or "define"))
-                problems.Add($"{places.Lines.GetValueOrDefault(key, file)}: {key}: is no section; a file holds akkakv, akka and define");
+                problems.Add($"{places.Lines.GetValueOrDefault(key, file)}: {key}: is not a known section; a file holds akkakv, akka and define");
             else if (!value.IsObject())
                 problems.Add($"{places.Lines.GetValueOrDefault(key, file)}: {key}: expected a section, {key} {{ … }}");
         }

@@ -18,7 +18,7 @@ internal static partial class NodeLog
     public static partial void Failed(ILogger log, string name, Exception error);
 
     /// <summary>A stop was refused, because it would lose data.</summary>
-    [LoggerMessage(6, LogLevel.Error, "{Name} goes on serving, because {Reason}. A second signal ends it without them")]
+    [LoggerMessage(6, LogLevel.Error, "{Name} goes on serving, because {Reason}. A second signal stops it and loses the unsaved data")]
     public static partial void GoesOn(ILogger log, string name, string reason);
 
     /// <summary>Data files were found directly in the data directory, where Redis would keep them, and are loaded.</summary>
@@ -30,7 +30,7 @@ internal static partial class NodeLog
     public static partial void DataNotLoaded(ILogger log, string names, string dataDir, string directory);
 
     /// <summary>The node has no data, but other nodes' directories in the same data directory do.</summary>
-    [LoggerMessage(9, LogLevel.Warning, "There are no data in {Directory}. There are some in {DataDir}, of: {Others}. A node has them whose akkakv.name is the name of their directory")]
+    [LoggerMessage(9, LogLevel.Warning, "There are no data in {Directory}. {DataDir} has data of other nodes: {Others}. To load one of them, set akkakv.name to the name of its directory")]
     public static partial void DataOfOthers(ILogger log, string directory, string dataDir, string others);
 
     /// <summary>An append-only file exists, but is disabled in the settings.</summary>
@@ -42,7 +42,7 @@ internal static partial class NodeLog
     public static partial void Doubt(ILogger log, string doubt);
 
     /// <summary>An operator has changed a setting in the configuration after CONFIG REWRITE saved it.</summary>
-    [LoggerMessage(5, LogLevel.Information, "{Path} was changed in the configuration since CONFIG REWRITE kept it: the configuration holds")]
+    [LoggerMessage(5, LogLevel.Information, "{Path} was changed in the configuration since CONFIG REWRITE saved it, so the configuration's value is used")]
     public static partial void RewriteOverruled(ILogger log, string path);
 
     /// <summary>The overridden values could not be removed from the file of CONFIG REWRITE.</summary>
@@ -50,7 +50,7 @@ internal static partial class NodeLog
     public static partial void RewriteNotDropped(ILogger log, string file, string reason);
 
     /// <summary>Several servers were started from one directory.</summary>
-    [LoggerMessage(12, LogLevel.Warning, "Another server has its files in {Directory}, too. Of two that save {FileName} there the last one wins: give each a dir or a dbfilename of its own")]
+    [LoggerMessage(12, LogLevel.Warning, "Another server has its files in {Directory}, too. They overwrite each other's {FileName}: give each its own dir or dbfilename")]
     public static partial void DirectoryShared(ILogger log, string directory, string fileName);
 
     /// <summary>A data node has a new shard assignment.</summary>

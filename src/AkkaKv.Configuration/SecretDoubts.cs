@@ -32,7 +32,7 @@ internal static partial class SecretDoubts
     private static string? Describe(string secret) => secret switch
     {
         "" => null,
-        SecretSettings.Mask => "is the mask that 'akkakv check' prints. Put the real secret in its place",
+        SecretSettings.Mask => "is the mask that 'akkakv check' prints. Replace it with the real secret",
         ['\'', .., '\''] or ['"', .., '"'] or ['“' or '„' or '‘', .., '”' or '“' or '’'] =>
             "has quotes around it, which are part of the secret. HOCON removes only straight double quotes; variables and secret files need none",
         _ when Variable().IsMatch(secret) => "names a variable, which is not replaced here. In a HOCON file, write ${NAME} outside of quotes",

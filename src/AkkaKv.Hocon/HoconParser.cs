@@ -115,7 +115,7 @@ public sealed class HoconParser
     private void Enter(int levels, int at)
     {
         _nesting += levels;
-        if (_nesting > NestingMax) _in.Fail($"more than {NestingMax} objects and arrays are inside of each other", at);
+        if (_nesting > NestingMax) _in.Fail($"more than {NestingMax} objects and arrays are nested", at);
     }
 
     private List<string> ParseKey()

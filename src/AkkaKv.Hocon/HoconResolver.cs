@@ -133,7 +133,7 @@ internal sealed class HoconResolver(HoconValue root, IReadOnlyList<HoconSubstitu
 
     private static HoconException RefersToItself(HoconSubstitution? via) => At(via, $"${{{via?.Path}}} refers to itself");
 
-    private static HoconException TooDeep(HoconSubstitution? via) => At(via, $"more than {DepthMax} values are inside of each other, or refer to the next one, in a row");
+    private static HoconException TooDeep(HoconSubstitution? via) => At(via, $"more than {DepthMax} values are nested or form a chain of references");
 
     private static HoconException At(HoconSubstitution? substitution, string problem) =>
         new(substitution is null ? problem + "." : $"Line {substitution.Position.Line}, column {substitution.Position.Column}: {problem}.");

@@ -98,7 +98,7 @@ public sealed class AkkaKvTopology : IAsyncDisposable
         }
         catch (OperationCanceledException e)
         {
-            throw new TimeoutException($"No replica has taken the master's place within {Patience.TotalSeconds:0} seconds.", e);
+            throw new TimeoutException($"No replica was promoted within {Patience.TotalSeconds:0} seconds.", e);
         }
     }
 

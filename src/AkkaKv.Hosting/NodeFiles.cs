@@ -36,11 +36,11 @@ internal sealed class NodeFiles : IDisposable
             if (loaded.Settings is not { } settings)
                 throw new AkkaKvException(string.Join(Environment.NewLine, loaded.Problems));
             if (settings.Http.Port != 0)
-                throw new AkkaKvException("akkakv.http.port: expected 0: the port for operators is the executable's; an application has the health check and the meter");
+                throw new AkkaKvException("akkakv.http.port: expected 0: only the akkakv executable has an HTTP port. Use the health check and the meter instead");
             if (settings.Cluster.ConfigFile.Length > 0)
-                throw new AkkaKvException("akkakv.cluster.config-file: expected nothing: only the executable is put into a cluster by redis-cli");
+                throw new AkkaKvException("akkakv.cluster.config-file: expected nothing: only the akkakv executable can join a cluster created by redis-cli");
             if (settings.FoundShards is not null && settings.Has(RoleSet.Data))
-                throw new AkkaKvException("akkakv.shards: expected a list of data nodes: only the executable takes the place that the sentinels give it");
+                throw new AkkaKvException("akkakv.shards: expected a list of data nodes: only the akkakv executable supports automatic shard assignment");
             StartRemarks.Write(loaded, log);
             if (temporary is not null)
                 return new NodeFiles(loaded, held: null, temporary);

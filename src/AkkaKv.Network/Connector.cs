@@ -102,7 +102,7 @@ public static class Connector
         catch (OperationCanceledException)
         {
             socket.Dispose();
-            throw new ConnectException(SocketError.TimedOut, $"{Shown(host, port)} has not ended the handshake of TLS within {timeout.TotalSeconds:0} s");
+            throw new ConnectException(SocketError.TimedOut, $"{Shown(host, port)} has not completed the TLS handshake within {timeout.TotalSeconds:0} s");
         }
         catch
         {

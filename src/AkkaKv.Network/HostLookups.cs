@@ -32,11 +32,11 @@ internal sealed class HostLookups(Func<string, Task<IPAddress[]>> resolve, TimeP
         }
         catch (TimeoutException)
         {
-            throw new ConnectException(SocketError.TimedOut, $"No name server has told the address of '{host}' within {Timeout.TotalSeconds:0} s");
+            throw new ConnectException(SocketError.TimedOut, $"No name server has resolved '{host}' within {Timeout.TotalSeconds:0} s");
         }
         catch (OperationCanceledException)
         {
-            throw new ConnectException(SocketError.TimedOut, $"No name server has told the address of '{host}' in time");
+            throw new ConnectException(SocketError.TimedOut, $"No name server has resolved '{host}' in time");
         }
         catch (SocketException e)
         {
@@ -44,7 +44,7 @@ internal sealed class HostLookups(Func<string, Task<IPAddress[]>> resolve, TimeP
         }
         catch (ArgumentException e)
         {
-            throw new ConnectException(SocketError.HostNotFound, $"'{host}' is no name of a host: {e.Message}");
+            throw new ConnectException(SocketError.HostNotFound, $"'{host}' is not a valid host name: {e.Message}");
         }
     }
 

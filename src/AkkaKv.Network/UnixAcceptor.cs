@@ -75,7 +75,7 @@ internal sealed class UnixAcceptor : IListener
         if (!File.Exists(path))
             return;
         if (new FileInfo(path).Length > 0)
-            throw new UnixSocketException(path, "there is a file that is no socket");
+            throw new UnixSocketException(path, "there is a file that is not a socket");
         using var caller = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified) { Blocking = false };
         try
         {

@@ -55,7 +55,7 @@ public static partial class UnixFiles
         try
         {
             if (Fsync(descriptor) != 0 && !IsUnsupported(Marshal.GetLastPInvokeError()))
-                throw new IOException($"Cannot force {directory} to the disk: {Marshal.GetLastPInvokeErrorMessage()}");
+                throw new IOException($"Cannot fsync {directory}: {Marshal.GetLastPInvokeErrorMessage()}");
         }
         finally
         {

@@ -30,7 +30,7 @@ public sealed record ClusterMembership(ShardNode Self, int BusPort, FoundedClust
         if (!disk.FileExists(path) || disk.ReadAllText(path) is not { Length: > 0 } text)
             return null;
         if (text[0] != '{')
-            throw new FormatException($"{path} belongs to a node of a Redis Cluster, which cannot go on here: name another file, and copy the keys");
+            throw new FormatException($"{path} belongs to a node of a Redis Cluster, which AkkaKv cannot join: name another file, and copy the keys");
         var isOther = false;
         try
         {

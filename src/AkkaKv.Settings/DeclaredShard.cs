@@ -41,7 +41,7 @@ public sealed record DeclaredShard(string Name, IReadOnlyList<HostPort> Nodes)
             return settings;
         }
         if (!settings.Cluster.Enabled)
-            reader.Report(At, "expected nothing, because without akkakv.cluster.port nobody tells this process which shard has which keys");
+            reader.Report(At, "expected nothing, because without akkakv.cluster.port this node cannot get the slot map");
         CheckVoters(settings, reader);
         settings = settings with { Shards = shards, Sentinel = settings.Sentinel.Watching(shards) };
         if (!settings.Has(RoleSet.Data))
@@ -58,6 +58,6 @@ public sealed record DeclaredShard(string Name, IReadOnlyList<HostPort> Nodes)
     internal static void CheckVoters(NodeSettings settings, SettingsReader reader)
     {
         if (settings.Sentinel.Voters.Any(DeclaredKnowledge.IsId))
-            reader.Report(At, "expected nothing, because a Redis Sentinel is among akkakv.sentinel.voters, which knows nothing of shards");
+            reader.Report(At, "expected nothing, because a Redis Sentinel is among akkakv.sentinel.voters, which does not support shards");
     }
 }

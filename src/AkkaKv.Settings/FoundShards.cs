@@ -24,12 +24,12 @@ public sealed record FoundShards(int NodesPerShard, TimeSpan LeaveTimeout)
             return settings;
         DeclaredShard.CheckVoters(settings, reader);
         if (!settings.Cluster.Enabled)
-            reader.Report(DeclaredShard.At, "expected nothing, because without akkakv.cluster.port this process has no sentinels that could give it a place");
+            reader.Report(DeclaredShard.At, "expected nothing, because without akkakv.cluster.port this process has no sentinels that could assign it to a shard");
         QuorumSettings quorum = settings.Replication.Quorum;
         if (settings.Replication.ReplicaOf is not null)
             reader.Report("akkakv.replication.replicaof", $"expected nothing, because {DeclaredShard.At} leaves that to the sentinels");
         if (quorum.IsOn)
-            reader.Report("akkakv.replication.quorum.nodes", $"expected [\"*\"] or nothing, because {DeclaredShard.At} leaves to the sentinels which nodes there are");
+            reader.Report("akkakv.replication.quorum.nodes", $"expected [\"*\"] or nothing, because {DeclaredShard.At} lets the sentinels choose a shard's nodes");
         if (quorum.IsWholeShard && NodesPerShard < quorum.NodesMin)
             reader.Report(SizeAt, $"expected at least {quorum.NodesMin}, as akkakv.replication.quorum.min-nodes says, found {NodesPerShard}");
         return settings with { FoundShards = this };

@@ -49,7 +49,7 @@ public sealed record QuorumSettings
             return;
         var self = new HostPort(settings.Gateway.ReachableHost, settings.Gateway.ReachablePort);
         if (!settings.Cluster.Enabled || !settings.Replication.Fencing)
-            reader.Report($"{At}.nodes", "expected nothing, because without akkakv.cluster.port and akkakv.replication.fencing nobody knows whether another node is the master");
+            reader.Report($"{At}.nodes", "expected nothing, because without akkakv.cluster.port and akkakv.replication.fencing a master cannot know whether it was replaced");
         else if (!Nodes.Contains(self) && !reader.IsRewritten($"{At}.nodes"))
             reader.Report($"{At}.nodes", $"expected a list that has this data node in it, {self}");
         else if (Nodes.Distinct().Count() < Nodes.Count)

@@ -125,7 +125,7 @@ internal sealed class MasterProbe(RecordingRun run, ServerConnection connection,
     private void RequireTimely(Round round)
     {
         if (run.Loop.NowMs - round.StartedAt > ReadingDelayMaxMs)
-            throw new BackupException(Failure.Unreachable, $"{Address} has taken more than {ReadingDelayMaxMs / 1000} s to tell its offset");
+            throw new BackupException(Failure.Unreachable, $"{Address} has taken more than {ReadingDelayMaxMs / 1000} s to report its offset");
     }
 
     private BackupException Unreadable(string command) => new(Failure.Other, $"{Address} has sent an unexpected reply to {command}");

@@ -156,7 +156,7 @@ internal sealed class TargetClaim(ToolLoop loop, TargetMasters masters, TargetOp
 
         // Before the first recovery has ended, nothing was written that could be lost.
         if (_known is not null || Inherited is not null)
-            Lose(mark.Slots, masters.OwnerOf(mark.Key), value is null ? "its mark is gone" : "its mark has gone back");
+            Lose(mark.Slots, masters.OwnerOf(mark.Key), value is null ? "its mark is gone" : "its mark has an older value");
         mark.Confirmed = null;
     }
 

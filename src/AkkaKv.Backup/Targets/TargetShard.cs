@@ -135,6 +135,6 @@ internal sealed class TargetShard(string name, ServerConnection connection, Slot
         var reply = await connection.RequireAsync(["CHECKPOINT", "MARK", "0"], stop);
         return reply.Items is [var id, _, var text, ..] && SlotSet.TryParse(text.Text, out var slots)
             ? (id.Text, slots)
-            : throw new BackupException(Failure.Other, $"{connection.Address} has not told its slots. Use the same release of akkakv as the target does.");
+            : throw new BackupException(Failure.Other, $"{connection.Address} has not reported its slots. Use the same release of akkakv as the target does.");
     }
 }

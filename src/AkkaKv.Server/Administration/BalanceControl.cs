@@ -47,7 +47,7 @@ internal sealed class BalanceControl(AdminSession session, HostPort sentinel)
     private async Task<RespValue> OptionsAsync()
     {
         if ((await session.CallAsync(sentinel, "ROLE").ConfigureAwait(false)).Items is not [{ Text: "sentinel" }, ..])
-            throw new AdminException($"{sentinel} is no sentinel.");
+            throw new AdminException($"{sentinel} is not a sentinel. Give the address of one.");
         RespValue options = await session.CallAsync(sentinel, "SENTINEL", "CONFIG", "GET", "balance*").ConfigureAwait(false);
         return options.Items.Count > 0 ? options : throw new AdminException($"The cluster of {sentinel} has no shards.");
     }
@@ -68,7 +68,7 @@ internal sealed class BalanceControl(AdminSession session, HostPort sentinel)
             try
             {
                 await session.CallAsync(one, "SENTINEL", "CONFIG", "SET", option, value).ConfigureAwait(false);
-                session.Say($"  {one} knows it");
+                session.Say($"  {one} is updated");
             }
             catch (AdminException failure)
             {
@@ -76,6 +76,6 @@ internal sealed class BalanceControl(AdminSession session, HostPort sentinel)
             }
         }
         if (failures.Count > 0)
-            throw new AdminException($"Not all sentinels know it; run the command again when they are back. {string.Join("; ", failures)}");
+            throw new AdminException($"Not all sentinels were updated; run the command again when they are back. {string.Join("; ", failures)}");
     }
 }

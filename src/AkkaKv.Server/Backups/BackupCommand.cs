@@ -16,7 +16,7 @@ internal sealed class BackupCommand
     private readonly StoreOption _store;
     private readonly Option<string?> _maxPause = new("--max-pause")
     {
-        Description = "How long masters may delay replies, so that all shards are taken at one moment. It must exceed two round trips to them; 0 gives that order up.",
+        Description = "How long masters may delay replies, so that all shards are taken at one moment. It must exceed two round trips to them; with 0, shards may be taken at different moments.",
         HelpName = "duration",
         DefaultValueFactory = _ => $"{new RecorderOptions().HoldMs}ms",
     };

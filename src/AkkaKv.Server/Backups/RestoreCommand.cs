@@ -53,7 +53,7 @@ internal static class RestoreCommand
             if (entries.Any(entry => entry is DirectoryInfo))
                 return [];
             return entries.FirstOrDefault(entry => entry.Extension != ".rdb") is { } other
-                ? throw new BackupException(Failure.Usage, $"{other.FullName} is no RDB file. Name the RDB files one by one. For an append-only file, start a server on it and use akkakv copy")
+                ? throw new BackupException(Failure.Usage, $"{other.FullName} is not an RDB file. Name the RDB files one by one. For an append-only file, start a server on it and use akkakv copy")
                 : [.. entries.Select(entry => entry.FullName).Order(StringComparer.Ordinal)];
         }
 

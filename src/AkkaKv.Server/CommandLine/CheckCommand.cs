@@ -11,7 +11,7 @@ internal static class CheckCommand
     public static Command Create()
     {
         var options = new ConfigurationOptions();
-        var command = new Command("check", "Validate a configuration and print what it amounts to, or name what is wrong by path and line.");
+        var command = new Command("check", "Validate a configuration and print the effective settings, or each error with its path and line.");
         options.AddTo(command);
         command.SetAction(parsed =>
         {

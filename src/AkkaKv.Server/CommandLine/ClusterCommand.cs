@@ -14,7 +14,7 @@ internal sealed class ClusterCommand
     /// <summary>redis-cli's variable: a password on the command line would show in the list of processes.</summary>
     private const string PasswordVariable = "REDISCLI_AUTH";
 
-    private readonly Command _command = new("cluster", $"Drain nodes, move slots and steer the balance of a cluster of shards. A password is read from {PasswordVariable}.");
+    private readonly Command _command = new("cluster", $"Drain nodes, move slots and control automatic balancing in a sharded cluster. A password is read from {PasswordVariable}.");
     private readonly Option<bool> _dryRun = new("--dry-run") { Description = "Say what would happen, and change nothing.", Recursive = true };
     private readonly Option<string?> _user = new("--user") { Description = "The user to log in as.", Recursive = true };
     private readonly TlsOptions _tls;
@@ -27,19 +27,19 @@ internal sealed class ClusterCommand
 
         Argument<HostPort> node = Address("NODE", "host:port of a data node.");
         Argument<HostPort> sentinel = Address("SENTINEL", "host:port of any sentinel.");
-        var whole = new Option<bool>("--shard") { Description = "Empty the node's whole shard, though it could go on without the node." };
+        var whole = new Option<bool>("--shard") { Description = "Empty the node's whole shard, even if it could run without the node." };
         var slots = new Argument<SlotRange[]>("SLOTS") { Description = "Slots and ranges, as in 0-999 5061.", Arity = ArgumentArity.OneOrMore, CustomParser = ParseSlots };
         var shards = new Argument<string[]>("SHARD") { Description = "Names of shards.", Arity = ArgumentArity.OneOrMore };
-        Add(new("drain", "Have others take over from a data node, so that it can be stopped.") { node, whole },
+        Add(new("drain", "Hand a data node's role or slots to other nodes, so that it can be stopped.") { node, whole },
             (session, parsed) => new NodeDrain(session).RunAsync(parsed.GetValue(node), parsed.GetValue(whole)));
         Add(new("move", "Move slots to the shard of a data node, from wherever they are.") { node, slots },
             (session, parsed) => new ManualMove(session).RunAsync(parsed.GetValue(node), parsed.GetValue(slots)!));
-        Add(new("plan", "Show what moves, and what is about to.") { sentinel }, (session, parsed) => Balance(session, parsed).ShowPlanAsync());
-        Add(new("pause", "Let no slots move by themselves.") { sentinel }, (session, parsed) => Balance(session, parsed).SwitchAsync(isOn: false));
-        Add(new("resume", "Let slots move by themselves again.") { sentinel }, (session, parsed) => Balance(session, parsed).SwitchAsync(isOn: true));
-        Add(new("pin", "Have shards keep their slots, and get no others.") { sentinel, shards },
+        Add(new("plan", "Show the running and the planned slot moves.") { sentinel }, (session, parsed) => Balance(session, parsed).ShowPlanAsync());
+        Add(new("pause", "Pause automatic slot balancing.") { sentinel }, (session, parsed) => Balance(session, parsed).SwitchAsync(isOn: false));
+        Add(new("resume", "Resume automatic slot balancing.") { sentinel }, (session, parsed) => Balance(session, parsed).SwitchAsync(isOn: true));
+        Add(new("pin", "Exclude shards from balancing: they keep their slots and get no others.") { sentinel, shards },
             (session, parsed) => Balance(session, parsed).PinAsync(parsed.GetValue(shards)!, isPinned: true));
-        Add(new("unpin", "Have shards take part in the balance again.") { sentinel, shards },
+        Add(new("unpin", "Include shards in balancing again.") { sentinel, shards },
             (session, parsed) => Balance(session, parsed).PinAsync(parsed.GetValue(shards)!, isPinned: false));
 
         BalanceControl Balance(AdminSession session, ParseResult parsed) => new(session, parsed.GetValue(sentinel));

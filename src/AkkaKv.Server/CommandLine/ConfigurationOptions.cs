@@ -15,7 +15,7 @@ internal sealed class ConfigurationOptions
 
     private readonly Option<string[]> _sets = new("--set")
     {
-        Description = "One setting, stronger than files and environment. May be given more than once.",
+        Description = "One setting, which overrides files and environment. May be given more than once.",
         HelpName = "path=value",
         Arity = ArgumentArity.OneOrMore,
         AllowMultipleArgumentsPerToken = false,

@@ -19,12 +19,12 @@ internal static class LocalCommand
     {
         Option<int> basePort = Number("--base-port", "Port of the router; data nodes follow at +1, sentinels at +11, cluster ports at +20.",
             7000, 1, LocalOptions.BasePortMax);
-        Option<int> shards = Number("--shards", "Number of masters that have the keys between them, each with its replicas.", 1, 1, LocalOptions.ShardsMax);
+        Option<int> shards = Number("--shards", "Number of shards, each a master with its replicas.", 1, 1, LocalOptions.ShardsMax);
         Option<int> replicas = Number("--replicas", "Number of replicas of each master.", 2, 0, LocalOptions.ReplicasMax);
-        Option<int> sentinels = Number("--sentinels", "Number of sentinels; an odd one survives more.", 3, 1, LocalOptions.SentinelsMax);
+        Option<int> sentinels = Number("--sentinels", "Number of sentinels; an odd number is best for a majority.", 3, 1, LocalOptions.SentinelsMax);
         var dataDir = new Option<string?>("--data-dir")
         {
-            Description = "Directory for configuration, learned state and logs. Without it a temporary one, removed at the end.",
+            Description = "Directory for configuration, data and logs. Without it a temporary one, removed at the end.",
         };
         var sets = new Option<string[]>("--set") { Description = "One setting for every process. May be given more than once.", HelpName = "path=value" };
         var verbose = new Option<bool>("--verbose") { Description = "Show the log lines of all processes." };

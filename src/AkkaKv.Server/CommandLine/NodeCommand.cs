@@ -14,7 +14,7 @@ internal static class NodeCommand
         var options = new ConfigurationOptions();
         var endWithInput = new Option<bool>(ChildProcess.EndWithInputOption)
         {
-            Description = "Stop when standard input ends; akkakv local starts its processes so.",
+            Description = "Stop when standard input ends. akkakv local uses this for its processes.",
             Hidden = true,
         };
         var command = new Command("node", "Run one process with the roles that the configuration gives it; without files a standalone server.");

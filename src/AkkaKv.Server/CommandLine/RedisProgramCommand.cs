@@ -38,7 +38,7 @@ internal static class RedisProgramCommand
                 Console.WriteLine(Usage);
                 return ExitCodes.Ok;
             case "--test-memory" or "--check-system":
-                Console.Error.WriteLine($"{arguments[1]} is not there: a program that is made for it, such as memtester, finds more.");
+                Console.Error.WriteLine($"{arguments[1]} is not supported. Use a dedicated program, such as memtester.");
                 return ExitCodes.Failed;
         }
 

@@ -18,8 +18,8 @@ internal sealed class TlsOptions
     {
         _prefix = prefix;
         _caFile = File($"{prefix}ca-file", "Connect with TLS, and trust the authorities in this file.");
-        _certFile = File($"{prefix}cert-file", "The certificate to show.");
-        _keyFile = File($"{prefix}key-file", "Its key.");
+        _certFile = File($"{prefix}cert-file", "The client certificate.");
+        _keyFile = File($"{prefix}key-file", "The client certificate's private key.");
         foreach (Option option in (Option[])[_caFile, _certFile, _keyFile])
             command.Add(option);
     }

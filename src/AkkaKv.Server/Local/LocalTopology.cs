@@ -166,7 +166,7 @@ internal sealed class LocalTopology(LocalOptions options, Screen screen)
               {cli} -p {plan.Router.Port} get greeting
               {cli} -p {plan.Sentinels.First().Port} sentinel get-master-addr-by-name {plan.MasterNames[0]}{ClusterHint(cli, master)}
               kill -9 {master.Id}     # the master; writing through {plan.Router.Port} goes on
-            What goes on, in a browser: http://{plan.Page}/
+            Status page: http://{plan.Page}/
             Ctrl-C ends all of it.
             """);
     }

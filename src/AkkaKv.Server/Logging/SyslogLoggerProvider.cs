@@ -28,8 +28,8 @@ internal sealed partial class SyslogLoggerProvider : ILoggerProvider
     /// <returns>Null if this system has no such log.</returns>
     public static SyslogLoggerProvider? Create(SyslogSettings settings, out string? problem)
     {
-        problem = OperatingSystem.IsWindows() ? "This system has no syslog: the log goes to its other places only"
-            : OperatingSystem.IsLinux() && !File.Exists(Listener) ? $"There is no {Listener}: the system's log gets nothing until somebody listens there"
+        problem = OperatingSystem.IsWindows() ? "This system has no syslog: the log goes only to standard output or the log file"
+            : OperatingSystem.IsLinux() && !File.Exists(Listener) ? $"There is no {Listener}: syslog gets no lines until a syslog daemon listens there"
             : null;
         return OperatingSystem.IsWindows() ? null : new SyslogLoggerProvider(settings);
     }

@@ -79,7 +79,7 @@ public sealed class ConfigurationLoaderTests : IDisposable
         Assert.True(Valid(Load([file])).IsSpare);
 
         File.WriteAllText(data, "somebody's data");
-        Assert.Contains("without a place among the shards", Assert.Single(Load([file]).Problems), StringComparison.Ordinal);
+        Assert.Contains("without a shard assignment", Assert.Single(Load([file]).Problems), StringComparison.Ordinal);
         File.Delete(data);
         File.WriteAllText(Path.Combine(spare.StateDirectory, PlaceFile.Name), "{");
         Assert.Contains("is damaged", Assert.Single(Load([file]).Problems), StringComparison.Ordinal);
@@ -158,7 +158,7 @@ public sealed class ConfigurationLoaderTests : IDisposable
     [InlineData("akkakv.gateway.users.bob.rules = \"on >p +nosuch\"", "FILE:1: akkakv.gateway.users.bob.rules: Unknown command or category name in ACL")]
     [InlineData("akkakv.gateway.acl-file = \"/nowhere/users.acl\"", "FILE:1: akkakv.gateway.acl-file: expected a file of users that can be read")]
     [InlineData("akkakv.gateway = 7", "FILE:1: akkakv.gateway: is not a setting")]
-    [InlineData("akkkv.gateway.port = 7", "FILE:1: akkkv: is no section; a file holds akkakv, akka and define")]
+    [InlineData("akkkv.gateway.port = 7", "FILE:1: akkkv: is not a known section; a file holds akkakv, akka and define")]
     [InlineData("akkakv.name = \"a/b\"", "FILE:1: akkakv.name: expected letters, digits, . - and _, found 'a/b'")]
     [InlineData("akkakv {\n  gateway {\n", "FILE:2:")]
     [InlineData("akkakv.cluster.name = \"_mine\"", "FILE:1: akkakv.cluster.name: expected letters, digits and hyphens, the first one no hyphen, found '_mine'")]
@@ -169,7 +169,7 @@ public sealed class ConfigurationLoaderTests : IDisposable
         "FILE:1: akkakv.sentinel.masters.m.known-sentinels: expected a list of \"ID HOST PORT\" with ids of 40 hexadecimal digits, found the item 'db1 26379'")]
     [InlineData("akkakv.sentinel.masters.m { host = db1, known-replicas = [db2] }", "FILE:1: akkakv.sentinel.masters.m.known-replicas: expected a list of \"HOST PORT\"")]
     [InlineData("akkakv.replication.quorum.nodes = [\"a:1\", \"b:1\", \"c:1\"]",
-        "FILE:1: akkakv.replication.quorum.nodes: expected nothing, because without akkakv.cluster.port and akkakv.replication.fencing nobody knows whether another node is the master")]
+        "FILE:1: akkakv.replication.quorum.nodes: expected nothing, because without akkakv.cluster.port and akkakv.replication.fencing a master cannot know whether it was replaced")]
     [InlineData("akkakv { cluster { port = 7021, secret = 12345678 }, replication.quorum.nodes = [\"a:1\", \"b:1\", \"c:1\"] }", "FILE:1: akkakv.replication.quorum.nodes: expected a list that has this data node in it, ")]
     [InlineData("akkakv { cluster { port = 7021, secret = 12345678 }, gateway.announce-host = a, replication.quorum.nodes = [\"a:6379\", \"b:1\"] }",
         "FILE:1: akkakv.replication.quorum.nodes: expected at least 3 data nodes, found 2: with two, everything stops while one is away")]

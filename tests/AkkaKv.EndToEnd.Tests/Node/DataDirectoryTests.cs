@@ -56,7 +56,7 @@ public sealed class DataDirectoryTests : IDisposable
         // Another one cannot be any of them.
         using var other = await DataNode.StartAsync(DataDir);
         Assert.Equal(0, (await other.CallAsync("DBSIZE")).Integer);
-        Assert.Contains($"127.0.0.1-{ports[0]}", await other.Process.LineAsync("There are some in"));
+        Assert.Contains($"127.0.0.1-{ports[0]}", await other.Process.LineAsync("has data of other nodes"));
     }
 
     [Fact]

@@ -49,7 +49,7 @@ public sealed class ClusterAdministrationTests
     public async Task A_node_that_is_not_what_the_command_needs_says_so_after_the_login()
     {
         using DataNode node = await DataNode.StartAsync();
-        await SaysAsync(1, "is no sentinel", "pause", At(node.Port));
+        await SaysAsync(1, "is not a sentinel", "pause", At(node.Port));
         await node.CallAsync("CONFIG", "SET", "requirepass", "open sesame");
         await SaysAsync(1, "NOAUTH", "drain", At(node.Port));
         using TestProcess command = TestProcess.AkkaKv(new Dictionary<string, string> { ["REDISCLI_AUTH"] = "open sesame" }, "cluster", "drain", At(node.Port));

@@ -127,7 +127,7 @@ internal sealed class MountedDisk(SimulatedDisk disk, FileTree tree, int process
         if (Tree.Find(path) is not DirectoryInode directory)
             throw new IOException($"Cannot open {path}: No such file or directory");
         if (disk.Fails(disk.FailFsyncs))
-            throw new IOException($"Cannot force {path} to the disk: Input/output error");
+            throw new IOException($"Cannot fsync {path}: Input/output error");
         tree.Sync(directory);
         disk.CountOperation();
     }

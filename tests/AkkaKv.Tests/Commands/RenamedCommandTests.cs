@@ -174,7 +174,7 @@ public sealed class RenamedCommandTests : IDisposable
     [InlineData("item 1 renames a command that does not exist", "CONFIG|GET=hidden")]
     [InlineData("the new name of 'get' is the name of another command", "GET=Set")]
     [InlineData("the new name of 'set' is the name of another command", "GET=hidden", "SET=HIDDEN")]
-    [InlineData("the new name of 'get' is one by which other nodes go on calling another command", "PSYNC=hidden", "GET=psync")]
+    [InlineData("the new name of 'get' is reserved, because other nodes still call another command by it", "PSYNC=hidden", "GET=psync")]
     [InlineData("the new name of 'get' has other characters than those of ASCII", "GET=hiddén")]
     [InlineData("expected a list of COMMAND=NAME, or COMMAND= to take the command away; item 1 is neither", "hidden")]
     [InlineData("expected a list of COMMAND=NAME, or COMMAND= to take the command away; item 1 is neither", "=hidden")]

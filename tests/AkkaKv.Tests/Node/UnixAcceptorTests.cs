@@ -64,7 +64,7 @@ public sealed class UnixAcceptorTests : IDisposable
     public void A_file_that_is_no_socket_keeps_its_content()
     {
         _directory.Write("akkakv.sock", "a letter");
-        Assert.EndsWith("there is a file that is no socket", Assert.Throws<UnixSocketException>(() => Open(_ => { })).Message);
+        Assert.EndsWith("there is a file that is not a socket", Assert.Throws<UnixSocketException>(() => Open(_ => { })).Message);
         Assert.Equal("a letter", File.ReadAllText(SocketPath));
     }
 
