@@ -265,7 +265,7 @@ internal sealed unsafe class ExpiryIndex(NativeHeap heap) : IDisposable
 
     [Conditional("DEBUG")]
     private void AssertHas(EntryBlock entry) =>
-        Debug.Assert(entry.ExpiryPlace < Count && At(entry.ExpiryPlace)->Entry.Address == entry.Address, "The entry is not at its place.");
+        Debug.Assert(entry.ExpiryPlace < Count && At(entry.ExpiryPlace)->Entry.Address == entry.Address, "The entry is not at its recorded position.");
 
     [StructLayout(LayoutKind.Sequential)]
     private struct Node
