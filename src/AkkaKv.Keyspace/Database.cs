@@ -6,14 +6,8 @@ using AkkaKv.Keyspace.Values;
 
 namespace AkkaKv.Keyspace;
 
-/// <summary>
-/// One database: keys with values, expiries, and the ways to walk them. It knows no clock: an expired key is there until its owner removes
-/// it. Finding, overwriting and removing keys allocates nothing on the managed heap.
-/// </summary>
-/// <remarks>
-/// Every method that changes the database ends the validity of the entries and spans it gave out before. Spans of its own entries may be
-/// passed to it as arguments. <see cref="KeyTransfers"/> renames, moves and copies keys.
-/// </remarks>
+/// <summary>One database: keys, values, expiries and iteration over them. It never reads a clock: an expired key stays until the caller removes it. Finding, overwriting and removing keys allocates nothing on the managed heap.</summary>
+/// <remarks>Every method that changes the database invalidates the entries and spans returned earlier. Spans of its own entries may be passed to it as arguments. <see cref="KeyTransfers"/> renames, moves and copies keys.</remarks>
 public sealed class Database
 {
     /// <summary>The expiry time of a key that has none.</summary>
@@ -22,7 +16,7 @@ public sealed class Database
     /// <summary>Longest key and longest string value, in bytes.</summary>
     public const int MaxLength = EntryBlock.MaxLength;
 
-    // A value below this is freed at once: that is cheaper than handing it to another thread.
+    // Values smaller than this many bytes are freed at once, which is cheaper than handing them to another thread.
     private const int DetachFrom = 64 * 1024;
 
     private readonly Func<DatabaseContents> _createContents;
@@ -65,7 +59,7 @@ public sealed class Database
     /// <summary>Bytes of native memory in use by this database.</summary>
     public long UsedMemory => Contents.UsedBytes;
 
-    /// <summary>Bytes of the hash table's buckets. Those behind a full bucket, about an eighth more, count as data.</summary>
+    /// <summary>Bytes of the hash table's bucket arrays. Overflow buckets, about an eighth more, count as data.</summary>
     public long TableMemory => Contents.Table.ArrayBytes;
 
     /// <summary>Bytes of the index of expiries.</summary>
@@ -77,19 +71,16 @@ public sealed class Database
     /// <summary>Blocks that <see cref="Compact"/> has looked at and left where they are.</summary>
     public long CompactionMisses => _compaction.Kept;
 
-    /// <summary>Whether the hash table has buckets to move, a few with every change.</summary>
+    /// <summary>Whether the hash table is being resized. Each change moves a few buckets.</summary>
     public bool IsResizing => Table.IsResizing;
 
-    /// <summary>
-    /// Raised for each key that comes into being, by whatever command, before its value is whole. A key whose value is exchanged for another does not come
-    /// into being, one that is renamed does under its new name.
-    /// </summary>
+    /// <summary>Raised for each new key, before its value is complete. Overwriting a value does not raise it; a rename raises it for the new name.</summary>
     public event KeyAddedHandler? KeyAdded;
 
-    /// <summary>Raised in the place of <see cref="KeyAdded"/> for the key that follows <see cref="RemoveToReplace"/>, before its value is whole.</summary>
+    /// <summary>Raised instead of <see cref="KeyAdded"/> for the key added after <see cref="RemoveToReplace"/>, before its value is complete.</summary>
     public event KeyReplacedHandler? KeyReplaced;
 
-    /// <summary>While this is set, <see cref="KeyAdded"/> is not raised: for a key that no client is to know of.</summary>
+    /// <summary>Suppresses <see cref="KeyAdded"/> while set, for keys that are hidden from clients.</summary>
     public bool AddsSilently { get; set; }
 
     internal DatabaseContents Contents { get; set; }
@@ -105,9 +96,7 @@ public sealed class Database
         return new Entry(table.Find(key, table.Hash(key)));
     }
 
-    /// <summary>
-    /// Gives a key a string value, whatever it had before, and an expiry or <see cref="NoExpiry"/>. The access clock of a key that existed stays.
-    /// </summary>
+    /// <summary>Sets a key to a string value, replacing any value, with an expiry or <see cref="NoExpiry"/>. An existing key keeps its access clock.</summary>
     /// <exception cref="ArgumentOutOfRangeException">Key or value is longer than <see cref="MaxLength"/>.</exception>
     public Entry SetString(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, long expireAtMs)
     {
@@ -160,10 +149,7 @@ public sealed class Database
         return new Entry(slot);
     }
 
-    /// <summary>
-    /// As <see cref="SetString"/> for a key that has just been found and keeps its expiry, without another lookup. False, and nothing done, unless the key holds a
-    /// string inside its block and the new one suits that block. Entries stay valid.
-    /// </summary>
+    /// <summary>Like <see cref="SetString"/>, without a second lookup, for a key that was just found and keeps its expiry. Returns false and changes nothing unless the key holds an inline string and the new value suits its block. Entries stay valid.</summary>
     public bool TryOverwriteString(Entry entry, ReadOnlySpan<byte> value)
     {
         var block = entry.Block;
@@ -176,7 +162,7 @@ public sealed class Database
         return true;
     }
 
-    /// <summary>The bytes of a large string value, to be read without hurry; null if it is not worth that. To be disposed of.</summary>
+    /// <summary>Shares the bytes of a large string value so that they stay readable after the key changes; null if the value is too small. The caller disposes the result.</summary>
     public unsafe SharedValue? Share(Entry entry)
     {
         var block = entry.Block;
@@ -185,11 +171,8 @@ public sealed class Database
             : null;
     }
 
-    /// <summary>
-    /// Makes a key's string value <paramref name="length"/> bytes long, creating the key if there is none, and returns it to be written. What was
-    /// there stays up to that length, as does the expiry; what is added is zero. The form becomes <see cref="StringForm.Raw"/>.
-    /// </summary>
-    /// <exception cref="InvalidOperationException">The value is no string.</exception>
+    /// <summary>Resizes a key's string value to <paramref name="length"/> bytes, creating the key if needed, and returns the value for writing. Existing bytes and the expiry are kept; added bytes are zero. The form becomes <see cref="StringForm.Raw"/>.</summary>
+    /// <exception cref="InvalidOperationException">The value is not a string.</exception>
     /// <exception cref="ArgumentOutOfRangeException">Key or value is longer than <see cref="MaxLength"/>.</exception>
     public Span<byte> ResizeString(ReadOnlySpan<byte> key, int length)
     {
@@ -234,7 +217,7 @@ public sealed class Database
         return removed;
     }
 
-    /// <summary>Removes a key, if it is there, whose place another value is going to take: the next key that is added counts as replaced then.</summary>
+    /// <summary>Removes a key, if it exists, that is about to get a new value. The next key added then counts as replaced.</summary>
     public void RemoveToReplace(ReadOnlySpan<byte> key)
     {
         var entry = Find(key);
@@ -243,11 +226,9 @@ public sealed class Database
         _replaced = type;
     }
 
-    /// <summary>
-    /// Removes a key like <see cref="Remove"/>, but leaves a value so large that freeing it takes time to the caller (UNLINK).
-    /// </summary>
+    /// <summary>Removes a key like <see cref="Remove"/>, but leaves freeing a large value to the caller (UNLINK).</summary>
     /// <param name="key">The key.</param>
-    /// <param name="remains">What is to be freed, or null if nothing is left.</param>
+    /// <param name="remains">The memory that the caller must free, or null.</param>
     public unsafe bool Unlink(ReadOnlySpan<byte> key, out DetachedMemory? remains)
     {
         remains = null;
@@ -313,10 +294,7 @@ public sealed class Database
         return ExpiringCount == 0 ? default : new Entry(Contents.Expiry.ElementAt(number));
     }
 
-    /// <summary>
-    /// Visits a few entries and returns the cursor to go on with; starts with 0, and is finished when it returns 0. Every key that is there
-    /// from start to end is visited at least once, whatever else is added or removed between the calls, and however the table grows or shrinks.
-    /// </summary>
+    /// <summary>Visits a few entries and returns the next cursor. A scan starts at 0 and ends when 0 is returned. Every key that exists throughout is visited at least once, even if other keys are added or removed or the table is resized between calls.</summary>
     public ulong Scan<TState>(ulong cursor, ref TState state, EntryVisitor<TState> visit)
         where TState : allows ref struct =>
         TableIteration.Scan(Table, cursor, ref state, visit);
@@ -339,10 +317,7 @@ public sealed class Database
         return found;
     }
 
-    /// <summary>
-    /// Puts a key that has an expiry behind all others in the order of expiries, so that <see cref="ExpireSome"/> passes it over until its expiry is changed or <see cref="ResumeExpiry"/>
-    /// reaches it. The key keeps its expiry, and entries stay valid.
-    /// </summary>
+    /// <summary>Moves a key to the end of the expiry order, so that <see cref="ExpireSome"/> skips it until its expiry changes or <see cref="ResumeExpiry"/> reaches it. The key keeps its expiry, and entries stay valid.</summary>
     public void DeferExpiry(Entry entry) => Contents.Expiry.Defer(entry.Block);
 
     /// <summary>As <see cref="DeferExpiry"/>, for a hash in the order of <see cref="NextExpiringHash"/>.</summary>
@@ -357,10 +332,7 @@ public sealed class Database
         return true;
     }
 
-    /// <summary>
-    /// Carries a resize of the hash table on when nothing else happens, at most <paramref name="steps"/> steps of a few buckets. Returns whether
-    /// there is more to do.
-    /// </summary>
+    /// <summary>Continues a hash table resize while idle, for at most <paramref name="steps"/> steps of a few buckets. Returns whether work remains.</summary>
     public bool ContinueResize(int steps)
     {
         for (var i = 0; i < steps; i++)
@@ -372,13 +344,11 @@ public sealed class Database
         return Table.IsResizing;
     }
 
-    /// <summary>
-    /// Moves keys out of sparse pages, so that these become empty and their memory can go back; a part at a time. Returns whether a pass through all keys is complete.
-    /// </summary>
-    /// <param name="budget">About how many keys, fields and members to look at; becomes what is left of it. 1,000 take up to a few hundred microseconds.</param>
+    /// <summary>Incrementally moves keys out of sparse pages, so that the pages can be returned to the system. Returns whether a pass over all keys is complete.</summary>
+    /// <param name="budget">Roughly how many keys, fields and members to examine; reduced by the work done. 1,000 take up to a few hundred microseconds.</param>
     public bool Compact(ref int budget) => _compaction.Continue(ref budget);
 
-    /// <summary>Tells an empty database how many keys will be added, so that its table need not grow; otherwise does nothing.</summary>
+    /// <summary>Sizes the table of an empty database for the expected number of keys. Does nothing if the database has keys.</summary>
     public void Reserve(long keys) => Table.Reserve(keys);
 
     /// <summary>Removes all keys and frees their memory (FLUSHDB).</summary>
@@ -387,10 +357,10 @@ public sealed class Database
     /// <summary>Removes all keys at once, whatever their number; the caller frees the memory (FLUSHDB ASYNC).</summary>
     public DetachedMemory ClearDetached() => new(ExchangeForEmpty());
 
-    /// <summary>Adds a key that is not there, with a value that is no string, and returns where it is.</summary>
+    /// <summary>Adds a new key with a non-string value and returns the value's location.</summary>
     /// <param name="key">The key.</param>
     /// <param name="type">The value's type.</param>
-    /// <param name="layout">How it lies in memory.</param>
+    /// <param name="layout">The value's memory layout.</param>
     /// <param name="content">Its bytes: packed, or the root of a structure.</param>
     internal ValuePlace Create(ReadOnlySpan<byte> key, DataType type, ValueLayout layout, ReadOnlySpan<byte> content)
     {
@@ -402,7 +372,7 @@ public sealed class Database
         return new ValuePlace(Contents, Place(entry, NoExpiry));
     }
 
-    /// <summary>Where the value of an entry of this database is, for a change.</summary>
+    /// <summary>The location of an entry's value, for modifying it.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     internal unsafe ValuePlace PlaceOf(Entry entry)
     {
@@ -419,7 +389,7 @@ public sealed class Database
         var old = Contents;
         Contents = contents;
 
-        // From here on they may be freed by another thread, and belong to the store no more.
+        // From here on the old contents no longer belong to the store, and another thread may free them.
         old.Heap.Context = new HeapContext(old.Heap.Context.Source);
         return old;
     }
@@ -430,7 +400,7 @@ public sealed class Database
             throw new ArgumentOutOfRangeException(nameof(length), length, $"Keys and values have at most {MaxLength} bytes.");
     }
 
-    /// <summary>Puts a new entry into the table, in place of one with the same key if there is one.</summary>
+    /// <summary>Inserts a new entry into the table, replacing any entry with the same key.</summary>
     internal Slot Place(EntryBlock entry, long expireAtMs)
     {
         var hash = Table.Hash(entry.Key);

@@ -9,10 +9,7 @@ using AkkaKv.Keyspace.Values.Streams;
 
 namespace AkkaKv.Keyspace;
 
-/// <summary>
-/// All that a database holds, in one piece, so that it can be swapped, handed over and freed without looking at its keys. It is freed when its owner
-/// and every snapshot of it have disposed it.
-/// </summary>
+/// <summary>All data of a database as one unit, so that it can be swapped, handed over and freed without visiting its keys. It is freed when its owner and all its snapshots have disposed it.</summary>
 internal sealed unsafe class DatabaseContents : IDisposable
 {
     private readonly TableRoot* _root;
@@ -37,19 +34,19 @@ internal sealed unsafe class DatabaseContents : IDisposable
 
     public KeyHasher Hasher { get; }
 
-    /// <summary>Those of the store that the contents belong to.</summary>
+    /// <summary>The encoding limits of the owning store.</summary>
     public EncodingLimits Limits { get; set; }
 
     public NativeHeap Heap { get; }
 
-    /// <summary>How many keys are in each group; null: nobody asks.</summary>
+    /// <summary>The number of keys in each group; null if the store has no grouping.</summary>
     public GroupCounts? Groups { get; private set; }
 
     public HashTable Table { get; }
 
     public ExpiryIndex Expiry { get; }
 
-    /// <summary>The hashes of which some fields expire.</summary>
+    /// <summary>The hashes with expiring fields.</summary>
     public ExpiringHashes ExpiringHashes { get; }
 
     /// <summary>The streams that have idempotent ids, in the order in which these expire.</summary>
@@ -70,7 +67,7 @@ internal sealed unsafe class DatabaseContents : IDisposable
     /// <summary>Bytes of native memory taken from the operating system.</summary>
     public long ReservedBytes => Heap.ReservedBytes;
 
-    /// <summary>Counts the keys by groups from now on, and those that are there.</summary>
+    /// <summary>Starts counting keys by group, including the existing keys.</summary>
     public void Group(KeyGrouping? grouping)
     {
         if (Groups?.Grouping == grouping)
@@ -80,7 +77,7 @@ internal sealed unsafe class DatabaseContents : IDisposable
             Groups.Add(entries.Current.Key);
     }
 
-    /// <summary>Puts an entry into the table, in which its key must not be.</summary>
+    /// <summary>Inserts an entry whose key is not yet in the table.</summary>
     public Slot Insert(ulong hash, EntryBlock entry)
     {
         var slot = Table.Insert(hash, entry);
@@ -88,7 +85,7 @@ internal sealed unsafe class DatabaseContents : IDisposable
         return slot;
     }
 
-    /// <summary>Sets or ends the expiry of an entry that has room for one if it needs it.</summary>
+    /// <summary>Sets or clears an entry's expiry. To set one, the entry must have expiry space.</summary>
     public void SetExpiry(EntryBlock entry, long expireAtMs)
     {
         var old = entry.ExpireAtMs;
@@ -113,7 +110,7 @@ internal sealed unsafe class DatabaseContents : IDisposable
         Table.Remove(hash, slot);
     }
 
-    /// <summary>A hash of which fields expire, or a stream with idempotent ids, has come to its key.</summary>
+    /// <summary>Adds a newly stored entry to its expiry index if it is a hash with expiring fields or a stream with idempotent ids.</summary>
     public void NoteExpiringFields(EntryBlock entry)
     {
         if (entry.HasExpiringFields)
@@ -122,7 +119,7 @@ internal sealed unsafe class DatabaseContents : IDisposable
             ExpiringProducers.Set(entry.Key, ProducersRoot.NextExpiryMs(entry));
     }
 
-    /// <summary>To be called before an entry loses its key.</summary>
+    /// <summary>Removes an entry from the indexes of expiring fields and producers. Call before the entry is removed or renamed.</summary>
     public void ForgetExpiringFields(EntryBlock entry)
     {
         if (entry.HasExpiringFields)
@@ -131,12 +128,12 @@ internal sealed unsafe class DatabaseContents : IDisposable
             ExpiringProducers.Remove(entry.Key);
     }
 
-    /// <summary>One more must dispose the contents before they are freed.</summary>
+    /// <summary>Adds a reference, which needs its own call to <see cref="Dispose"/>.</summary>
     public void Retain() => Interlocked.Increment(ref _owners);
 
     public void Dispose()
     {
-        // The owner may do it on a thread of its own, beside that of a snapshot.
+        // The owner and a snapshot may dispose concurrently on different threads.
         if (Interlocked.Decrement(ref _owners) != 0)
             return;
         Expiry.Dispose();

@@ -4,22 +4,19 @@ using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Keyspace;
 
-/// <summary>
-/// What <see cref="KeyPrefetch"/> is for the keys of a database, for the elements of one large hash, set or sorted set: those of the next commands are loaded
-/// together. Name elements, then load; results depend on it in no way.
-/// </summary>
+/// <summary>Like <see cref="KeyPrefetch"/>, for the elements of one large hash, set or sorted set: prefetches the elements of the next commands together. Add the elements, then load. It never affects results.</summary>
 public sealed unsafe class ElementPrefetch
 {
     /// <summary>How many elements are worth loading together.</summary>
     public const int ElementsMax = KeyPrefetch.KeysMax;
 
-    // Below this a value is in the caches anyway.
+    // A value with fewer elements is in the CPU caches anyway.
     private const long ElementsWorthLoading = 2048;
 
     private readonly ulong[] _hashes = new ulong[ElementsMax];
     private int _count;
 
-    /// <summary>Whether the value of a key is so large that looking ahead is worth its cost.</summary>
+    /// <summary>Whether a key's value is large enough for prefetching to pay off.</summary>
     public static bool IsWorthwhile(Entry entry)
     {
         if (!entry.Exists || !entry.Block.IsStructured)
@@ -28,7 +25,7 @@ public sealed unsafe class ElementPrefetch
         return table != null && table->Count >= ElementsWorthLoading;
     }
 
-    /// <summary>Begins to load the bucket of an element, which need not be there. False, and nothing done, when there are <see cref="ElementsMax"/> already.</summary>
+    /// <summary>Prefetches the bucket of an element, which need not exist. Returns false and does nothing if <see cref="ElementsMax"/> were already added.</summary>
     public bool TryAdd(Database database, Entry entry, ReadOnlySpan<byte> element)
     {
         if (_count == _hashes.Length)
@@ -40,14 +37,14 @@ public sealed unsafe class ElementPrefetch
         return true;
     }
 
-    /// <summary>Begins to load the elements that were added, and forgets them.</summary>
+    /// <summary>Prefetches the elements that were added, and forgets them.</summary>
     public void Load(Database database, Entry entry)
     {
         TableOf(database, entry).PrefetchElements(_hashes.AsSpan(0, _count));
         _count = 0;
     }
 
-    /// <summary>Begins to load the elements that will be drawn at random with these bits, each from what there is now.</summary>
+    /// <summary>Prefetches the elements that these random numbers would pick from the current contents.</summary>
     public static void LoadRandom(Database database, Entry entry, ReadOnlySpan<ulong> draws)
     {
         var table = TableOf(database, entry);
@@ -57,7 +54,7 @@ public sealed unsafe class ElementPrefetch
             HashTable.PrefetchElement(TableIteration.Random(table, random).Entry);
     }
 
-    /// <summary>Begins to load the lowest or highest elements of a sorted set, and what will be touched when they are removed.</summary>
+    /// <summary>Prefetches the lowest or highest elements of a sorted set, and what will be touched when they are removed.</summary>
     public static void LoadEnd(Database database, Entry entry, int count, bool highest)
     {
         if (entry.Type != DataType.ZSet)

@@ -5,11 +5,7 @@ using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Keyspace;
 
-/// <summary>
-/// A key with its value, seen in place: no copy, no allocation. Valid until the next change to its database; a method that changes the database
-/// may be given spans of an entry, but afterwards the entry and its spans must not be used. <c>default</c> stands for an absent key; of it
-/// only <see cref="Exists"/> may be asked.
-/// </summary>
+/// <summary>A view of a key and its value, without copying or allocation. Valid until the next change to its database: a method that changes the database may be given spans of an entry, but afterwards the entry and its spans must not be used. <c>default</c> is an absent key, on which only <see cref="Exists"/> may be read.</summary>
 public readonly unsafe struct Entry
 {
     private readonly EntryBlock _block;
@@ -48,7 +44,7 @@ public readonly unsafe struct Entry
         }
     }
 
-    /// <summary>How the string value came to be.</summary>
+    /// <summary>How the string value was created.</summary>
     public StringForm Form
     {
         get => _block.Form;
@@ -59,10 +55,7 @@ public readonly unsafe struct Entry
         }
     }
 
-    /// <summary>
-    /// 24 bits that the owner of the database gives a meaning: seconds of the last access (LRU), or minutes and a logarithmic counter (LFU).
-    /// A new key has <see cref="Store.NewEntryClock"/>; higher bits are dropped when it is set.
-    /// </summary>
+    /// <summary>24 bits interpreted by the database's owner: seconds of the last access (LRU), or minutes and a logarithmic counter (LFU). A new key has <see cref="Store.NewEntryClock"/>; the setter drops higher bits.</summary>
     public uint AccessClock
     {
         get => _block.AccessClock;
@@ -78,10 +71,10 @@ public readonly unsafe struct Entry
         _block.Cost + Bucket.BytesPerSlot + (_block.HasExpiry ? Expiry.ExpiryIndex.BytesPerEntry : 0)
         + (_block.IsStructured ? ValueTypes.StructureOf(_block).CostOf(_block) : 0) + (_block.HasExpiringFields ? Expiry.ExpiringHashes.CostOf(_block.Key) : 0);
 
-    /// <summary>Whether the value is a hash of which at least one field expires.</summary>
+    /// <summary>Whether the value is a hash with at least one expiring field.</summary>
     public bool HasExpiringFields => _block.HasExpiringFields;
 
-    /// <summary>Whether the value is one compact buffer: what OBJECT ENCODING calls listpack or intset.</summary>
+    /// <summary>Whether the value is one compact buffer (listpack or intset in OBJECT ENCODING).</summary>
     public bool IsCompact => !_block.IsStructured;
 
     /// <summary>Whether the value is a compact set of integers.</summary>
@@ -89,7 +82,7 @@ public readonly unsafe struct Entry
 
     internal EntryBlock Block => _block;
 
-    /// <summary>Where the table has the entry; nowhere if it was found otherwise than in the table.</summary>
+    /// <summary>The entry's slot in the hash table; empty if the entry was not found through the table.</summary>
     internal Slot Slot => _slot;
 
     /// <summary>Whether the key is past its expiry at <paramref name="nowMs"/>, Unix milliseconds. As in Redis, not yet at the very millisecond.</summary>
@@ -101,9 +94,9 @@ public readonly unsafe struct Entry
 }
 
 /// <summary>
-/// Is called with each entry that an iteration finds. It must not change the database, except where the iteration says so.
+/// Called with each entry that an iteration finds. It must not change the database, except where the iteration says so.
 /// </summary>
-/// <param name="state">What the caller handed to the iteration.</param>
+/// <param name="state">The state that the caller passed to the iteration.</param>
 /// <param name="entry">The entry, valid during the call.</param>
 public delegate void EntryVisitor<TState>(ref TState state, Entry entry)
     where TState : allows ref struct;

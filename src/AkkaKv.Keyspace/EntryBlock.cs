@@ -6,20 +6,20 @@ using AkkaKv.Keyspace.Values;
 namespace AkkaKv.Keyspace;
 
 /// <summary>
-/// The layout of one key in native memory: head, key, value, in one block.
+/// The layout of one key in native memory: header, key, value, in one block.
 /// <code>
 ///  0  type (low 4 bits), form or encoding (high 4 bits)
 ///  1  the flags ExpirySpace and Wide; above them the block's size, or with Wide the flags LongKey and Outlined
 ///  2  value length, or with Wide the block's size class
 ///  3  marks of snapshots
 ///  4  access clock, 24 bits; then the key's length, 8 bits
-///  8  with ExpirySpace: expiry time, 64 bits, and place in the expiry index, 32 bits
+///  8  with ExpirySpace: expiry time, 64 bits, and position in the expiry index, 32 bits
 ///  .  with Wide: value length, 32 bits
 ///  .  with LongKey: the key's length, 32 bits
 ///  .  key, value; with Outlined instead of the value the address of a large block that holds it
 /// </code>
-/// A block of up to 256 bytes that holds its own value is narrow: every length that fits it fits a byte, so the head never changes its form.
-/// Little-endian only, as every platform that .NET is common on. Values that do not fit a slab block lie outside, so that renaming a key,
+/// A block of up to 256 bytes that holds its own value is narrow: every length that fits it fits a byte, so the header never changes its form.
+/// Little-endian only, like all common .NET platforms. Values that do not fit a slab block are stored out of line, so that renaming a key,
 /// giving it an expiry or moving it costs the same for a value of any size.
 /// </summary>
 internal readonly unsafe struct EntryBlock
@@ -36,7 +36,7 @@ internal readonly unsafe struct EntryBlock
     private const byte ExpirySpaceFlag = 1;
     private const byte WideFlag = 2;
 
-    // These include Wide, because in a narrow head their own bits are a part of the size.
+    // These masks include Wide, because in a narrow header the same bits are part of the size.
     private const byte LongKeyFlags = WideFlag | 4;
     private const byte OutlinedFlags = WideFlag | 8;
     private const byte NarrowSizeMask = 0xFC;
@@ -61,13 +61,13 @@ internal readonly unsafe struct EntryBlock
         set => *_block = (byte)((*_block & 0xF) | ((byte)value << 4));
     }
 
-    /// <summary>How a value lies in memory that is no string.</summary>
+    /// <summary>The memory layout of a non-string value.</summary>
     public ValueLayout Layout => Type == DataType.String ? ValueLayout.Packed : (ValueLayout)(*_block >> 4);
 
     /// <summary>Whether the value is the root of a structure of further blocks.</summary>
     public bool IsStructured => (*_block & ((int)ValueLayout.Structured << 4)) != 0 && Type != DataType.String;
 
-    /// <summary>Whether the value is a hash of which at least one field expires.</summary>
+    /// <summary>Whether the value is a hash with at least one expiring field.</summary>
     public bool HasExpiringFields => (*_block & ((int)ValueLayout.ExpiringPacked << 4)) != 0 && Type == DataType.Hash;
 
     public byte SizeClass => IsWide ? _block[2] : SizeClasses.ClassOf(NarrowSize);
@@ -104,7 +104,7 @@ internal readonly unsafe struct EntryBlock
 
     public bool HasExpiry => ExpireAtMs != Database.NoExpiry;
 
-    /// <summary>Where the expiry index has this entry; meaningful only while the entry has an expiry.</summary>
+    /// <summary>The entry's position in the expiry index; meaningful only while the entry has an expiry.</summary>
     public uint ExpiryPlace
     {
         get => Unsafe.ReadUnaligned<uint>(_block + FixedHeadSize + sizeof(long));
@@ -133,7 +133,7 @@ internal readonly unsafe struct EntryBlock
         get => IsWide ? new(WideValueAddress, *(int*)Tail) : new(Tail + _block[7], _block[2]);
     }
 
-    /// <summary>Where a new value of this length goes, at most <see cref="ValueCapacity"/>.</summary>
+    /// <summary>The buffer for writing a new value of this length, which is at most <see cref="ValueCapacity"/>.</summary>
     public Span<byte> ValueRoom(int length)
     {
         Debug.Assert(length <= ValueCapacity);
@@ -146,14 +146,14 @@ internal readonly unsafe struct EntryBlock
         get => IsWide ? WideValueAddress : Tail + _block[7];
     }
 
-    /// <summary>Longest value that fits where the value is now.</summary>
+    /// <summary>The longest value that fits without reallocation.</summary>
     public long ValueCapacity
     {
         [MethodImpl(MethodImplOptions.AggressiveInlining)]
         get => IsWide ? WideValueCapacity : _block + NarrowSize - (Tail + _block[7]);
     }
 
-    /// <summary>Bytes of native memory that the entry takes, without what a root in it points to.</summary>
+    /// <summary>Bytes of native memory that the entry takes, excluding the blocks that a structure's root points to.</summary>
     public long Cost
     {
         get
@@ -169,7 +169,7 @@ internal readonly unsafe struct EntryBlock
 
     private int NarrowSize => (_block[1] & NarrowSizeMask) + SizeClasses.Step;
 
-    /// <summary>What follows the fixed head and the expiry.</summary>
+    /// <summary>The address after the fixed header and the expiry.</summary>
     private byte* Tail
     {
         [MethodImpl(MethodImplOptions.AggressiveInlining)]
@@ -194,10 +194,7 @@ internal readonly unsafe struct EntryBlock
         ? LargeBlock.Of(WideValueAddress)->Capacity
         : _block + NativeHeap.CapacityOf(_block, _block[2]) - WideKeyEnd;
 
-    /// <summary>
-    /// Allocates an entry with the key, room for <paramref name="valueCapacity"/> bytes of value, and undefined content of length
-    /// <paramref name="valueLength"/>. A capacity that no slab block holds makes the value a large block, if it is more than its address.
-    /// </summary>
+    /// <summary>Allocates an entry with the key, room for <paramref name="valueCapacity"/> bytes of value, and undefined content of length <paramref name="valueLength"/>. If that exceeds a slab block, a value larger than a pointer is stored in a separate large block.</summary>
     public static EntryBlock Create(
         NativeHeap heap, ReadOnlySpan<byte> key, int valueLength, long valueCapacity, bool expirySpace)
     {
@@ -216,7 +213,7 @@ internal readonly unsafe struct EntryBlock
         return entry;
     }
 
-    /// <summary>Allocates an entry whose value is the offered one itself, and takes that over.</summary>
+    /// <summary>Allocates an entry that takes ownership of the offered value, without copying it.</summary>
     public static EntryBlock CreateAround(NativeHeap heap, ReadOnlySpan<byte> key, LargeValue value, bool expirySpace)
     {
         var entry = CreateWide(heap, key, value.Length, expirySpace, sizeof(nint));
@@ -224,10 +221,7 @@ internal readonly unsafe struct EntryBlock
         return entry;
     }
 
-    /// <summary>
-    /// Allocates an entry in <paramref name="heap"/> with this one's type, form, access clock and value, but another key or room for an
-    /// expiry. A value inside the block is copied, one outside is handed over; so afterwards <see cref="FreeHead"/> frees this block.
-    /// </summary>
+    /// <summary>Allocates an entry in <paramref name="heap"/> with this one's type, form, access clock and value, but another key or room for an expiry. An inline value is copied and an out-of-line value is handed over, so free this block with <see cref="FreeHead"/> afterwards.</summary>
     /// <param name="owner">The heap that this entry is in.</param>
     /// <param name="heap">The heap that the successor shall be in.</param>
     /// <param name="key">The successor's key.</param>
@@ -250,7 +244,7 @@ internal readonly unsafe struct EntryBlock
         return next;
     }
 
-    /// <summary>Sets the type and layout of a value that is no string; a new entry's is a string's.</summary>
+    /// <summary>Sets the type and layout of a non-string value. A new entry starts as a string.</summary>
     public void SetNature(DataType type, ValueLayout layout) => *_block = (byte)((byte)type | ((byte)layout << 4));
 
     /// <summary>Takes over type, form and access clock of another entry.</summary>
@@ -260,7 +254,7 @@ internal readonly unsafe struct EntryBlock
         *(uint*)(_block + 4) = (*(uint*)(_block + 4) & ~ClockMask) | other.AccessClock;
     }
 
-    /// <summary>Frees the entry's block and its value's bytes, but not what a root among these points to.</summary>
+    /// <summary>Frees the entry's block and its value's bytes, but not the blocks that a structure's root points to.</summary>
     public void FreeBlocks(NativeHeap heap)
     {
         if (IsOutlined)
@@ -282,13 +276,13 @@ internal readonly unsafe struct EntryBlock
             _block[2] = (byte)length;
     }
 
-    /// <summary>Changes the capacity of a value that lies outside.</summary>
+    /// <summary>Changes the capacity of an out-of-line value.</summary>
     public void ResizeOutlined(NativeHeap heap, long capacity) => SetOutlinedAddress(heap.ResizeLarge(ValueAddress, capacity));
 
-    /// <summary>Whether somebody reads the value, so that its bytes must stay as they are; see <see cref="SharedValue"/>.</summary>
+    /// <summary>Whether a reader holds the value, so that its bytes must not change; see <see cref="SharedValue"/>.</summary>
     public bool IsShared => IsOutlined && LargeBlock.IsShared(LargeBlock.Of(ValueAddress));
 
-    /// <summary>Before the value's bytes are changed: who reads them keeps them, and the entry gets a copy.</summary>
+    /// <summary>Copy on write: call before changing the value's bytes. Readers keep the old bytes, and the entry gets a copy.</summary>
     public void EndSharing(NativeHeap heap)
     {
         if (!IsShared)
@@ -300,7 +294,7 @@ internal readonly unsafe struct EntryBlock
         heap.FreeLarge(shared);
     }
 
-    /// <summary>Points to where the value outside is now.</summary>
+    /// <summary>Updates the address of the out-of-line value.</summary>
     public void SetOutlinedAddress(byte* value)
     {
         Debug.Assert(IsOutlined);

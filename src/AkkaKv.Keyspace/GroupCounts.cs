@@ -12,7 +12,7 @@ internal sealed class GroupCounts(KeyGrouping grouping)
     /// <summary>The number of keys of a group.</summary>
     public int this[int group] => _counts.Length == 0 ? 0 : _counts[group];
 
-    /// <summary>A key has come.</summary>
+    /// <summary>Counts an added key.</summary>
     public void Add(ReadOnlySpan<byte> key)
     {
         if (_counts.Length == 0)
@@ -20,6 +20,6 @@ internal sealed class GroupCounts(KeyGrouping grouping)
         _counts[grouping.GroupOf(key)]++;
     }
 
-    /// <summary>A key is gone.</summary>
+    /// <summary>Counts a removed key.</summary>
     public void Remove(ReadOnlySpan<byte> key) => _counts[grouping.GroupOf(key)]--;
 }

@@ -1,4 +1,4 @@
 namespace AkkaKv.Keyspace;
 
-/// <summary>Hears of a key that comes into being; must not touch the store.</summary>
+/// <summary>Handles the creation of a key. It must not access the store.</summary>
 public delegate void KeyAddedHandler(Database database, ReadOnlySpan<byte> key);

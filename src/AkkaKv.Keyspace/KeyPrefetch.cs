@@ -3,16 +3,13 @@ using AkkaKv.Keyspace.Table;
 
 namespace AkkaKv.Keyspace;
 
-/// <summary>
-/// Has the processor load what lookups of several keys will touch, all at the same time, before they are made one after the other: on a database that is larger
-/// than the caches a lookup is little else than waiting for memory. Add the keys, then load; results depend on it in no way.
-/// </summary>
+/// <summary>Prefetches the memory for several key lookups in parallel, before the lookups run one by one. In a database larger than the CPU caches, a lookup mostly waits for memory. Add the keys, then load. It never affects results.</summary>
 public sealed class KeyPrefetch
 {
-    /// <summary>How many keys are worth loading together: their lines must still be in the first cache when they are used.</summary>
+    /// <summary>How many keys are worth prefetching together: their cache lines must still be in L1 when they are used.</summary>
     public const int KeysMax = 32;
 
-    // Below this a database is in the caches anyway.
+    // A database with fewer keys is in the CPU caches anyway.
     private const long KeysWorthLoading = 2048;
 
     private readonly ulong[] _hashes = new ulong[KeysMax];
@@ -21,7 +18,7 @@ public sealed class KeyPrefetch
     /// <summary>Whether looking ahead is worth its cost.</summary>
     public static bool IsWorthwhile(Database database) => database.Count >= KeysWorthLoading;
 
-    /// <summary>Begins to load the bucket of a key. False, and nothing done, when there are <see cref="KeysMax"/> already.</summary>
+    /// <summary>Prefetches the bucket of a key. Returns false and does nothing if <see cref="KeysMax"/> were already added.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool TryAdd(Database database, ReadOnlySpan<byte> key)
     {
@@ -34,7 +31,7 @@ public sealed class KeyPrefetch
         return true;
     }
 
-    /// <summary>Begins to load the entries of all keys that were added, and forgets them.</summary>
+    /// <summary>Prefetches the entries of all keys that were added, and forgets them.</summary>
     public void Load(Database database)
     {
         database.Contents.Table.PrefetchEntries(_hashes.AsSpan(0, _count));

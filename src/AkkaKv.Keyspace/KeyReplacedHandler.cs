@@ -1,4 +1,4 @@
 namespace AkkaKv.Keyspace;
 
-/// <summary>Hears of a key that had a value of type <paramref name="before"/> and gets another; must not change the store.</summary>
+/// <summary>Handles the replacement of a key's value of type <paramref name="before"/>. It must not change the store.</summary>
 public delegate void KeyReplacedHandler(Database database, ReadOnlySpan<byte> key, DataType before);

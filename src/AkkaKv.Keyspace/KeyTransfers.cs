@@ -4,7 +4,7 @@ using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Keyspace;
 
-/// <summary>Takes a key's value and expiry to another name or another <see cref="Database"/>: RENAME, MOVE and COPY. As any change, that ends the validity of entries and spans.</summary>
+/// <summary>Moves or copies a key's value and expiry to another name or <see cref="Database"/>: RENAME, MOVE and COPY. Like any change, this invalidates entries and spans.</summary>
 public static class KeyTransfers
 {
     /// <summary>
@@ -23,7 +23,7 @@ public static class KeyTransfers
         if (from.SequenceEqual(to))
             return true;
 
-        // What may want memory comes first: without it nothing has changed.
+        // Allocate first, so that nothing has changed if memory runs out.
         var overwritten = contents.Table.Find(to, toHash);
         contents.Marks.BeforeChange(source);
         if (overwritten.Exists)
@@ -52,9 +52,7 @@ public static class KeyTransfers
         return true;
     }
 
-    /// <summary>
-    /// Moves a key with its value and expiry to another database of the same store. False if there is no such key here, or one there.
-    /// </summary>
+    /// <summary>Moves a key with its value and expiry to another database of the same store. False if the key is missing in the source or exists in the target.</summary>
     /// <exception cref="ArgumentException">The target is this database.</exception>
     public static bool MoveTo(this Database database, ReadOnlySpan<byte> key, Database target)
     {
@@ -95,10 +93,7 @@ public static class KeyTransfers
         return true;
     }
 
-    /// <summary>
-    /// Gives another key, in this or another database of the store, a copy of a key's value and expiry, whatever it had before. False if there is no key <paramref name="from"/>, or it
-    /// is the target itself.
-    /// </summary>
+    /// <summary>Copies a key's value and expiry to another key in any database of the store, overwriting it. False if the key <paramref name="from"/> is missing or is the target itself.</summary>
     public static bool CopyTo(this Database database, ReadOnlySpan<byte> from, Database target, ReadOnlySpan<byte> to)
     {
         Database.CheckLength(to.Length);
@@ -111,7 +106,7 @@ public static class KeyTransfers
         return true;
     }
 
-    /// <summary>A copy of an entry under another name in another or the same heap. Its expiry has room if there is one, and is not set.</summary>
+    /// <summary>Copies an entry under another name, into any heap. The copy has room for an expiry if the source has one, but the expiry is not set.</summary>
     private static EntryBlock Copy(EntryBlock source, ReadOnlySpan<byte> key, NativeHeap heap, KeyHasher hasher)
     {
         var copy = EntryBlock.Create(heap, key, source.ValueLength, source.ValueLength, source.HasExpiry);
@@ -131,7 +126,7 @@ public static class KeyTransfers
         }
     }
 
-    /// <summary>Does what <see cref="Database.Place"/> may need memory for, while nothing has changed.</summary>
+    /// <summary>Makes the allocations that <see cref="Database.Place"/> may need, before anything changes.</summary>
     private static void PrepareToPlace(DatabaseContents contents, ReadOnlySpan<byte> key, long expireAtMs)
     {
         var overwritten = contents.Table.Find(key, contents.Table.Hash(key));

@@ -6,19 +6,16 @@ using AkkaKv.Keyspace.Memory;
 
 namespace AkkaKv.Keyspace;
 
-/// <summary>
-/// Memory into which a large value is received, with the line end behind it, and which then becomes the value itself: see <see cref="Store.Offered"/>. It is freed when the last of its users has
-/// gone, unless a store has it.
-/// </summary>
-/// <remarks>It has one user at first, its owner. Whoever touches the memory on a thread of his own is another one as long as he does, because the owner may go at any moment.</remarks>
+/// <summary>A receive buffer for a large value and its trailing CRLF, which then becomes the stored value without a copy; see <see cref="Store.Offered"/>. It is freed when its last reference is released, unless a store has taken it.</summary>
+/// <remarks>The owner holds the first reference. Any other thread must hold its own reference while it accesses the memory, because the owner may release at any moment.</remarks>
 public sealed unsafe class LargeValue : MemoryManager<byte>
 {
-    /// <summary>Shorter values are copied: that takes less than what this costs.</summary>
+    /// <summary>Shorter values are copied, which is cheaper than a buffer of their own.</summary>
     public const int LengthMin = 32 * 1024;
 
     private const int LineEndLength = 2;
 
-    /// <summary>No more is written in the time of one <see cref="Pin"/>.</summary>
+    /// <summary>The most bytes written during one <see cref="Pin"/>.</summary>
     private const int PopulatedAtOnce = 256 * 1024;
 
     private readonly MemorySource _source;
@@ -37,13 +34,13 @@ public sealed unsafe class LargeValue : MemoryManager<byte>
     /// <summary>How many bytes the value has.</summary>
     public int Length { get; }
 
-    /// <summary>Whether a store has it.</summary>
+    /// <summary>Whether a store has taken ownership of the memory.</summary>
     public bool IsTaken => _block == null;
 
-    /// <summary>Where it is.</summary>
+    /// <summary>The address of the value's bytes.</summary>
     public nint Address => (nint)LargeBlock.Content(_block);
 
-    /// <summary>Whoever asks becomes a user; false if the last one has gone.</summary>
+    /// <summary>Adds a reference; false if the last one was already released.</summary>
     public bool TryUse()
     {
         for (var users = Volatile.Read(ref _users); users > 0; users = Volatile.Read(ref _users))
@@ -55,7 +52,7 @@ public sealed unsafe class LargeValue : MemoryManager<byte>
         return false;
     }
 
-    /// <summary>One user has gone.</summary>
+    /// <summary>Releases one reference.</summary>
     public void Release()
     {
         if (Interlocked.Decrement(ref _users) == 0)
@@ -65,8 +62,8 @@ public sealed unsafe class LargeValue : MemoryManager<byte>
     /// <inheritdoc/>
     public override Span<byte> GetSpan() => new(LargeBlock.Content(_block), Length + LineEndLength);
 
-    /// <summary>Keeps the memory, which never moves, from being freed. What follows <paramref name="elementIndex"/> is about to be written.</summary>
-    /// <exception cref="ObjectDisposedException">Its last user has gone.</exception>
+    /// <summary>Keeps the memory, which never moves, from being freed. The caller is about to write from <paramref name="elementIndex"/> on.</summary>
+    /// <exception cref="ObjectDisposedException">The last reference was already released.</exception>
     public override MemoryHandle Pin(int elementIndex = 0)
     {
         ObjectDisposedException.ThrowIf(!TryUse(), this);
@@ -79,11 +76,11 @@ public sealed unsafe class LargeValue : MemoryManager<byte>
     /// <inheritdoc/>
     public override void Unpin() => Release();
 
-    /// <summary>Whether these very bytes are its content, and nobody has taken them.</summary>
+    /// <summary>Whether the span is exactly this buffer's value, and no store has taken it.</summary>
     internal bool Holds(ReadOnlySpan<byte> bytes) =>
         _block != null && bytes.Length == Length && Unsafe.AreSame(ref MemoryMarshal.GetReference(bytes), ref *LargeBlock.Content(_block));
 
-    /// <summary>Gives the memory away. The bytes stay where they are.</summary>
+    /// <summary>Transfers ownership of the memory to the caller. The bytes do not move.</summary>
     internal LargeBlock* Take()
     {
         var block = _block;

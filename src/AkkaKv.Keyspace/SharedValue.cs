@@ -3,10 +3,7 @@ using AkkaKv.Keyspace.Memory;
 
 namespace AkkaKv.Keyspace;
 
-/// <summary>
-/// The bytes of a large string value as they are now, for somebody who reads them later and on another thread: they stay as long as he has them, whatever happens to the key. Who changes
-/// the value meanwhile gets a copy of it.
-/// </summary>
+/// <summary>A reference to the current bytes of a large string value, for reading later on another thread. The bytes stay valid until it is disposed, whatever happens to the key. A write to the value meanwhile works on a copy.</summary>
 public sealed unsafe class SharedValue : MemoryManager<byte>
 {
     private readonly MemorySource _source;
@@ -29,7 +26,7 @@ public sealed unsafe class SharedValue : MemoryManager<byte>
     /// <inheritdoc/>
     public override void Unpin()
     {
-        // It never moves.
+        // The memory never moves, so there is nothing to unpin.
     }
 
     /// <inheritdoc/>

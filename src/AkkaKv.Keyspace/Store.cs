@@ -20,18 +20,18 @@ public sealed class Store : IDisposable
 
     /// <summary>Makes a store of empty databases. The order of its keys depends on the seed alone.</summary>
     /// <param name="databaseCount">1 or more; Redis has 16.</param>
-    /// <param name="hashSeed">Draws the secrets of the hash function. A client that knows it can choose keys that collide.</param>
-    /// <param name="freesElsewhere">Takes memory that has become free, and disposes it on another thread; null: it is given back at once.</param>
+    /// <param name="hashSeed">Seeds the hash function. A client that knows it can choose keys that collide.</param>
+    /// <param name="freesElsewhere">Disposes freed memory on another thread; if null, memory is returned at once.</param>
     public Store(int databaseCount, ulong hashSeed, Action<DetachedMemory>? freesElsewhere = null)
         : this(databaseCount, hashSeed, guarded: false, source: null, freesElsewhere)
     {
     }
 
     /// <param name="databaseCount">1 or more.</param>
-    /// <param name="hashSeed">Draws the secrets of the hash function.</param>
+    /// <param name="hashSeed">Seeds the hash function.</param>
     /// <param name="guarded">Poisons freed memory and throws at wrong uses of it: for tests, slow.</param>
     /// <param name="source">Where memory comes from; null: the operating system.</param>
-    /// <param name="freesElsewhere">Takes memory that has become free, and disposes it on another thread; null: it is given back at once.</param>
+    /// <param name="freesElsewhere">Disposes freed memory on another thread; if null, memory is returned at once.</param>
     internal Store(int databaseCount, ulong hashSeed, bool guarded, MemorySource? source = null, Action<DetachedMemory>? freesElsewhere = null)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(databaseCount, 1);
@@ -44,13 +44,10 @@ public sealed class Store : IDisposable
             _databases[i] = new Database(i, () => CreateContents(guarded));
     }
 
-    /// <summary>
-    /// What the hashes of keys and elements are drawn from, a secret: whoever knows it can choose keys that collide. Cursors of SCAN, HSCAN, SSCAN and ZSCAN stand for hashes, so they mean the same in all
-    /// stores of one seed, whatever the sizes of their tables. It goes with the data: into files, to replicas, and by <see cref="Adopt"/>.
-    /// </summary>
+    /// <summary>The secret seed for hashing keys and elements; a client that knows it can choose keys that collide. Cursors of SCAN, HSCAN, SSCAN and ZSCAN encode hashes, so they are valid in all stores with the same seed, whatever their table sizes. The seed travels with the data: into files, to replicas, and through <see cref="Adopt"/>.</summary>
     public ulong HashSeed { get; private set; }
 
-    /// <summary>How keys are grouped to be counted; null: they are not. To be set while the store is empty, or all keys are counted at once.</summary>
+    /// <summary>How keys are grouped for counting; null for no grouping. Setting it on a non-empty store counts all keys synchronously.</summary>
     public KeyGrouping? Grouping
     {
         get;
@@ -62,13 +59,13 @@ public sealed class Store : IDisposable
         }
     }
 
-    /// <summary>Up to where values are kept in compact encodings.</summary>
+    /// <summary>The size limits of compact encodings.</summary>
     public EncodingLimits Limits { get; } = new();
 
     /// <summary>Number of large values that were removed and are not freed yet; see <see cref="ReclaimSome"/>.</summary>
     public long ReclaimCount => _heaps.ReclaimCount;
 
-    /// <summary>Bytes of <see cref="UsedMemory"/> that belong to them.</summary>
+    /// <summary>Bytes of <see cref="UsedMemory"/> held by removed values that are not freed yet.</summary>
     public long ReclaimBytes
     {
         get
@@ -84,12 +81,12 @@ public sealed class Store : IDisposable
     public int DatabaseCount => _databases.Length;
 
     /// <summary>
-    /// Bytes of native memory in use: keys, values, tables, indexes, with the allocator's rounding and heads. Memory that was freed but is kept for
+    /// Bytes of native memory in use: keys, values, tables, indexes, with the allocator's rounding and headers. Memory that was freed but is kept for
     /// reuse is in <see cref="ReservedMemory"/> only.
     /// </summary>
     public long UsedMemory => _heaps.UsedBytes;
 
-    /// <summary>The <see cref="Entry.AccessClock"/> that new keys begin with; whoever gives it a meaning keeps it up to date.</summary>
+    /// <summary>The <see cref="Entry.AccessClock"/> of new keys. The store's owner keeps it up to date.</summary>
     public uint NewEntryClock
     {
         get => _heaps.NewEntryClock;
@@ -125,16 +122,12 @@ public sealed class Store : IDisposable
         }
     }
 
-    /// <summary>
-    /// Whether the operating system gives no more memory and what was put aside for that has been touched: what takes memory should be refused now.
-    /// </summary>
+    /// <summary>Whether the system is out of memory and the reserve has been tapped. Commands that need memory should then be refused.</summary>
     public bool IsShortOfMemory => _reserve.IsBroken;
 
     private IEnumerable<NativeHeap> AllHeaps => _databases.Select(database => database.Contents.Heap).Concat(_derivedHeaps);
 
-    /// <summary>
-    /// Whether so much more memory could be taken now. Asked before a large request is executed, so that it does not fail halfway.
-    /// </summary>
+    /// <summary>Whether this many bytes could be allocated now. Checked before a large request, so that it does not fail halfway.</summary>
     public unsafe bool CanTake(long bytes)
     {
         try
@@ -148,13 +141,11 @@ public sealed class Store : IDisposable
         }
     }
 
-    /// <summary>Memory for a value that is to be received; any thread may ask.</summary>
+    /// <summary>Allocates a receive buffer for a large value. Thread-safe.</summary>
     /// <exception cref="OutOfMemoryException">The system has no more memory.</exception>
     public LargeValue CreateLargeValue(int length) => new(length, _heaps.Source);
 
-    /// <summary>
-    /// A value that lies in memory of its own. If exactly these bytes are stored as a string while it is offered, the store takes the memory over instead of copying it.
-    /// </summary>
+    /// <summary>A received value in its own buffer. If exactly these bytes are stored as a string while it is offered, the store takes over the buffer instead of copying it.</summary>
     public LargeValue? Offered
     {
         get => _heaps.Offered;
@@ -197,10 +188,7 @@ public sealed class Store : IDisposable
         return sizes;
     }
 
-    /// <summary>
-    /// Gives some of the memory that is free and kept for reuse back to the operating system; to be called about ten times a second. The
-    /// process then follows what is in use within seconds, and one call takes below a millisecond.
-    /// </summary>
+    /// <summary>Returns some cached free memory to the operating system. Call about ten times a second; the process size then follows usage within seconds. One call takes under a millisecond.</summary>
     public void ReleaseSomeIdleMemory()
     {
         const int pagesPerCall = 256;
@@ -243,7 +231,7 @@ public sealed class Store : IDisposable
         return snapshot;
     }
 
-    /// <summary>Takes over the seed of data that are about to be loaded. Returns false, and changes nothing, where there are keys already.</summary>
+    /// <summary>Adopts the hash seed of data about to be loaded. Returns false and changes nothing if the store has keys.</summary>
     public bool TryReseed(ulong hashSeed)
     {
         if (hashSeed == HashSeed)
@@ -256,20 +244,18 @@ public sealed class Store : IDisposable
         return true;
     }
 
-    /// <summary>Exchanges the contents of two databases, as SWAPDB does: whoever uses one sees the other's keys from now on.</summary>
+    /// <summary>Swaps the contents of two databases (SWAPDB). The <see cref="Database"/> objects keep their numbers.</summary>
     public void Swap(int a, int b)
     {
         var (first, second) = (_databases[a], _databases[b]);
         (first.Contents, second.Contents) = (second.Contents, first.Contents);
     }
 
-    /// <summary>
-    /// Takes over all databases of another store, after a full resynchronisation, and frees what was here. The other store is empty afterwards.
-    /// </summary>
+    /// <summary>Takes over all databases of another store after a full resynchronisation, and frees the old contents. The other store is empty afterwards.</summary>
     /// <exception cref="ArgumentException">The other store has another number of databases, or snapshots that are not finished.</exception>
     public void Adopt(Store other) => AdoptDetached(other).Dispose();
 
-    /// <summary>As <see cref="Adopt"/>, but leaves it to the caller to free what was here.</summary>
+    /// <summary>Like <see cref="Adopt"/>, but the caller frees the old contents.</summary>
     public DetachedMemory AdoptDetached(Store other)
     {
         if (other.DatabaseCount != DatabaseCount)
@@ -303,10 +289,7 @@ public sealed class Store : IDisposable
         return new DetachedMemory(old);
     }
 
-    /// <summary>
-    /// Frees some of the large values that were removed, overwritten or have expired: they are freed little by little, by whoever calls this when nothing more urgent is to be
-    /// done. Returns whether more is left.
-    /// </summary>
+    /// <summary>Frees part of the large values that were removed, overwritten or expired. Call it when idle. Returns whether more is left.</summary>
     /// <param name="budget">About how many elements may be freed; 1,000 take some tens of microseconds.</param>
     public bool ReclaimSome(int budget)
     {

@@ -5,13 +5,10 @@ using AkkaKv.Keyspace.Values.SortedSets;
 
 namespace AkkaKv.Keyspace.Expiry;
 
-/// <summary>
-/// The hashes of a database of which some fields expire, in the order of their next field: a sorted set of their keys. It has names and no addresses, so that moving
-/// a key's block does not concern it. Hashes without such fields are not in it and pay nothing.
-/// </summary>
+/// <summary>A sorted set of the keys of hashes that have expiring fields, ordered by the next field expiry. It stores key names, not addresses, so moving a key's block does not affect it. Other hashes cost nothing here.</summary>
 internal sealed unsafe class ExpiringHashes : IDisposable
 {
-    /// <summary>Later than any field can expire, and exact as a score.</summary>
+    /// <summary>Later than any field expiry, and exactly representable as a score.</summary>
     private const long DeferredMs = 1L << 62;
 
     private readonly SortedSetRoot* _root = (SortedSetRoot*)NativeMemory.AllocZeroed((nuint)sizeof(SortedSetRoot));
@@ -31,10 +28,10 @@ internal sealed unsafe class ExpiringHashes : IDisposable
     /// <summary>When the next field expires, Unix milliseconds, or <see cref="Database.NoExpiry"/>.</summary>
     public long NextExpiryMs => Count == 0 ? Database.NoExpiry : (long)_hashes.Tree.At(0).Score;
 
-    /// <summary>The key of the hash that has that field; only if there is one.</summary>
+    /// <summary>The key of the hash with the next field to expire. The index must not be empty.</summary>
     public ReadOnlySpan<byte> NextKey => _hashes.Tree.At(0).Element.Key;
 
-    /// <summary>About how many bytes a key takes here.</summary>
+    /// <summary>Approximate bytes that a key takes in this index.</summary>
     public static long CostOf(ReadOnlySpan<byte> key) => key.Length + 32 + Bucket.BytesPerSlot + TreeSlot.Size;
 
     /// <summary>Notes when the next field of a hash expires. Milliseconds up to the year 4199 are exact as scores.</summary>
@@ -47,7 +44,7 @@ internal sealed unsafe class ExpiringHashes : IDisposable
             _hashes.ChangeScore(element, nextExpiryMs);
     }
 
-    /// <summary>Puts a hash behind all others, until <see cref="Set"/> is called for it.</summary>
+    /// <summary>Moves a hash to the end of the order until <see cref="Set"/> is called for it.</summary>
     public void Defer(ReadOnlySpan<byte> key) => Set(key, DeferredMs);
 
     /// <summary>The key of a hash that was deferred; false if there is none.</summary>
@@ -58,9 +55,9 @@ internal sealed unsafe class ExpiringHashes : IDisposable
         return isDeferred;
     }
 
-    /// <summary>No field of this hash expires any more, or it has lost its key.</summary>
+    /// <summary>Removes a hash that has no expiring fields left, or whose key was removed.</summary>
     public void Remove(ReadOnlySpan<byte> key) => _hashes.Remove(_hashes.Find(key));
 
-    /// <summary>Frees the root. All else lies in the database's heap and goes with it.</summary>
+    /// <summary>Frees the root. Everything else is in the database's heap and is freed with it.</summary>
     public void Dispose() => NativeMemory.Free(_root);
 }

@@ -4,11 +4,7 @@ using AkkaKv.Keyspace.Memory;
 
 namespace AkkaKv.Keyspace.Expiry;
 
-/// <summary>
-/// All entries that have an expiry, as a heap with four children to a node, the next one to expire at the top: so expired keys are found at once,
-/// without sampling, and a key with a late expiry is added in constant time. Entries know their place, so that changing or removing one needs no
-/// search. The heap lies in pages, so growing it copies nothing beyond the first page.
-/// </summary>
+/// <summary>A 4-ary min-heap of all entries that have an expiry. Expired keys are found without sampling, and a key with a late expiry is added in constant time. Entries store their heap position, so changing or removing one needs no search. The heap is stored in pages, so growing it copies at most the first page.</summary>
 internal sealed unsafe class ExpiryIndex(NativeHeap heap) : IDisposable
 {
     /// <summary>Bytes that each entry takes here.</summary>
@@ -101,7 +97,7 @@ internal sealed unsafe class ExpiryIndex(NativeHeap heap) : IDisposable
         return true;
     }
 
-    /// <summary>Puts <paramref name="successor"/>, with room for an expiry, where <paramref name="entry"/> is.</summary>
+    /// <summary>Replaces <paramref name="entry"/> with <paramref name="successor"/>, which must have room for an expiry.</summary>
     public void Replace(EntryBlock entry, EntryBlock successor)
     {
         AssertHas(entry);
@@ -111,7 +107,7 @@ internal sealed unsafe class ExpiryIndex(NativeHeap heap) : IDisposable
         At(place)->Entry = successor;
     }
 
-    /// <summary>The entry at a place lies somewhere else now, and is otherwise unchanged.</summary>
+    /// <summary>Updates the address of the entry at a heap position after its block has moved.</summary>
     public void Moved(uint place, EntryBlock entry)
     {
         At(place)->Entry = entry;
@@ -121,7 +117,7 @@ internal sealed unsafe class ExpiryIndex(NativeHeap heap) : IDisposable
     /// <summary>Collects entries that are past their expiry, at most as many as the span holds, an earlier one mostly before a later one.</summary>
     public int CollectExpired(long nowMs, Span<EntryBlock> expired)
     {
-        // Below a node that has not expired nothing has; what is collected serves as the queue of a breadth-first walk.
+        // No descendant of an unexpired node has expired. The output serves as the queue of a breadth-first walk.
         var found = 0;
         if (Count > 0 && expired.Length > 0 && nowMs > At(0)->ExpireAtMs)
             expired[found++] = At(0)->Entry;
@@ -218,7 +214,7 @@ internal sealed unsafe class ExpiryIndex(NativeHeap heap) : IDisposable
     }
 
     /// <summary>Takes the memory for one more entry, so that the next <see cref="Add"/> cannot fail.</summary>
-    /// <exception cref="OutOfMemoryException">There is no more; nothing has changed.</exception>
+    /// <exception cref="OutOfMemoryException">Memory is exhausted; nothing has changed.</exception>
     public void EnsureRoom()
     {
         if (Count < _firstPageCapacity)
@@ -241,7 +237,7 @@ internal sealed unsafe class ExpiryIndex(NativeHeap heap) : IDisposable
 
     private void GiveBackRoom()
     {
-        // Half a page stays, so that a database that swings around a page's edge does not take and give back all the time.
+        // Half a page of slack avoids repeated allocation and freeing when the count hovers around a page boundary.
         if (_pages.Count > 1 && Count < ((long)(_pages.Count - 1) << PageShift) - (EntriesPerPage / 2))
             RemoveLastPage();
         if (Count == 0)

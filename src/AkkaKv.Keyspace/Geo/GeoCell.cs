@@ -1,9 +1,6 @@
 namespace AkkaKv.Keyspace.Geo;
 
-/// <summary>
-/// A cell of the earth's surface: longitude and latitude halved <see cref="Step"/> times each, their bits in turn, latitude in the lowest. At <see cref="MaxStep"/> the bits are the
-/// score of a member, as Redis has it.
-/// </summary>
+/// <summary>A geohash cell: longitude and latitude are each halved <see cref="Step"/> times and their bits interleaved, with latitude in the lowest bit. At <see cref="MaxStep"/> the bits are a member's score, as in Redis.</summary>
 /// <param name="Bits">The bits of both coordinates.</param>
 /// <param name="Step">How many bits of each; 0: no cell.</param>
 public readonly record struct GeoCell(ulong Bits, int Step)
@@ -26,13 +23,13 @@ public readonly record struct GeoCell(ulong Bits, int Step)
     /// <summary>The lowest score in the cell.</summary>
     public ulong FirstScore => Bits << (2 * (MaxStep - Step));
 
-    /// <summary>The score behind the last one in the cell.</summary>
+    /// <summary>The first score after the cell (exclusive upper bound).</summary>
     public ulong EndScore => (Bits + 1) << (2 * (MaxStep - Step));
 
     /// <summary>The cell that a point lies in.</summary>
     /// <param name="point">The point.</param>
-    /// <param name="step">How small the cell is.</param>
-    /// <param name="latitudeMax">The latitudes that are halved lie between minus and plus this.</param>
+    /// <param name="step">The precision, in bits per coordinate.</param>
+    /// <param name="latitudeMax">The latitude range is from minus to plus this value.</param>
     public static GeoCell Of(GeoPoint point, int step, double latitudeMax = LatitudeMax)
     {
         double scale = 1L << step;
@@ -41,10 +38,10 @@ public readonly record struct GeoCell(ulong Bits, int Step)
         return new GeoCell(Spread((uint)latitude) | (Spread((uint)longitude) << 1), step);
     }
 
-    /// <summary>The cell whose bits are a member's score, whatever that is.</summary>
+    /// <summary>The cell whose bits are a member's score. Any score is accepted.</summary>
     public static GeoCell OfScore(double score) => new(ToBits(score), MaxStep);
 
-    /// <summary>The borders.</summary>
+    /// <summary>The cell's bounding box.</summary>
     public GeoBounds Bounds
     {
         get
@@ -71,7 +68,7 @@ public readonly record struct GeoCell(ulong Bits, int Step)
         }
     }
 
-    /// <summary>The cell of the same size so many to the east and to the north, each -1, 0 or 1; around the edges it goes on at the other side.</summary>
+    /// <summary>The neighbouring cell of the same size at an east and north offset of -1, 0 or 1. Wraps around at the edges.</summary>
     public GeoCell Neighbor(int east, int north)
     {
         int unused = 64 - (2 * Step);
@@ -80,7 +77,7 @@ public readonly record struct GeoCell(ulong Bits, int Step)
         return new GeoCell(longitude | latitude, Step);
     }
 
-    /// <summary>Counts one coordinate up or down: the bits of the other one, all set, let the carry through.</summary>
+    /// <summary>Increments or decrements one coordinate. Setting all bits of the other coordinate lets the carry propagate.</summary>
     private static ulong Move(ulong own, ulong others, ulong mask, int by) => by switch
     {
         0 => own,
@@ -110,7 +107,7 @@ public readonly record struct GeoCell(ulong Bits, int Step)
         return (uint)(value | (value >> 16));
     }
 
-    /// <summary>As C converts a double to an unsigned integer on x86-64: scores of other commands may be negative or anything.</summary>
+    /// <summary>Converts a double to an unsigned integer as C does on x86-64. Scores set by other commands may be negative or out of range.</summary>
     private static ulong ToBits(double score)
     {
         const double Half = 9223372036854775808.0;

@@ -5,15 +5,11 @@ using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Keyspace.Memory;
 
-/// <summary>
-/// Moves the keys of a database out of sparse pages, a little at a time: after many keys were removed among others that stay, each page holds some and none can go
-/// back to the system. It walks the table as SCAN does and moves the block of a key, and those of the fields and members of hashes and sets, where that
-/// helps to empty a page. Snapshots, expiries and walks learn of it as they do when a block moves for any other reason.
-/// </summary>
-/// <remarks>Blocks that others point at are left where they are: nodes of lists, members of sorted sets, entries of streams, chained buckets.</remarks>
+/// <summary>Incrementally moves the keys of a database out of sparse pages. After many scattered deletions every page holds a few keys, and none can be returned to the system. Compaction walks the table like SCAN and moves the blocks of keys, hash fields and set members where that helps to empty a page. Snapshots, expiry indexes and walks are updated as for any other block move.</summary>
+/// <remarks>Blocks that other blocks point to are not moved: list nodes, sorted set members, stream entries and overflow buckets.</remarks>
 internal sealed unsafe class Compaction(Database database)
 {
-    // The elements of a value below this are moved with it; those of a larger one in steps of their own.
+    // A value with fewer elements is compacted together with its key; a larger one in separate steps.
     private const long MovedAtOnce = 256;
 
     private readonly Queue<byte[]> _largeValues = new();
@@ -21,7 +17,7 @@ internal sealed unsafe class Compaction(Database database)
     private ulong _cursor;
     private ulong _elementCursor;
 
-    // Of the hash whose elements are looked at: what points at those that expire.
+    // The expiry tree of the hash being compacted, which points to its expiring fields.
     private TreeRoot* _expiries;
 
     /// <summary>Blocks that were moved.</summary>

@@ -1,8 +1,8 @@
 namespace AkkaKv.Keyspace.Memory;
 
-/// <summary>What the heaps of one store have in common. Used by the store's thread; a heap that leaves the store gets a context of its own.</summary>
+/// <summary>State shared by the heaps of one store. Used by the store's thread; a heap that leaves the store gets its own context.</summary>
 /// <param name="source">Where memory comes from.</param>
-/// <param name="reserve">What is there when it gives no more; null: nothing.</param>
+/// <param name="reserve">The fallback when the source is exhausted; null for none.</param>
 /// <param name="freesElsewhere">See <see cref="FreesElsewhere"/>.</param>
 internal sealed class HeapContext(MemorySource source, MemoryReserve? reserve = null, Action<DetachedMemory>? freesElsewhere = null)
 {
@@ -21,13 +21,10 @@ internal sealed class HeapContext(MemorySource source, MemoryReserve? reserve = 
     /// <summary>See <see cref="Store.Offered"/>.</summary>
     public LargeValue? Offered { get; set; }
 
-    /// <summary>
-    /// Takes memory that has become free, and disposes it on another thread. To unmap two megabytes mostly takes 0.1 ms, but the system waits until the other processors have forgotten the
-    /// addresses, and where those are virtual and do not run that was up to 14 ms. Null: it is given back at once.
-    /// </summary>
+    /// <summary>Disposes freed memory on another thread; if null, memory is returned at once. Unmapping 2 MB usually takes 0.1 ms, but it waits for a TLB shootdown, which took up to 14 ms when virtual processors were descheduled.</summary>
     public Action<DetachedMemory>? FreesElsewhere => freesElsewhere;
 
-    /// <summary>Gives back a chunk of which nothing is used.</summary>
+    /// <summary>Returns an unused chunk to the system.</summary>
     public unsafe void UnmapChunk(byte* chunk)
     {
         if (FreesElsewhere is { } free)
@@ -37,6 +34,6 @@ internal sealed class HeapContext(MemorySource source, MemoryReserve? reserve = 
     }
 
     /// <summary>Maps a chunk of pages.</summary>
-    /// <exception cref="OutOfMemoryException">There is no more.</exception>
+    /// <exception cref="OutOfMemoryException">Memory is exhausted.</exception>
     public unsafe byte* MapChunk() => reserve == null ? source.Map(PagePool.ChunkSize) : reserve.Take();
 }

@@ -3,14 +3,11 @@ using System.Runtime.InteropServices;
 
 namespace AkkaKv.Keyspace.Memory;
 
-/// <summary>
-/// The head in front of a block that is too large for a slab page. It links the large blocks of one heap, so that a heap can be freed without
-/// walking its keys. Callers hold the address of the bytes behind the head.
-/// </summary>
+/// <summary>The header of a block that is too large for a slab page. It links the large blocks of one heap, so that a heap can be freed without walking its keys. Callers hold the address of the bytes after the header.</summary>
 [StructLayout(LayoutKind.Sequential)]
 internal unsafe struct LargeBlock
 {
-    /// <summary>Bytes of the head; keeps the content at malloc's alignment of 16.</summary>
+    /// <summary>Size of the header; keeps the content at malloc's 16-byte alignment.</summary>
     public const int HeaderSize = 32;
 
     /// <summary>From this size malloc maps a block of its own, in whole pages; see <see cref="SystemMemory"/>.</summary>
@@ -23,16 +20,16 @@ internal unsafe struct LargeBlock
     /// <summary>Bytes of content.</summary>
     public long Capacity;
 
-    /// <summary>How many have it beside its owner: those who read it (<see cref="SharedValue"/>).</summary>
+    /// <summary>The number of references besides the owner's: readers (<see cref="SharedValue"/>).</summary>
     private int _others;
 
-    /// <summary>The head of the block whose content starts at <paramref name="content"/>.</summary>
+    /// <summary>The header of the block whose content starts at <paramref name="content"/>.</summary>
     public static LargeBlock* Of(byte* content) => (LargeBlock*)(content - HeaderSize);
 
-    /// <summary>The content behind a head.</summary>
+    /// <summary>The content after a header.</summary>
     public static byte* Content(LargeBlock* block) => (byte*)block + HeaderSize;
 
-    /// <summary>What a block of this capacity costs: the head, malloc's own word, and its rounding.</summary>
+    /// <summary>Bytes that a block of this capacity takes, including the header, malloc's own word and its rounding.</summary>
     public static long CostOf(long capacity)
     {
         var size = capacity + HeaderSize + sizeof(long);
@@ -45,7 +42,7 @@ internal unsafe struct LargeBlock
     /// <exception cref="OutOfMemoryException">The system has no more memory.</exception>
     public static LargeBlock* Create(long capacity, MemorySource source) => Create(capacity, source, out _);
 
-    /// <summary>As the other; <paramref name="isFresh"/>: there may be no memory yet behind its pages.</summary>
+    /// <summary>Allocates an unlinked block. <paramref name="isFresh"/> means that its pages may not be backed by physical memory yet.</summary>
     public static LargeBlock* Create(long capacity, MemorySource source, out bool isFresh)
     {
         Debug.Assert(capacity > 0);
@@ -58,13 +55,13 @@ internal unsafe struct LargeBlock
         return block;
     }
 
-    /// <summary>Somebody else has the block now, too, and frees it as its owner does.</summary>
+    /// <summary>Adds a reference. Its holder frees the block in the same way as the owner.</summary>
     public static void Share(LargeBlock* block) => Interlocked.Increment(ref block->_others);
 
-    /// <summary>Whether somebody reads it, so that it must stay as it is. Once that is false it stays so until the owner shares it again.</summary>
+    /// <summary>Whether a reader holds the block, so that it must not change. Once false, it stays false until the owner shares the block again.</summary>
     public static bool IsShared(LargeBlock* block) => Volatile.Read(ref block->_others) != 0;
 
-    /// <summary>Frees an unlinked block, unless somebody else has it still.</summary>
+    /// <summary>Releases one reference to an unlinked block, and frees the block if it was the last.</summary>
     public static void Free(LargeBlock* block, MemorySource source)
     {
         if (IsShared(block) && Interlocked.Decrement(ref block->_others) >= 0)
@@ -76,7 +73,7 @@ internal unsafe struct LargeBlock
             stock.Discard((byte*)block, size);
     }
 
-    /// <summary>Changes the capacity of an unlinked block; content up to the smaller one stays. Returns where it is now.</summary>
+    /// <summary>Changes the capacity of an unlinked block, keeping the content that fits. Returns the new address.</summary>
     /// <exception cref="OutOfMemoryException">The system has no more memory; the block is as it was.</exception>
     public static LargeBlock* Resize(LargeBlock* block, long capacity, MemorySource source)
     {

@@ -2,32 +2,29 @@ using System.Numerics;
 
 namespace AkkaKv.Keyspace.Memory;
 
-/// <summary>
-/// Keeps large blocks that were freed for the next ones of about their size: a fresh block costs a fault for each of its system pages, which in a virtual machine takes ten times as long as filling it.
-/// What is not needed goes back to the system within seconds (<see cref="ReleaseSome"/>). Any thread may call.
-/// </summary>
+/// <summary>Caches freed large blocks for reuse at about the same size. A fresh block costs a page fault for each system page, which in a virtual machine takes ten times as long as filling it. Unused blocks return to the system within seconds (<see cref="ReleaseSome"/>). Thread-safe.</summary>
 internal sealed unsafe class LargeBlockStock(MemorySource source)
 {
-    /// <summary>Smaller ones come from malloc's own stock.</summary>
+    /// <summary>Smaller blocks are cached by malloc itself.</summary>
     private const nuint SizeMin = 64 * 1024;
 
-    /// <summary>Larger ones are not kept.</summary>
+    /// <summary>Larger blocks are not cached.</summary>
     private const nuint SizeMax = 16 * 1024 * 1024;
 
-    /// <summary>So many bytes are kept at most.</summary>
+    /// <summary>The most bytes that the cache holds.</summary>
     private const nuint BytesMax = 64 * 1024 * 1024;
 
-    /// <summary>Sizes are a power of two and none to seven eighths of it.</summary>
+    /// <summary>Block sizes are a power of two plus zero to seven eighths of it.</summary>
     private const int StepsPerPower = 8;
 
     private readonly Lock _gate = new();
     private readonly SortedDictionary<nuint, Stack<nint>> _blocks = [];
     private nuint _bytes;
 
-    /// <summary>The fewest bytes since some were released last: nobody needed those.</summary>
+    /// <summary>The low-water mark of cached bytes since the last release. That amount was not needed.</summary>
     private nuint _leastBytes;
 
-    /// <summary>The size that a block really has of which <paramref name="size"/> bytes are wanted. What is not touched takes no memory.</summary>
+    /// <summary>The actual block size for a request of <paramref name="size"/> bytes. Untouched pages take no memory.</summary>
     public static nuint RoundUp(nuint size)
     {
         if (size < SizeMin)
@@ -51,7 +48,7 @@ internal sealed unsafe class LargeBlockStock(MemorySource source)
         }
     }
 
-    /// <summary>Takes a freed block of a rounded size; false if it is not to be kept.</summary>
+    /// <summary>Caches a freed block of a rounded size; false if it is not cached.</summary>
     public bool TryPut(byte* block, nuint size)
     {
         if (size is < SizeMin or > SizeMax)
@@ -68,7 +65,7 @@ internal sealed unsafe class LargeBlockStock(MemorySource source)
         }
     }
 
-    /// <summary>Frees a block that is not kept. Its pages go back first, because malloc would keep them resident for as long as a block behind them is in use.</summary>
+    /// <summary>Frees a block that is not cached. Its pages are released first, because malloc would keep them resident while a later block is in use.</summary>
     public void Discard(byte* block, nuint size)
     {
         if (size is >= SizeMin and < LargeBlock.MappedFrom)
@@ -82,7 +79,7 @@ internal sealed unsafe class LargeBlockStock(MemorySource source)
         source.Free(block);
     }
 
-    /// <summary>Gives back an eighth of what nobody has needed since the last call, largest blocks first; to be called some times a second. Freeing is done in the pool.</summary>
+    /// <summary>Releases an eighth of the bytes unused since the last call, largest blocks first. Call a few times a second. The thread pool does the freeing.</summary>
     public void ReleaseSome()
     {
         if (_bytes == 0)
@@ -94,7 +91,7 @@ internal sealed unsafe class LargeBlockStock(MemorySource source)
         }
     }
 
-    /// <summary>Gives everything back.</summary>
+    /// <summary>Returns all cached blocks to the system.</summary>
     public void ReleaseAll()
     {
         lock (_gate)

@@ -1,10 +1,6 @@
 namespace AkkaKv.Keyspace.Memory;
 
-/// <summary>
-/// Chunks that are mapped in advance, for the moment when the system gives no more: so a command that has begun to change something gets the small
-/// blocks that it needs to finish. Nothing is written to them before that, so they take address space and no memory. Once one is used, whoever
-/// decides about commands is to refuse those that take memory until the reserve is whole again.
-/// </summary>
+/// <summary>Chunks mapped in advance for when the system runs out of memory, so that a command in the middle of a change can get the small blocks it needs to finish. Until then they take only address space. Once one is used, commands that need memory must be refused until the reserve is refilled.</summary>
 internal sealed unsafe class MemoryReserve(MemorySource source) : IDisposable
 {
     private const int Chunks = 2;
@@ -12,7 +8,7 @@ internal sealed unsafe class MemoryReserve(MemorySource source) : IDisposable
     private readonly Stack<nint> _chunks = new(Chunks);
     private bool _isStarted;
 
-    /// <summary>Whether a chunk is missing and cannot be replaced. Tries to.</summary>
+    /// <summary>Tries to refill the reserve, and returns whether a chunk is still missing.</summary>
     public bool IsBroken
     {
         get
@@ -43,7 +39,7 @@ internal sealed unsafe class MemoryReserve(MemorySource source) : IDisposable
         }
     }
 
-    /// <summary>Gives the reserve back.</summary>
+    /// <summary>Returns the reserve to the system.</summary>
     public void Dispose()
     {
         while (_chunks.TryPop(out var chunk))
@@ -60,7 +56,7 @@ internal sealed unsafe class MemoryReserve(MemorySource source) : IDisposable
         }
         catch (OutOfMemoryException)
         {
-            // It stays broken; the next question tries again.
+            // The reserve stays incomplete; the next check tries again.
         }
     }
 }

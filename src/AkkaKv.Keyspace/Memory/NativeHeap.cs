@@ -4,13 +4,10 @@ using System.Runtime.InteropServices;
 
 namespace AkkaKv.Keyspace.Memory;
 
-/// <summary>
-/// The native memory of one database: slab blocks for entries, pages for tables, large blocks for what fits neither. It counts every byte it
-/// gives out, and frees everything at once without visiting it. Used by one thread at a time; it may move to another thread as a whole.
-/// </summary>
+/// <summary>The native memory of one database: slab blocks for entries, pages for tables, and large blocks for the rest. It counts every allocated byte and can free everything without visiting it. Used by one thread at a time; it may move to another thread as a whole.</summary>
 internal sealed unsafe class NativeHeap : IDisposable
 {
-    /// <summary>From this capacity on a block takes the system so long to take back that somebody else should do it, if there is anybody.</summary>
+    /// <summary>Blocks of at least this capacity are slow to free, so another thread frees them if one is available.</summary>
     private const long FreedElsewhereFrom = 16 * 1024 * 1024;
 
     private readonly PagePool _pages;
@@ -25,7 +22,7 @@ internal sealed unsafe class NativeHeap : IDisposable
     private HeapContext _context;
     private bool _disposed;
 
-    /// <param name="context">What the heap has in common with the others of its store.</param>
+    /// <param name="context">The state shared with the store's other heaps.</param>
     /// <param name="guarded">Poisons freed blocks and checks every free: for tests, at a large cost.</param>
     public NativeHeap(HeapContext context, bool guarded = false)
     {
@@ -40,19 +37,16 @@ internal sealed unsafe class NativeHeap : IDisposable
     {
     }
 
-    /// <summary>Bytes in use: blocks at their full size, heads of pages and blocks, tables.</summary>
+    /// <summary>Bytes in use: blocks at their full size, headers of pages and blocks, tables.</summary>
     public long UsedBytes { get; private set; }
 
-    /// <summary>The snapshot marks that a new entry gets: those of one that no snapshot waits for.</summary>
+    /// <summary>The snapshot marks of a new entry, which every running snapshot treats as already visited.</summary>
     public byte EntryMarks { get; set; }
 
     /// <summary>The access clock that a new entry gets.</summary>
     public uint NewEntryClock => _context.NewEntryClock;
 
-    /// <summary>
-    /// What the heap has in common with others. It is exchanged when the heap changes its store, or leaves it to be freed on another thread: what it
-    /// uses goes with it.
-    /// </summary>
+    /// <summary>The state shared with other heaps. It is replaced when the heap moves to another store or is detached for freeing; the heap's usage counts move with it.</summary>
     public HeapContext Context
     {
         get => _context;
@@ -76,10 +70,10 @@ internal sealed unsafe class NativeHeap : IDisposable
     /// <summary>Bytes of pages and large blocks of which at least a part is in use.</summary>
     public long ActiveBytes => _pages.ActiveBytes + _largeBytes;
 
-    /// <summary>Bytes behind which there is memory of the system: active ones, and pages that are kept for reuse.</summary>
+    /// <summary>Bytes backed by physical memory: active bytes and free pages kept for reuse.</summary>
     public long ResidentBytes => ActiveBytes + (_pages.IdlePages * PagePool.PageSize);
 
-    /// <summary>Bytes of blocks of their own.</summary>
+    /// <summary>Bytes of large blocks.</summary>
     public long LargeBytes => _largeBytes;
 
     /// <summary>Bytes of free pages that are kept for reuse.</summary>
@@ -98,9 +92,7 @@ internal sealed unsafe class NativeHeap : IDisposable
     /// <summary>Blocks of a class that are in use.</summary>
     public long UsedBlocks(int sizeClass) => _usedBlocks[sizeClass];
 
-    /// <summary>
-    /// To be called before blocks are moved together: they go to the fullest pages, and not to the one that happens to be filled just now.
-    /// </summary>
+    /// <summary>Call before compaction, so that moved blocks go to the fullest pages instead of the page currently being filled.</summary>
     public void BeginMoving()
     {
         for (var sizeClass = 0; sizeClass < SizeClasses.Count; sizeClass++)
@@ -113,10 +105,7 @@ internal sealed unsafe class NativeHeap : IDisposable
         }
     }
 
-    /// <summary>
-    /// Whether a slab block should move to another page: its own is sparse, there is another one with room, and the class would need a page less if all were
-    /// full.
-    /// </summary>
+    /// <summary>Whether a slab block should move: its page is sparse, another page has room, and compacting the size class would free a page.</summary>
     public bool ShouldMove(byte* block, byte sizeClass)
     {
         if (sizeClass == SizeClasses.Large)
@@ -129,7 +118,7 @@ internal sealed unsafe class NativeHeap : IDisposable
         return _currentPages[sizeClass] != 0 || _partialPages.Fullest(sizeClass) != page;
     }
 
-    /// <summary>Moves a slab block to a fuller page and returns where it is now; whoever has its address must learn of it.</summary>
+    /// <summary>Moves a slab block to a fuller page and returns its new address. The caller must update all pointers to it.</summary>
     public byte* Move(byte* block, byte sizeClass)
     {
         var moved = AllocateSlab(sizeClass);
@@ -139,10 +128,7 @@ internal sealed unsafe class NativeHeap : IDisposable
         return moved;
     }
 
-    /// <summary>
-    /// Gives some of the memory behind free pages back to the system: an eighth of what is more than a reserve for the next allocations, but no more
-    /// pages than <paramref name="pagesMax"/>. So called regularly, the process follows what is in use, and a short dip costs little.
-    /// </summary>
+    /// <summary>Returns some free pages to the system: an eighth of those beyond a reserve for the next allocations, at most <paramref name="pagesMax"/>. With regular calls the process size follows usage, and a short dip costs little.</summary>
     public long ReleaseSomeIdle(long pagesMax)
     {
         const int reservePages = 16;
@@ -151,7 +137,7 @@ internal sealed unsafe class NativeHeap : IDisposable
         return excess <= 0 ? 0 : _pages.ReleaseIdle(Math.Min((excess + releaseShare - 1) / releaseShare, pagesMax));
     }
 
-    /// <summary>Gives all memory behind free pages back to the system.</summary>
+    /// <summary>Returns the memory of all free pages to the system.</summary>
     public long ReleaseAllIdle() => _pages.ReleaseIdle(long.MaxValue);
 
     /// <summary>Takes a block of at least <paramref name="size"/> bytes with undefined content.</summary>
@@ -169,7 +155,7 @@ internal sealed unsafe class NativeHeap : IDisposable
         return AllocateSlab(sizeClass);
     }
 
-    /// <summary>Gives back a block from <see cref="Allocate"/>.</summary>
+    /// <summary>Frees a block from <see cref="Allocate"/>.</summary>
     public void Free(byte* block, byte sizeClass)
     {
         if (sizeClass == SizeClasses.Large)
@@ -195,14 +181,14 @@ internal sealed unsafe class NativeHeap : IDisposable
         return page;
     }
 
-    /// <summary>Gives back a page from <see cref="AllocatePage"/>.</summary>
+    /// <summary>Frees a page from <see cref="AllocatePage"/>.</summary>
     public void FreePage(byte* page)
     {
         _pages.Return(page);
         Count(-PagePool.PageSize);
     }
 
-    /// <summary>Takes a block of its own, with undefined content.</summary>
+    /// <summary>Allocates a large block with undefined content.</summary>
     public byte* AllocateLarge(long capacity)
     {
         var block = LargeBlock.Create(capacity, _context.Source);
@@ -210,7 +196,7 @@ internal sealed unsafe class NativeHeap : IDisposable
         return LargeBlock.Content(block);
     }
 
-    /// <summary>Gives back a block from <see cref="AllocateLarge"/>.</summary>
+    /// <summary>Frees a block from <see cref="AllocateLarge"/>.</summary>
     public void FreeLarge(byte* content)
     {
         var block = LargeBlock.Of(content);
@@ -221,7 +207,7 @@ internal sealed unsafe class NativeHeap : IDisposable
             LargeBlock.Free(block, _context.Source);
     }
 
-    /// <summary>Changes a large block's capacity; content up to the smaller one stays. Returns where it is now.</summary>
+    /// <summary>Changes a large block's capacity, keeping the content that fits. Returns the new address.</summary>
     public byte* ResizeLarge(byte* content, long capacity)
     {
         var block = LargeBlock.Of(content);
@@ -238,7 +224,7 @@ internal sealed unsafe class NativeHeap : IDisposable
         return LargeBlock.Content(block);
     }
 
-    /// <summary>Takes a large block out of this heap; whoever gets it links it into another heap or frees it.</summary>
+    /// <summary>Detaches a large block from this heap. The caller attaches it to another heap or frees it.</summary>
     public LargeBlock* DetachLarge(byte* content)
     {
         var block = LargeBlock.Of(content);
@@ -253,7 +239,7 @@ internal sealed unsafe class NativeHeap : IDisposable
         return LargeBlock.Content(block);
     }
 
-    /// <summary>Frees everything, whether given back or not. All addresses become invalid.</summary>
+    /// <summary>Frees all memory, including blocks still in use. All addresses become invalid.</summary>
     public void Dispose()
     {
         if (_disposed)
@@ -337,10 +323,7 @@ internal sealed unsafe class NativeHeap : IDisposable
         }
     }
 
-    /// <summary>
-    /// Whether a page should run empty. Where pages are more than half full on average, those below the average can give their blocks to those above it;
-    /// otherwise all that is not nearly full moves once, which is less than moving half of it several times.
-    /// </summary>
+    /// <summary>Whether compaction should empty a page. If pages are more than half full on average, those below the average move their blocks to those above it. Otherwise every page that is not nearly full is moved once, which is cheaper than moving half of them several times.</summary>
     private bool IsSparse(SlabPage* page, int sizeClass)
     {
         var isHalfFull = _usedBlocks[sizeClass] * 2 >= _pageCounts[sizeClass] * page->Capacity;

@@ -3,12 +3,7 @@ using System.Numerics;
 
 namespace AkkaKv.Keyspace.Memory;
 
-/// <summary>
-/// Hands out 64 KB pages, each at a multiple of its size, cut from 2 MB chunks that come from the operating system. A chunk whose
-/// pages are all free goes back to the system, except one that is kept so that a database which swings around a chunk's edge does not
-/// map and unmap all the time. Of other chunks the memory behind free pages goes back when the owner says so (<see cref="ReleaseIdle"/>): they stay
-/// mapped and are zero when they are next used. Used by one thread; may move to another with its owner.
-/// </summary>
+/// <summary>Allocates aligned 64 KB pages from 2 MB chunks of the operating system. Completely free chunks are unmapped, except one that avoids repeated mapping when usage hovers around a chunk boundary. Free pages in other chunks are released by <see cref="ReleaseIdle"/>: they stay mapped and read as zero on next use. Used by one thread; may move to another with its owner.</summary>
 internal sealed unsafe class PagePool(HeapContext context) : IDisposable
 {
     /// <summary>Bytes of a page, and its alignment.</summary>
@@ -33,10 +28,10 @@ internal sealed unsafe class PagePool(HeapContext context) : IDisposable
     /// <summary>Bytes of the pages that are handed out.</summary>
     public long ActiveBytes => _rentedPages * PageSize;
 
-    /// <summary>Free pages that were used before, so that there is still memory behind them.</summary>
+    /// <summary>Free pages that were used before and are still backed by physical memory.</summary>
     public long IdlePages { get; private set; }
 
-    /// <summary>Takes a page; its content is whatever was there before.</summary>
+    /// <summary>Allocates a page with undefined content.</summary>
     /// <exception cref="OutOfMemoryException">The system has no more memory.</exception>
     public byte* Rent()
     {
@@ -84,13 +79,13 @@ internal sealed unsafe class PagePool(HeapContext context) : IDisposable
         }
     }
 
-    /// <summary>Gives the memory behind free pages back to the system, of <paramref name="pages"/> at most; returns of how many.</summary>
+    /// <summary>Releases the physical memory of at most <paramref name="pages"/> free pages, and returns how many.</summary>
     public long ReleaseIdle(long pages)
     {
         var released = 0L;
         for (var chunk = _available; chunk != null && released < pages && IdlePages > 0; chunk = chunk.Next)
         {
-            // Neighbours go together: one call for each run of ones.
+            // Adjacent pages are released together: one call for each run of set bits.
             for (var idle = chunk.FreePages & chunk.BackedPages; idle != 0 && released < pages;)
             {
                 var first = BitOperations.TrailingZeroCount(idle);

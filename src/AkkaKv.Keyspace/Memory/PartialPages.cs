@@ -2,13 +2,10 @@ using System.Diagnostics;
 
 namespace AkkaKv.Keyspace.Memory;
 
-/// <summary>
-/// The slab pages of one heap that have free blocks, for each size class in bands by how full they are. New blocks come from the fullest page, so that the
-/// sparse ones run empty and go back to the system. While a page is in a band its blocks are only freed, never taken: so it only ever sinks.
-/// </summary>
+/// <summary>A heap's slab pages that have free blocks, grouped by size class into bands of fullness. New blocks come from the fullest page, so that sparse pages empty and return to the system. Blocks of a page in a band are only freed, never allocated, so the page only moves to lower bands.</summary>
 internal sealed unsafe class PartialPages
 {
-    /// <summary>Bands of a class.</summary>
+    /// <summary>Number of fullness bands in each size class.</summary>
     public const int Bands = 8;
 
     private readonly nint[] _heads = new nint[SizeClasses.Count * Bands];
@@ -36,7 +33,7 @@ internal sealed unsafe class PartialPages
             page->Next->Previous = page->Previous;
     }
 
-    /// <summary>A page of the fullest band, which stays where it is; null if there is none.</summary>
+    /// <summary>A page of the fullest band, without removing it; null if there is none.</summary>
     public SlabPage* Fullest(int sizeClass)
     {
         for (var band = Bands - 1; band >= 0; band--)

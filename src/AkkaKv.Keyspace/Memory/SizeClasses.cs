@@ -1,13 +1,10 @@
 namespace AkkaKv.Keyspace.Memory;
 
-/// <summary>
-/// The block sizes that slab pages come in. Steps of 4 bytes up to 128, of 8 up to 256 and of 16 up to 512, because most keys with their values live there
-/// and every byte counts a million times; above that sizes which divide a page with little rest, about a tenth apart.
-/// </summary>
+/// <summary>The block sizes of slab pages. Steps are 4 bytes up to 128, 8 up to 256 and 16 up to 512, because most keys with their values are that small and waste adds up. Larger sizes are about a tenth apart and divide a page with little remainder.</summary>
 /// <remarks>A request for a multiple of 8 bytes gets a block at a multiple of 8, so structs of pointers are aligned.</remarks>
 internal static class SizeClasses
 {
-    /// <summary>Marks a block that is no slab block but a large one of its own.</summary>
+    /// <summary>The size class of a large block, which is allocated outside the slab pages.</summary>
     public const byte Large = 255;
 
     /// <summary>Bytes of the largest slab block: eight of them fill a page.</summary>

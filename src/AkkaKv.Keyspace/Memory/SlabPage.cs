@@ -4,11 +4,7 @@ using System.Runtime.InteropServices;
 
 namespace AkkaKv.Keyspace.Memory;
 
-/// <summary>
-/// The head of a page that is cut into blocks of one size class; it lies at the page's start, so that a block finds it by masking its own
-/// address. Blocks never used are handed out from the front, so a new page is touched only as far as it is filled; freed ones form a list
-/// through their first eight bytes.
-/// </summary>
+/// <summary>The header of a page that is divided into blocks of one size class. It is at the page's start, so masking a block's address finds it. Unused blocks are allocated from the front, so a new page is touched only as far as it is filled. Freed blocks form a list through their first eight bytes.</summary>
 [StructLayout(LayoutKind.Sequential)]
 internal unsafe struct SlabPage
 {
@@ -36,7 +32,7 @@ internal unsafe struct SlabPage
     /// <summary>How full the page was when it entered its band: 0 to <see cref="PartialPages.Bands"/> - 1.</summary>
     public byte Band { get; private set; }
 
-    /// <summary>Whether so many blocks were freed that the page belongs into a lower band.</summary>
+    /// <summary>Whether the page has become empty enough to move to a lower fullness band.</summary>
     public readonly bool IsBelowBand => _used < _bandFloor;
 
     /// <summary>Number of blocks in use.</summary>
@@ -75,7 +71,7 @@ internal unsafe struct SlabPage
         return (byte*)Unsafe.AsPointer(ref this) + HeaderSize + (_untouched++ * (nuint)_blockSize);
     }
 
-    /// <summary>Finds the band for as many blocks as are in use.</summary>
+    /// <summary>Sets the fullness band from the number of blocks in use.</summary>
     public void EnterBand()
     {
         Band = (byte)(_used * PartialPages.Bands / (_capacity + 1));

@@ -7,19 +7,16 @@ namespace AkkaKv.Keyspace.Memory;
 /// Takes large aligned blocks from the operating system and gives them back. On Linux it maps them itself: malloc would keep
 /// freed blocks, and waste one alignment for each; elsewhere the runtime's aligned allocation does.
 /// </summary>
-/// <remarks>
-/// It asks for no huge pages: the first write to one stood still for 3 to 7 ms where a virtual machine's host had to find its memory, and collapsing a full chunk into one
-/// takes as long. Lookups among a million keys would be a fifth faster, which is a few percent of a request.
-/// </remarks>
+/// <remarks>Huge pages are not requested: the first write to one stalled for 3 to 7 ms while a virtual machine's host found the memory, and collapsing a full chunk into one takes as long. They would make lookups among a million keys a fifth faster, which is a few percent of a request.</remarks>
 internal sealed unsafe partial class SystemMemory : MemorySource
 {
-    /// <summary>The one there is.</summary>
+    /// <summary>The only instance.</summary>
     public static readonly SystemMemory Instance = new();
 
     private const int ProtectReadWrite = 0x3;
     private const int MapPrivateAnonymous = 0x22;
 
-    // glibc's M_MMAP_THRESHOLD. Set, it stays where it is: otherwise it grows with what is freed, and large blocks would stay with malloc.
+    // glibc's M_MMAP_THRESHOLD. Setting it fixes the threshold; otherwise it grows with the size of freed blocks, and malloc would retain large blocks.
     private const int MallocMapThreshold = -3;
     private const int AdviseDontNeed = 4;
     private const int AdvisePopulateWrite = 23;
@@ -74,14 +71,14 @@ internal sealed unsafe partial class SystemMemory : MemorySource
             NativeMemory.AlignedFree(block);
     }
 
-    /// <summary>Elsewhere than on Linux it does nothing, and the memory stays until it is unmapped.</summary>
+    /// <summary>Does nothing except on Linux; the memory then stays resident until it is unmapped.</summary>
     public override void Release(byte* block, nuint size)
     {
         if (OperatingSystem.IsLinux())
             _ = AdviseMemory(block, size, AdviseDontNeed);
     }
 
-    /// <summary>Linux before 5.14 does not know the call; there each system page is a fault of its own, which in a virtual machine can cost ten times as much.</summary>
+    /// <summary>Linux before 5.14 lacks this call. There each system page faults separately, which in a virtual machine can cost ten times as much.</summary>
     public override void Populate(byte* block, nuint size)
     {
         if (OperatingSystem.IsLinux())
@@ -112,7 +109,7 @@ internal sealed unsafe partial class SystemMemory : MemorySource
         }
         catch (EntryPointNotFoundException)
         {
-            // A C library other than glibc; musl gives back by itself.
+            // A C library other than glibc; musl returns freed memory by itself.
         }
     }
 

@@ -4,17 +4,8 @@ using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Keyspace.Snapshots;
 
-/// <summary>
-/// One database's part of a snapshot. It belongs to the contents that the database had at the start and follows them wherever they go: a swap
-/// of databases does not concern it, and a flush leaves it the contents until it is done.
-/// </summary>
-/// <remarks>
-/// Each entry carries a byte of marks, one bit for each snapshot of its contents, and the contents have the byte that new entries get. An entry
-/// whose bit differs existed at the start and has not been seen by the snapshot; whoever is about to change it hands it over, and both
-/// that and the walk make the bit the same. When the walk is done all bits are the same: so the next snapshot begins by turning the
-/// contents' bit over, and no entry is touched for it. The walk is that of SCAN, which misses nothing that stays; what it finds twice, the
-/// mark tells. The elements of large values carry marks too: such a value is neither copied nor visited in one piece but walked in the same way.
-/// </remarks>
+/// <summary>One database's part of a snapshot. It is tied to the contents that the database had at the start: swapping databases does not affect it, and after a flush it keeps the contents until it is done.</summary>
+/// <remarks>Each entry has a byte of marks, one bit per snapshot, and the contents hold the byte that new entries get. An entry whose bit differs existed at the start and has not been visited. A writer hands such an entry to the snapshot before changing it; both that and the walk set the bit equal. After the walk all bits are equal, so the next snapshot starts by flipping the contents' bit without touching any entry. The walk works like SCAN, which misses no remaining entry; the mark filters out duplicates. Elements of large values have marks too, so such a value is walked in the same way instead of being copied whole.</remarks>
 internal sealed class DatabaseSnapshot : IDisposable
 {
     private readonly byte _bit;
@@ -59,16 +50,16 @@ internal sealed class DatabaseSnapshot : IDisposable
     /// <summary>Whether a large value is being visited: its parts come before anything else.</summary>
     public bool IsInsideValue => _walk != null;
 
-    /// <summary>Whether entries are waiting that were changed before the walk reached them, or large values to be walked.</summary>
+    /// <summary>Whether saved copies of changed entries, or large values, are waiting to be visited.</summary>
     public bool HasKept => _kept.Count > 0 || _walks.Count > 0 || _walk != null;
 
-    /// <summary>Whether everything is done; nothing is handed over any more.</summary>
+    /// <summary>Whether the snapshot is complete and needs no more copies.</summary>
     public bool IsDone { get; private set; }
 
-    /// <summary>Bytes of native memory that the handed-over entries take.</summary>
+    /// <summary>Bytes of native memory that the saved copies take.</summary>
     public long KeptBytes => _heap.UsedBytes;
 
-    /// <summary>Takes over an entry that is about to change. Called by the contents, which see to the mark.</summary>
+    /// <summary>Saves an entry that is about to change. The caller updates the entry's mark.</summary>
     public void Keep(EntryBlock entry, KeyHasher hasher)
     {
         if (IsWalkedInParts(entry))
@@ -82,7 +73,7 @@ internal sealed class DatabaseSnapshot : IDisposable
         MarkElements(entry);
     }
 
-    /// <summary>Nobody wants the rest: nothing is kept from now on, and the walk only sees to the marks.</summary>
+    /// <summary>Abandons the snapshot: no more copies are saved, and the walk only updates the marks.</summary>
     public void Abandon()
     {
         _isAbandoned = true;
@@ -90,7 +81,7 @@ internal sealed class DatabaseSnapshot : IDisposable
             _kept.Pop();
     }
 
-    /// <summary>Visits one of the entries that were handed over, or a part of a large value; there must be one.</summary>
+    /// <summary>Visits one saved copy or one part of a large value. Requires <see cref="HasKept"/>.</summary>
     public void VisitKept<TState>(ref TState state, SnapshotVisitor<TState> visit, SnapshotPartVisitor<TState>? visitPart)
     {
         if (_walk == null && _kept.Count > 0)
@@ -123,7 +114,7 @@ internal sealed class DatabaseSnapshot : IDisposable
         EndIfDone();
     }
 
-    /// <summary>Frees what the snapshot holds. If it is not done, the contents must not be used any more by anybody else either.</summary>
+    /// <summary>Frees the snapshot's memory. If it is not done, the contents become unusable as well.</summary>
     public void Dispose()
     {
         IsDone = true;
@@ -141,7 +132,7 @@ internal sealed class DatabaseSnapshot : IDisposable
         _walks.Enqueue(walk);
     }
 
-    /// <summary>The elements of a value that was taken in one piece have been seen too.</summary>
+    /// <summary>Marks the elements of a value that was taken whole as visited too.</summary>
     private void MarkElements(EntryBlock entry)
     {
         if (entry.IsStructured && ValueTypes.HasParts(entry.Type))

@@ -3,10 +3,7 @@ using AkkaKv.Keyspace.Table;
 
 namespace AkkaKv.Keyspace.Snapshots;
 
-/// <summary>
-/// A snapshot's way through a table of which each element has a walk of its own: the groups of a stream, the consumers of a group. An element's walk begins when its turn comes
-/// or before it changes; its mark tells that it has begun, as with the database's entries.
-/// </summary>
+/// <summary>Snapshot iteration over a table whose elements each need their own walk: a stream's groups or a group's consumers. An element's walk begins when it is reached or before it changes; its mark records that, as for the database's entries.</summary>
 /// <param name="heap">Where the elements are.</param>
 /// <param name="bit">The snapshot's bit in the marks.</param>
 /// <param name="begin">Begins the walk of an element, as it is now.</param>
@@ -18,14 +15,14 @@ internal sealed class ElementWalks<TWalk>(NativeHeap heap, byte bit, Func<EntryB
     private ulong _cursor;
     private bool _isScanned;
 
-    /// <summary>The walk of an element that is about to change; null if that came later than the snapshot or has been visited.</summary>
+    /// <summary>The walk of an element that is about to change; null if the element is newer than the snapshot or was already visited.</summary>
     public unsafe TWalk? Find(EntryBlock element)
     {
         BeginIfUnseen(element);
         return _begun.GetValueOrDefault((nint)element.Address);
     }
 
-    /// <summary>Looks for the next element, in one bucket of the table at most, in which there may be none. False: all have been visited.</summary>
+    /// <summary>Looks for the next element in at most one bucket, so it may find none. Returns false when all have been visited.</summary>
     public bool TryNext(HashTable table, out TWalk? next)
     {
         if (_waiting.Count == 0 && !_isScanned)
@@ -38,7 +35,7 @@ internal sealed class ElementWalks<TWalk>(NativeHeap heap, byte bit, Func<EntryB
         return _waiting.TryDequeue(out next) || !_isScanned;
     }
 
-    /// <summary>An element has been visited or is about to be freed: changes do not concern it any more.</summary>
+    /// <summary>Stops tracking an element that has been visited or is about to be freed.</summary>
     public unsafe void Forget(TWalk walk) => _begun.Remove((nint)walk.Element.Address);
 
     private unsafe void BeginIfUnseen(EntryBlock element)

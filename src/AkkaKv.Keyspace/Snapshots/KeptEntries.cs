@@ -6,10 +6,7 @@ using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Keyspace.Snapshots;
 
-/// <summary>
-/// Copies of entries as they were when a snapshot began, kept until the snapshot hands them out. They lie in the snapshot's heap, as do their
-/// addresses: a stack of blocks of which each begins with the address of the one below it.
-/// </summary>
+/// <summary>Copy-on-write copies of entries as of a snapshot's start, kept until the snapshot visits them. The copies and their addresses are in the snapshot's heap; the addresses form a stack of blocks, each starting with the address of the block below.</summary>
 internal sealed unsafe class KeptEntries(NativeHeap heap)
 {
     private const int BlockSize = 1024;

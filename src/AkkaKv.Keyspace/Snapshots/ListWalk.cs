@@ -3,10 +3,7 @@ using AkkaKv.Keyspace.Values.Lists;
 
 namespace AkkaKv.Keyspace.Snapshots;
 
-/// <summary>
-/// A snapshot's way through a large list, node by node. Order matters, and nodes come and go, so the walk begins by noting where every node is: 8 bytes for each, of which
-/// most hold some kilobytes. A node that is about to change and was not seen is copied.
-/// </summary>
+/// <summary>Snapshot iteration over a large list, node by node. Order matters and nodes may be added or removed, so the walk first records every node's address: 8 bytes per node, which usually holds several kilobytes. An unvisited node is copied before it changes.</summary>
 internal sealed unsafe class ListWalk : ValueWalk
 {
     private readonly nint[] _nodes;
@@ -36,13 +33,13 @@ internal sealed unsafe class ListWalk : ValueWalk
     }
 
     /// <inheritdoc/>
-    /// <remarks>One node.</remarks>
+    /// <remarks>Each step visits one node.</remarks>
     public override bool Step<TState>(int database, ref TState state, SnapshotPartVisitor<TState>? visit)
     {
         if (_next == _nodes.Length)
             return true;
 
-        // If there is a copy, the block at this address is another node by now, or none.
+        // If there is a copy, this address may have been freed or reused for another node.
         var address = _nodes[_next++];
         var isCopy = _changed.Remove(address, out var node);
         if (!isCopy)

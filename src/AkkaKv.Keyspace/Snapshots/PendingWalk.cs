@@ -4,11 +4,7 @@ using AkkaKv.Keyspace.Values.Streams;
 
 namespace AkkaKv.Keyspace.Snapshots;
 
-/// <summary>
-/// A snapshot's way through what is pending in a consumer group, or at one of its consumers, in the order of ids, a few dozen at a time. Who is about to add, change or remove a
-/// delivery has it noted here first as it was, or that it was not there; the walk takes what is noted before what is in the tree. What lies behind the walk, or behind the last
-/// id of the beginning, need not be noted: so deliveries of new entries cost nothing.
-/// </summary>
+/// <summary>Snapshot iteration over the pending entries of a consumer group or consumer, in id order, a few dozen at a time. Before a delivery is added, changed or removed, its old state (or its absence) is recorded here, and the walk prefers that record to the tree. Ids already visited, or above the last id at the start, need no record, so delivering new entries costs nothing.</summary>
 internal unsafe class PendingWalk
 {
     private readonly NativeHeap _heap;
@@ -16,13 +12,13 @@ internal unsafe class PendingWalk
     private IdTreeRoot* _pending;
     private byte[]? _name;
 
-    // By id a copy of the delivery, or null if there was none.
+    // The old state of changed deliveries by id: a copy, or null if the delivery did not exist.
     private IdTreeRoot _changed;
     private StreamId _next;
 
     /// <summary>Begins a walk.</summary>
     /// <param name="element">The element of the group or consumer.</param>
-    /// <param name="pending">What is pending there now.</param>
+    /// <param name="pending">The current pending entries.</param>
     /// <param name="heap">The snapshot's heap, for copies.</param>
     public PendingWalk(EntryBlock element, IdTreeRoot* pending, NativeHeap heap)
     {
@@ -46,7 +42,7 @@ internal unsafe class PendingWalk
     /// <summary>Whether all deliveries have been visited.</summary>
     public bool IsDone { get; private set; }
 
-    /// <summary>To be called before a delivery is added, changed or removed.</summary>
+    /// <summary>Call before a delivery is added, changed or removed.</summary>
     public void BeforeChange(StreamId id)
     {
         if (IsDone || id < _next || id > _last)
@@ -68,7 +64,7 @@ internal unsafe class PendingWalk
         }
     }
 
-    /// <summary>To be called before the element of a consumer is freed, of which every delivery has been noted.</summary>
+    /// <summary>Call before a consumer's element is freed, after all its deliveries have been recorded.</summary>
     public void BeforeRemoval()
     {
         _name = Element.Key.ToArray();
@@ -76,7 +72,7 @@ internal unsafe class PendingWalk
         _pending = null;
     }
 
-    /// <summary>Looks at as many deliveries as the buffer holds, and returns how many of them were there at the start: none, maybe, although more are to come.</summary>
+    /// <summary>Examines as many deliveries as the buffer holds, and returns how many of them existed at the start. It may return 0 before the walk is done.</summary>
     public int Next(Span<StreamDelivery> found)
     {
         fixed (IdTreeRoot* root = &_changed)
@@ -104,7 +100,7 @@ internal unsafe class PendingWalk
         }
     }
 
-    /// <summary>Frees the notes of what has been visited.</summary>
+    /// <summary>Frees the records of deliveries already visited.</summary>
     private void Forget(IdTree changes)
     {
         for (var first = changes.First; first.Exists && (IsDone || first.Id < _next); first = changes.First)

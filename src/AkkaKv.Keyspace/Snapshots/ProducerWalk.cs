@@ -4,9 +4,7 @@ using AkkaKv.Keyspace.Values.Streams;
 
 namespace AkkaKv.Keyspace.Snapshots;
 
-/// <summary>
-/// A snapshot's way through the producers of a stream. A producer has a bounded number of ids, so it is copied whole: when its turn comes, or before it changes.
-/// </summary>
+/// <summary>Snapshot iteration over a stream's producers. A producer has a bounded number of ids, so it is copied whole when it is reached or before it changes.</summary>
 /// <param name="contents">Where the stream is.</param>
 /// <param name="bit">The snapshot's bit in the marks.</param>
 /// <param name="heap">The snapshot's heap, for copies.</param>

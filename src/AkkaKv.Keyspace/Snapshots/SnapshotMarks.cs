@@ -17,7 +17,7 @@ internal sealed class SnapshotMarks(NativeHeap heap, KeyHasher hasher)
     /// <summary>Whether another snapshot can begin.</summary>
     public bool HasFree => _used != byte.MaxValue;
 
-    /// <summary>A snapshot begins: all entries there are have not been seen by it, all that come are none of its. Returns its bit.</summary>
+    /// <summary>Registers a snapshot and returns its bit. All existing entries count as unvisited; later entries are not part of it.</summary>
     public byte Add(DatabaseSnapshot snapshot)
     {
         if (!HasFree)
@@ -30,14 +30,14 @@ internal sealed class SnapshotMarks(NativeHeap heap, KeyHasher hasher)
         return bit;
     }
 
-    /// <summary>A snapshot has seen all entries.</summary>
+    /// <summary>Releases the bit of a snapshot that has visited all entries.</summary>
     public void Remove(byte bit)
     {
         _walking[BitOperations.TrailingZeroCount(bit)] = null;
         _used &= (byte)~bit;
     }
 
-    /// <summary>To be called before an entry is changed or removed: hands it to the snapshots that have not seen it.</summary>
+    /// <summary>Call before an entry is changed or removed: hands it to the snapshots that have not seen it.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void BeforeChange(EntryBlock entry)
     {
@@ -48,7 +48,7 @@ internal sealed class SnapshotMarks(NativeHeap heap, KeyHasher hasher)
     [MethodImpl(MethodImplOptions.NoInlining)]
     private void HandOver(EntryBlock entry)
     {
-        // One after the other, so that none gets it twice if there is no memory for the copy of the next and the change does not happen.
+        // Mark after each copy, so that no snapshot gets the entry twice if the next copy runs out of memory and the change is abandoned.
         for (var unseen = (uint)(entry.SnapshotMarks ^ heap.EntryMarks); unseen != 0; unseen &= unseen - 1)
         {
             _walking[BitOperations.TrailingZeroCount(unseen)]!.Keep(entry, hasher);

@@ -1,15 +1,7 @@
 namespace AkkaKv.Keyspace.Snapshots;
 
-/// <summary>
-/// All keys of a store as they are at one moment, visited a few at a time while the store goes on changing: every key of that moment is visited
-/// exactly once, with the value and expiry that it had then; keys that came later never are. What is about to change before it was
-/// visited is copied first, and freed when it was visited; at worst, if everything changes before the walk gets there, that is as much memory as the
-/// data take. Used by the store's thread; there can be <see cref="CountMax"/> of them at once.
-/// </summary>
-/// <remarks>
-/// The copy is made at once, so a change to a value of hundreds of megabytes that was not visited takes as long as copying it.
-/// One that is not wanted any more is told so by <see cref="Abandon"/> and must nevertheless be continued to its end.
-/// </remarks>
+/// <summary>A point-in-time view of all keys of a store, visited a few at a time while the store keeps changing. Each key of that moment is visited exactly once, with its value and expiry of that moment; later keys never are. An unvisited key is copied before it changes, and the copy is freed after its visit. At worst the copies take as much memory as the data. Used by the store's thread; at most <see cref="CountMax"/> can run at once.</summary>
+/// <remarks>The copy is made synchronously, so changing an unvisited value of hundreds of megabytes takes as long as copying it. A snapshot that is no longer needed is cancelled with <see cref="Abandon"/>, but must still be continued to its end.</remarks>
 public sealed class StoreSnapshot : IDisposable
 {
     /// <summary>Snapshots that one store can have at once, abandoned ones that have not come to their end included.</summary>
@@ -52,9 +44,7 @@ public sealed class StoreSnapshot : IDisposable
     /// <summary>Number of keys with an expiry that a database had at the start.</summary>
     public long ExpiringCount(int database) => Part(database)?.ExpiringCount ?? 0;
 
-    /// <summary>
-    /// Bytes of native memory that only the snapshot needs: copies of what changed before it was visited, and databases that were flushed.
-    /// </summary>
+    /// <summary>Bytes of native memory that only the snapshot needs: copies of keys changed before their visit, and flushed databases.</summary>
     internal long UsedMemory(Func<DatabaseContents, bool> isInUse)
     {
         var used = 0L;
@@ -67,10 +57,10 @@ public sealed class StoreSnapshot : IDisposable
     /// Visits some more keys: those that changed first, so that their copies need not be kept, then those in the table. Returns
     /// <see cref="IsFinished"/>.
     /// </summary>
-    /// <param name="steps">At most so many copies and buckets of the table (7 keys on average, but empty ones count too).</param>
+    /// <param name="steps">The maximum number of copies and table buckets to visit (a bucket has 7 keys on average; empty ones count too).</param>
     /// <param name="state">Handed to the visitor.</param>
     /// <param name="visit">Called for each key; must not change the store.</param>
-    /// <param name="visitPart">Called for each part of a large value, if the snapshot is one in parts.</param>
+    /// <param name="visitPart">Called for each part of a large value, if <see cref="IsInParts"/>.</param>
     public bool Continue<TState>(int steps, ref TState state, SnapshotVisitor<TState> visit, SnapshotPartVisitor<TState>? visitPart = null)
     {
         if (IsInParts && visitPart is null)
@@ -86,7 +76,7 @@ public sealed class StoreSnapshot : IDisposable
         return FinishIfDone();
     }
 
-    /// <summary>Nobody wants the rest: <see cref="Continue"/> visits nothing any more, which is quick, and nothing is copied for it.</summary>
+    /// <summary>Cancels the snapshot: <see cref="Continue"/> then calls no visitor, which is quick, and nothing more is copied.</summary>
     public void Abandon()
     {
         foreach (var part in _parts)
@@ -94,9 +84,7 @@ public sealed class StoreSnapshot : IDisposable
         FinishIfDone();
     }
 
-    /// <summary>
-    /// Frees what the snapshot holds, on any thread if <see cref="IsFinished"/>; otherwise abandons it and goes through all keys, which takes its time.
-    /// </summary>
+    /// <summary>Frees the snapshot, on any thread if <see cref="IsFinished"/>. Otherwise it abandons the snapshot and passes over all keys, which is slow.</summary>
     public void Dispose()
     {
         if (_isDisposed)
@@ -107,7 +95,7 @@ public sealed class StoreSnapshot : IDisposable
             var nothing = 0;
             while (!Continue(int.MaxValue, ref nothing, static (ref int _, int _, Entry _) => { }, static (ref int _, int _, in SnapshotPart _) => { }))
             {
-                // Everything is done in one call.
+                // A single call finishes the abandoned snapshot.
             }
         }
 
@@ -125,7 +113,7 @@ public sealed class StoreSnapshot : IDisposable
 
     private DatabaseSnapshot? Part(int database) => _parts.Find(part => part.Index == database);
 
-    /// <summary>The part whose turn it is to hand out what waits: that which is in the middle of a value, or any.</summary>
+    /// <summary>The database snapshot whose saved copies are visited next: the one in the middle of a value, otherwise any that has copies.</summary>
     private DatabaseSnapshot? NextWithKept()
     {
         DatabaseSnapshot? waiting = null;
@@ -152,8 +140,8 @@ public sealed class StoreSnapshot : IDisposable
     }
 }
 
-/// <summary>Is called with each key of a snapshot. It must not change the store.</summary>
-/// <param name="state">What the caller handed to the snapshot.</param>
+/// <summary>Called with each key of a snapshot. It must not change the store.</summary>
+/// <param name="state">The caller's state.</param>
 /// <param name="database">The number that the key's database had when the snapshot began.</param>
 /// <param name="entry">The key as it was then; valid during the call.</param>
 public delegate void SnapshotVisitor<TState>(ref TState state, int database, Entry entry);

@@ -2,7 +2,7 @@ using AkkaKv.Keyspace.Values.Streams;
 
 namespace AkkaKv.Keyspace.Snapshots;
 
-/// <summary>What a snapshot says of a consumer group of a large stream, in this order.</summary>
+/// <summary>The kinds of parts in which a snapshot reports a consumer group of a large stream, in order.</summary>
 public enum StreamGroupPartKind
 {
     /// <summary>Nothing.</summary>
@@ -17,10 +17,10 @@ public enum StreamGroupPartKind
     /// <summary>All were visited; <see cref="StreamGroupPart.Count"/> consumers follow.</summary>
     Consumers,
 
-    /// <summary>A consumer begins: its name, when it was heard of, and as <see cref="StreamGroupPart.Count"/> how many of the group's deliveries are pending at it.</summary>
+    /// <summary>A consumer begins: its name, its last-seen time, and its number of pending deliveries as <see cref="StreamGroupPart.Count"/>.</summary>
     Consumer,
 
-    /// <summary>The next deliveries that are pending at the consumer.</summary>
+    /// <summary>The next deliveries that are pending for the consumer.</summary>
     ConsumerPending,
 
     /// <summary>All consumers were visited; <see cref="StreamGroupPart.Count"/> nacked entries follow.</summary>
@@ -38,7 +38,7 @@ public readonly ref struct StreamGroupPart
         Kind = kind;
     }
 
-    /// <summary>What this is.</summary>
+    /// <summary>Which part of the group this is.</summary>
     public StreamGroupPartKind Kind { get; }
 
     /// <summary>The name of the group or consumer.</summary>
@@ -53,7 +53,7 @@ public readonly ref struct StreamGroupPart
     /// <summary>How many entries the group has read, or <see cref="StreamGroup.UnknownRead"/>.</summary>
     public long EntriesRead { get; internal init; }
 
-    /// <summary>When the consumer was last heard of, Unix milliseconds.</summary>
+    /// <summary>When the consumer was last seen, Unix milliseconds.</summary>
     public long SeenAtMs { get; internal init; }
 
     /// <summary>See <see cref="StreamConsumer.ActiveAtMs"/>.</summary>

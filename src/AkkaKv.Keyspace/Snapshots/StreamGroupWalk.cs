@@ -4,7 +4,7 @@ using AkkaKv.Keyspace.Values.Streams;
 
 namespace AkkaKv.Keyspace.Snapshots;
 
-/// <summary>A snapshot's way through one consumer group: what is pending in it, then each consumer with what is pending there, then the nacked entries, as Redis's files have it.</summary>
+/// <summary>Snapshot iteration over one consumer group, in RDB order: its pending entries, each consumer with its pending entries, then the nacked entries.</summary>
 internal sealed unsafe class StreamGroupWalk : PendingWalk
 {
     private readonly GroupState* _state;
@@ -32,7 +32,7 @@ internal sealed unsafe class StreamGroupWalk : PendingWalk
         _consumers = new ElementWalks<StreamConsumerWalk>(owner, bit, consumer => new StreamConsumerWalk(consumer, heap));
     }
 
-    /// <summary>To be called before a consumer, or a delivery to it, changes. A nacked entry has no consumer.</summary>
+    /// <summary>Call before a consumer, or a delivery to it, changes. A nacked entry has no consumer.</summary>
     public void BeforeChange(EntryBlock consumer, StreamId? delivery)
     {
         var walk = consumer.IsNull ? null : _consumers.Find(consumer);
@@ -44,7 +44,7 @@ internal sealed unsafe class StreamGroupWalk : PendingWalk
             _nacked.BeforeChange(nacked.State->TimeKey);
     }
 
-    /// <summary>To be called before a consumer is freed, of which every delivery has been noted.</summary>
+    /// <summary>Call before a consumer is freed, after all its deliveries have been recorded.</summary>
     public void BeforeRemoval(EntryBlock consumer)
     {
         if (_consumers.Find(consumer) is not { } walk)
@@ -112,12 +112,12 @@ internal sealed unsafe class StreamGroupWalk : PendingWalk
     }
 }
 
-/// <summary>A snapshot's way through what is pending at one consumer.</summary>
+/// <summary>Snapshot iteration over one consumer's pending entries.</summary>
 internal sealed unsafe class StreamConsumerWalk(EntryBlock element, NativeHeap heap) : PendingWalk(element, &ConsumerState.Of(element)->Pending, heap)
 {
-    /// <summary>When the consumer had last been heard of at the start, Unix milliseconds.</summary>
+    /// <summary>The consumer's last-seen time at the snapshot's start, Unix milliseconds.</summary>
     public long SeenAtMs { get; } = ConsumerState.Of(element)->SeenAtMs;
 
-    /// <summary>Its <see cref="StreamConsumer.ActiveAtMs"/> at the start.</summary>
+    /// <summary>The consumer's <see cref="StreamConsumer.ActiveAtMs"/> at the snapshot's start.</summary>
     public long ActiveAtMs { get; } = ConsumerState.Of(element)->ActiveAtMs;
 }

@@ -6,10 +6,7 @@ using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Keyspace.Snapshots;
 
-/// <summary>
-/// A snapshot's way through a large stream: node by node as through a list, then what the stream remembers beside its entries, which is copied at the start, then group by group,
-/// then producer by producer.
-/// </summary>
+/// <summary>Snapshot iteration over a large stream: its nodes as for a list, its metadata (copied at the start), its groups, then its producers.</summary>
 internal sealed unsafe class StreamWalk : ValueWalk
 {
     private const int DeliveriesAtOnce = 64;
@@ -57,21 +54,21 @@ internal sealed unsafe class StreamWalk : ValueWalk
         node.SnapshotMarks ^= Bit;
     }
 
-    /// <summary>Notes what is about to change of a group: its position or that it is there, a consumer, if one is given, and a delivery to that.</summary>
+    /// <summary>Records the old state before a group changes: its position or existence, and optionally a consumer and a delivery to it.</summary>
     public void BeforeChange(EntryBlock group, EntryBlock consumer, StreamId? delivery)
     {
         if (_groups.Find(group) is { } walk)
             walk.BeforeChange(consumer, delivery);
     }
 
-    /// <summary>A consumer of a group, of which every delivery has been noted, is about to be freed.</summary>
+    /// <summary>Call before a consumer is freed, after all its deliveries have been recorded.</summary>
     public void BeforeRemoval(EntryBlock group, EntryBlock consumer) => _groups.Find(group)?.BeforeRemoval(consumer);
 
     /// <summary>A producer is about to change or to be freed.</summary>
     public void BeforeProducerChange(EntryBlock producer) => _producers.CopyIfUnseen(producer);
 
     /// <inheritdoc/>
-    /// <remarks>One node, a few dozen deliveries, or one producer.</remarks>
+    /// <remarks>Each step visits one node, a few dozen deliveries, or one producer.</remarks>
     public override bool Step<TState>(int database, ref TState state, SnapshotPartVisitor<TState>? visit)
     {
         if (_next < _nodes.Length)
@@ -128,7 +125,7 @@ internal sealed unsafe class StreamWalk : ValueWalk
 
     private void VisitNode<TState>(int database, ref TState state, SnapshotPartVisitor<TState>? visit)
     {
-        // If there is a copy, the block at this address is another node by now, or none.
+        // If there is a copy, this address may have been freed or reused for another node.
         var (id, address) = _nodes[_next++];
         var isCopy = _changed.Remove(address, out var node);
         if (!isCopy)

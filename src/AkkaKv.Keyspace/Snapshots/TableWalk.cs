@@ -5,7 +5,7 @@ using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Keyspace.Snapshots;
 
-/// <summary>A snapshot's way through the elements of a large hash, set or sorted set, in the order of its table.</summary>
+/// <summary>Snapshot iteration over the elements of a large hash, set or sorted set, in the order of its table.</summary>
 internal sealed unsafe class TableWalk : ValueWalk
 {
     private readonly KeptEntries _changed;
@@ -31,7 +31,7 @@ internal sealed unsafe class TableWalk : ValueWalk
     }
 
     /// <inheritdoc/>
-    /// <remarks>One of the elements that have changed, or those of one more bucket.</remarks>
+    /// <remarks>Each step visits one copy of a changed element, or the elements of one bucket.</remarks>
     public override bool Step<TState>(int database, ref TState state, SnapshotPartVisitor<TState>? visit)
     {
         if (_changed.Count > 0)

@@ -2,10 +2,7 @@ using AkkaKv.Keyspace.Memory;
 
 namespace AkkaKv.Keyspace.Snapshots;
 
-/// <summary>
-/// A snapshot's way through one large value: the same as its way through the database, one level below. What is about to change and was not seen is copied
-/// first; a value that loses its key meanwhile is kept until the walk is done.
-/// </summary>
+/// <summary>Snapshot iteration over one large value, which works like that over a database. Unvisited elements are copied before they change. A value whose key is removed meanwhile is kept until the walk is done.</summary>
 internal abstract class ValueWalk
 {
     private readonly EntryBlock _head;
@@ -30,7 +27,7 @@ internal abstract class ValueWalk
     /// <summary>Number of elements, or of a list's pieces, at the start.</summary>
     public long Count { get; protected init; }
 
-    /// <summary>When the first field expired at the start, of a hash of which fields expire; else <see cref="Database.NoExpiry"/>.</summary>
+    /// <summary>For a hash with expiring fields, the earliest expiry at the start; otherwise <see cref="Database.NoExpiry"/>.</summary>
     protected long NextFieldExpiryMs { get; init; } = Database.NoExpiry;
 
     /// <summary>Memory that a stream took at the start.</summary>
@@ -51,18 +48,18 @@ internal abstract class ValueWalk
     /// <summary>Visits some more of the value; true when all has been visited.</summary>
     /// <param name="database">Handed to the visitor.</param>
     /// <param name="state">Handed to the visitor.</param>
-    /// <param name="visit">Called for each part; null if nobody wants them any more.</param>
+    /// <param name="visit">Called for each part; null if the snapshot was abandoned.</param>
     public abstract bool Step<TState>(int database, ref TState state, SnapshotPartVisitor<TState>? visit);
 
-    /// <summary>What is told of the value.</summary>
+    /// <summary>Creates a part that describes the value.</summary>
     public SnapshotPart Part(SnapshotPartKind kind) => new(kind, new Entry(_head), Count) { NextFieldExpiryMs = NextFieldExpiryMs, StreamBytes = StreamBytes, StreamRdbType = StreamRdbType };
 
-    /// <summary>What is told when all has been visited.</summary>
+    /// <summary>The part that ends the value.</summary>
     public virtual SnapshotPart End() => Part(SnapshotPartKind.End);
 
     /// <summary>Frees what the walk holds; it is done.</summary>
     public virtual void Free() => _head.FreeBlocks(Heap);
 
-    /// <summary>Whether something with these marks was there at the start and has not been seen.</summary>
+    /// <summary>Whether a block with these marks existed at the snapshot's start and has not been visited.</summary>
     protected bool IsUnseen(byte marks) => ((marks ^ Contents.Heap.EntryMarks) & Bit) != 0;
 }

@@ -6,16 +6,13 @@ using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Keyspace.Snapshots;
 
-/// <summary>
-/// Which snapshots walk which large values of one heap. A value that is walked has a number in its root, by which whoever changes it finds the walks; 0, almost always, says
-/// that there is none.
-/// </summary>
+/// <summary>Tracks which snapshots are walking which large values of one heap. The root of such a value holds a link number by which writers find the walks; it is 0 if there are none, as is usual.</summary>
 internal sealed unsafe class ValueWalks
 {
     private readonly Dictionary<uint, Walked> _walked = [];
     private uint _lastLink;
 
-    /// <summary>A walk through the value of its block begins.</summary>
+    /// <summary>Registers a walk over a value.</summary>
     public void Add(ValueWalk walk)
     {
         var link = LinkOf(walk.Block);
@@ -28,52 +25,52 @@ internal sealed unsafe class ValueWalks
         _walked[*link].Walks.Add(walk);
     }
 
-    /// <summary>To be called before an element of a value with that link is changed or removed.</summary>
+    /// <summary>Call before an element of a value with that link is changed or removed.</summary>
     public void BeforeChange(uint link, EntryBlock element)
     {
         foreach (var walk in _walked[link].Walks)
             ((TableWalk)walk).BeforeChange(element);
     }
 
-    /// <summary>To be called before a node of a list with that link is changed or freed.</summary>
+    /// <summary>Call before a node of a list with that link is changed or freed.</summary>
     public void BeforeChange(uint link, ListNode node)
     {
         foreach (var walk in _walked[link].Walks)
             ((ListWalk)walk).BeforeChange(node);
     }
 
-    /// <summary>To be called before a node of a stream with that link is changed or freed.</summary>
+    /// <summary>Call before a node of a stream with that link is changed or freed.</summary>
     public void BeforeChange(uint link, StreamBlock node)
     {
         foreach (var walk in _walked[link].Walks)
             ((StreamWalk)walk).BeforeChange(node);
     }
 
-    /// <summary>To be called before a group of a stream with that link is changed.</summary>
+    /// <summary>Call before a group of a stream with that link is changed.</summary>
     public void BeforeChange(uint link, EntryBlock group, EntryBlock consumer, StreamId? delivery)
     {
         foreach (var walk in _walked[link].Walks)
             ((StreamWalk)walk).BeforeChange(group, consumer, delivery);
     }
 
-    /// <summary>To be called before a producer of a stream with that link is changed or freed.</summary>
+    /// <summary>Call before a producer of a stream with that link is changed or freed.</summary>
     public void BeforeProducerChange(uint link, EntryBlock producer)
     {
         foreach (var walk in _walked[link].Walks)
             ((StreamWalk)walk).BeforeProducerChange(producer);
     }
 
-    /// <summary>To be called before a consumer of a group, of which every delivery has been changed, is freed.</summary>
+    /// <summary>Call before a consumer is freed, after the change of each of its deliveries has been reported.</summary>
     public void BeforeRemoval(uint link, EntryBlock group, EntryBlock consumer)
     {
         foreach (var walk in _walked[link].Walks)
             ((StreamWalk)walk).BeforeRemoval(group, consumer);
     }
 
-    /// <summary>A group has been taken out of a stream with that link, and is all that is in this stream without a key: it is freed when the walks are done.</summary>
+    /// <summary>Keeps a group that was removed from the stream with that link, wrapped in a keyless stream, until the walks are done.</summary>
     public void Keep(uint link, EntryBlock group) => _walked[link].Groups.Add(group);
 
-    /// <summary>The block of a key has a successor with the same root.</summary>
+    /// <summary>Updates the walks of a value whose root has moved to a new key block.</summary>
     public void Moved(EntryBlock successor)
     {
         if (!TryFind(successor, out var walked))
@@ -82,7 +79,7 @@ internal sealed unsafe class ValueWalks
             walk.Block = successor;
     }
 
-    /// <summary>A value has lost its key. True: it is walked and must stay; <see cref="End"/> frees it.</summary>
+    /// <summary>Call when a value's key is removed. Returns true if the value is being walked and must stay; <see cref="End"/> then frees it.</summary>
     public bool Keep(EntryBlock entry)
     {
         if (!TryFind(entry, out var walked))
@@ -91,7 +88,7 @@ internal sealed unsafe class ValueWalks
         return true;
     }
 
-    /// <summary>A walk is done. What was kept for it, and for nobody else, is freed.</summary>
+    /// <summary>Ends a walk, and frees the values that only this walk still needed.</summary>
     public void End(ValueWalk walk, Reclaimer reclaimer)
     {
         var link = LinkOf(walk.Block);

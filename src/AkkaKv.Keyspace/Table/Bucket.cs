@@ -25,14 +25,14 @@ internal unsafe struct Bucket
     /// <summary>Entries that fit a bucket without a chain.</summary>
     public const int Slots = 9;
 
-    /// <summary>A slot's part of a bucket, for MEMORY USAGE.</summary>
+    /// <summary>A slot's share of a bucket's bytes, for MEMORY USAGE.</summary>
     public const int BytesPerSlot = 7;
 
     private const int LastSlot = Slots - 1;
     private const int TagsAt = 1;
     private const uint AllSlots = (1u << Slots) - 1;
 
-    // An address starts two bytes behind this, so that reading eight bytes never leaves the bucket.
+    // The first address starts two bytes after this offset, so that an eight-byte read never leaves the bucket.
     private const int WideAddressesAt = 8;
 
     [FieldOffset(0)]
@@ -119,7 +119,7 @@ internal unsafe struct Bucket
         Set(LastSlot, tag, address);
     }
 
-    /// <summary>Begins to load all entries: in a large table each is a miss of the caches, and together they take little longer than one.</summary>
+    /// <summary>Prefetches all entries. In a large table each is a cache miss, and in parallel they take little longer than one.</summary>
     public void PrefetchEntries()
     {
         if (!Sse.IsSupported)

@@ -5,21 +5,17 @@ using AkkaKv.Keyspace.Memory;
 
 namespace AkkaKv.Keyspace.Table;
 
-/// <summary>
-/// A power of two of buckets. From <see cref="BucketsPerSegment"/> on it lies in segments of one page that are taken when a bucket of theirs is
-/// first written and may be given back one by one: so neither making nor freeing an array of any size is ever one long pause. Below that it
-/// is one block. <c>default</c> stands for no array. Copies of the struct are the same array.
-/// </summary>
+/// <summary>An array of a power of two of buckets. From <see cref="BucketsPerSegment"/> on it is stored in one-page segments, allocated on first write and freed individually, so creating or freeing an array never causes a long pause. A smaller array is one block. <c>default</c> means no array. Copies of the struct refer to the same array.</summary>
 internal unsafe struct BucketArray
 {
     private const int SegmentShift = 10;
     private const int BucketsPerSegment = 1 << SegmentShift;
 
-    // Slab blocks of up to this many buckets are cache lines themselves; larger blocks have room to find the first line in.
+    // Slab blocks of up to this many buckets are aligned to cache lines; larger blocks include padding for alignment.
     private const int AlignedBuckets = 4;
     private const int AlignmentRoom = Bucket.Size - sizeof(long);
 
-    // The buckets' block of a small array, the addresses of a large one's segments.
+    // For a small array, the block of buckets; for a large one, the addresses of its segments.
     private byte* _block;
 
     static BucketArray()
@@ -75,7 +71,7 @@ internal unsafe struct BucketArray
         return array;
     }
 
-    /// <summary>The bucket of a number, or null if nothing was ever written near it.</summary>
+    /// <summary>The bucket at an index, or null if its segment was never allocated.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public readonly Bucket* Find(ulong index)
     {
@@ -86,7 +82,7 @@ internal unsafe struct BucketArray
         return segment == null ? null : segment + (index & (BucketsPerSegment - 1));
     }
 
-    /// <summary>The bucket of a number, to be written.</summary>
+    /// <summary>The bucket at an index, for writing; allocates its segment if needed.</summary>
     public readonly Bucket* Get(ulong index, NativeHeap heap)
     {
         Debug.Assert(index <= Mask);
@@ -98,7 +94,7 @@ internal unsafe struct BucketArray
         return segment + (index & (BucketsPerSegment - 1));
     }
 
-    /// <summary>Gives back the segment whose last bucket has this number, if it is one; its buckets must be empty.</summary>
+    /// <summary>Frees the segment that ends at this bucket index, if there is one. Its buckets must be empty.</summary>
     public readonly void ReleaseSegmentEndingAt(ulong index, NativeHeap heap)
     {
         if (IsSmall || (index & (BucketsPerSegment - 1)) != BucketsPerSegment - 1)

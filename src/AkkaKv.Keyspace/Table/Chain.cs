@@ -6,10 +6,7 @@ using AkkaKv.Keyspace.Memory;
 
 namespace AkkaKv.Keyspace.Table;
 
-/// <summary>
-/// The entries of one bucket number: the bucket itself and, if it overflows, further buckets behind it. Only the last bucket of a chain has
-/// empty slots after a removal, and it holds at least two entries, or it would not be there.
-/// </summary>
+/// <summary>The entries of one bucket index: the bucket itself and its overflow buckets. After a removal only the last bucket has empty slots, and an overflow bucket always holds at least two entries.</summary>
 internal static unsafe class Chain
 {
     /// <summary>Finds a key.</summary>
@@ -29,7 +26,7 @@ internal static unsafe class Chain
         return default;
     }
 
-    /// <summary>Finds an entry that is there; the others' keys are not looked at.</summary>
+    /// <summary>Finds an existing entry by address, without comparing keys.</summary>
     public static Slot Find(Bucket* bucket, EntryBlock entry, byte tag)
     {
         for (; bucket != null; bucket = bucket->Next)
@@ -93,7 +90,7 @@ internal static unsafe class Chain
         return count;
     }
 
-    /// <summary>The entry with this number within the chain, 0 to count - 1.</summary>
+    /// <summary>The entry at this index within the chain, 0 to count - 1.</summary>
     public static Slot ElementAt(Bucket* bucket, int number)
     {
         for (; bucket != null; bucket = bucket->Next)
@@ -108,7 +105,7 @@ internal static unsafe class Chain
         throw new ArgumentOutOfRangeException(nameof(number));
     }
 
-    /// <summary>Frees the buckets behind the first one, whose entries must have been moved elsewhere, and empties that, if there is one.</summary>
+    /// <summary>Frees a chain's overflow buckets and empties its first bucket, which may be null. The entries must have been moved elsewhere.</summary>
     public static void Reset(Bucket* first, NativeHeap heap)
     {
         if (first == null)
@@ -123,14 +120,14 @@ internal static unsafe class Chain
         }
     }
 
-    /// <summary>Begins to load all entries of a chain, which may be null.</summary>
+    /// <summary>Prefetches all entries of a chain, which may be null.</summary>
     public static void PrefetchEntries(Bucket* bucket)
     {
         for (; Sse.IsSupported && bucket != null; bucket = bucket->Next)
             bucket->PrefetchEntries();
     }
 
-    /// <summary>Begins to load the second bucket of a chain, if there is one.</summary>
+    /// <summary>Prefetches the second bucket of a chain, if there is one.</summary>
     public static void PrefetchSecondBucket(Bucket* first)
     {
         if (Sse.IsSupported && first != null && first->Next != null)

@@ -3,11 +3,9 @@ using AkkaKv.Keyspace.Values;
 
 namespace AkkaKv.Keyspace.Table;
 
-/// <summary>
-/// The elements of one large value in a table: each a block with the element as its key and what belongs to it as its value. The struct is a way to use a root and holds nothing itself.
-/// </summary>
+/// <summary>The elements of one large value in a hash table. Each is a block with the element as its key and the associated data as its value. The struct is a stateless handle to a root.</summary>
 /// <param name="root">The table's root, inside that of the value.</param>
-/// <param name="heap">Where table and elements lie; may be null for one that is only read.</param>
+/// <param name="heap">The heap that holds table and elements; may be null for one that is only read.</param>
 /// <param name="hasher">The hash function; may be null for one that is only walked.</param>
 internal readonly unsafe struct ElementTable(TableRoot* root, NativeHeap? heap, KeyHasher? hasher)
 {
@@ -70,7 +68,7 @@ internal readonly unsafe struct ElementTable(TableRoot* root, NativeHeap? heap, 
         return true;
     }
 
-    /// <summary>Goes through all elements.</summary>
+    /// <summary>Enumerates all elements.</summary>
     public TableEnumerator GetEnumerator() => new(root);
 
     /// <summary>Frees elements, then the table, until <paramref name="budget"/> is used up; true when nothing is left.</summary>

@@ -6,24 +6,19 @@ using AkkaKv.Keyspace.Memory;
 
 namespace AkkaKv.Keyspace.Table;
 
-/// <summary>
-/// A hash table in native memory: of a database, or of the elements of a large hash, set or sorted set. <see cref="TableResize"/> changes its size
-/// a few buckets at a time: while that goes on, a bucket number below
-/// <see cref="TableRoot.MovedBuckets"/> has its entries in <see cref="TableRoot.Target"/>, the others still in <see cref="TableRoot.Main"/>, so that every
-/// lookup looks at one bucket chain. The struct is a way to use a root and holds nothing itself.
-/// </summary>
+/// <summary>A hash table in native memory, for a database or the elements of a large hash, set or sorted set. <see cref="TableResize"/> resizes it a few buckets at a time. Meanwhile bucket indexes below <see cref="TableRoot.MovedBuckets"/> are in <see cref="TableRoot.Target"/> and the others in <see cref="TableRoot.Main"/>, so every lookup reads one chain. The struct is a stateless handle to a root.</summary>
 /// <remarks>A table that is only walked or freed needs no hash function.</remarks>
 internal readonly unsafe struct HashTable(TableRoot* root, NativeHeap heap, KeyHasher? hasher)
 {
     private const int EmptyBucketsPerStep = 32;
 
-    // An element of a large value mostly ends before this byte of its block; what begins behind it in a line would be loaded in vain.
+    // An element of a large value usually ends before this byte of its block, so prefetching further would be wasted.
     private const int ElementEnd = 35;
 
-    // The same for a key with a short value.
+    // A key with a short value usually ends before this byte of its block.
     private const int EntryEnd = 95;
 
-    /// <summary>What the table remembers.</summary>
+    /// <summary>The table's state.</summary>
     public TableRoot* Root => root;
 
     /// <summary>Number of entries.</summary>
@@ -47,7 +42,7 @@ internal readonly unsafe struct HashTable(TableRoot* root, NativeHeap heap, KeyH
         return Chain.Find(FirstBucket(hash), key, Bucket.TagOf(hash));
     }
 
-    /// <summary>Begins to load the bucket in which an entry with this hash would be.</summary>
+    /// <summary>Prefetches the bucket in which an entry with this hash would be.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void PrefetchBucket(ulong hash)
     {
@@ -55,13 +50,13 @@ internal readonly unsafe struct HashTable(TableRoot* root, NativeHeap heap, KeyH
             Sse.Prefetch0(FirstBucket(hash));
     }
 
-    /// <summary>Begins to load head, key and the beginning of the value of the entries with these hashes, whose buckets were prefetched. Overwrites the hashes.</summary>
+    /// <summary>Prefetches header, key and the beginning of the value of the entries with these hashes, whose buckets were prefetched. Overwrites the hashes.</summary>
     public void PrefetchEntries(Span<ulong> hashes) => Prefetch(hashes, EntryEnd);
 
     /// <summary>As <see cref="PrefetchEntries"/> for the elements of a large value, which are small.</summary>
     public void PrefetchElements(Span<ulong> hashes) => Prefetch(hashes, ElementEnd);
 
-    /// <summary>Begins to load an element of a large value.</summary>
+    /// <summary>Prefetches an element of a large value.</summary>
     public static void PrefetchElement(EntryBlock element)
     {
         if (!Sse.IsSupported)
@@ -73,7 +68,7 @@ internal readonly unsafe struct HashTable(TableRoot* root, NativeHeap heap, KeyH
     /// <summary>Finds an entry that is in the table.</summary>
     public Slot Find(EntryBlock entry, ulong hash) => Chain.Find(FirstBucket(hash), entry, Bucket.TagOf(hash));
 
-    /// <summary>To be called before an element of a large value is changed, replaced or removed: snapshots that walk the value may need it.</summary>
+    /// <summary>Call before an element of a large value is changed, replaced or removed: snapshots that walk the value may need it.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void BeforeChange(EntryBlock element)
     {
@@ -105,10 +100,7 @@ internal readonly unsafe struct HashTable(TableRoot* root, NativeHeap heap, KeyH
         Resize.AfterRemove();
     }
 
-    /// <summary>
-    /// Carries a resize on by a bounded amount. Called with every change before it looks for its key; a host may call it when it is idle.
-    /// Returns whether there is more to do.
-    /// </summary>
+    /// <summary>Continues a resize by a bounded amount. Called by every change before its lookup; a host may also call it when idle. Returns whether work remains.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool Step()
     {
@@ -118,10 +110,7 @@ internal readonly unsafe struct HashTable(TableRoot* root, NativeHeap heap, KeyH
         return IsResizing;
     }
 
-    /// <summary>
-    /// Makes an empty table large enough that <paramref name="count"/> entries go in without a resize. The number is a hint that may come from
-    /// outside, so it is followed only as far as it costs little memory.
-    /// </summary>
+    /// <summary>Sizes an empty table for <paramref name="count"/> entries. The count may be untrusted, so it is followed only as far as it costs little memory.</summary>
     public void Reserve(long count)
     {
         if (root->Main.IsNull && count > 0)
@@ -141,7 +130,7 @@ internal readonly unsafe struct HashTable(TableRoot* root, NativeHeap heap, KeyH
     /// few empty buckets. True when nothing is left. Meanwhile the table must not be used for anything else.
     /// </summary>
     /// <param name="free">Frees what an entry holds and its block.</param>
-    /// <param name="budget">How much may be done; becomes what is left of it.</param>
+    /// <param name="budget">The work allowed; reduced by the work done.</param>
     public bool FreeSome(EntryFreer free, ref int budget)
     {
         while (budget > 0)
@@ -162,7 +151,7 @@ internal readonly unsafe struct HashTable(TableRoot* root, NativeHeap heap, KeyH
         return array->IsNull ? null : array->Find(hash & array->Mask);
     }
 
-    /// <summary>Chosen by arithmetic: in a table that is half moved, a branch would be mispredicted for every other key.</summary>
+    /// <summary>Branch-free: in a half-moved table a branch would be mispredicted for every other key.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private BucketArray* ArrayOf(ulong hash) => &root->Main + Unsafe.BitCast<bool, byte>((hash & root->Main.Mask) < root->MovedBuckets);
 
@@ -199,7 +188,7 @@ internal readonly unsafe struct HashTable(TableRoot* root, NativeHeap heap, KeyH
 
     private void FreeNextBuckets(EntryFreer free, ref int budget)
     {
-        // The counter of moved buckets serves as the place of this walk too: first through what was not moved, then through the target.
+        // The moved-bucket counter doubles as the cursor: first through the unmoved buckets, then through the target.
         budget--;
         for (var empty = 0; empty < EmptyBucketsPerStep; empty++)
         {

@@ -3,11 +3,7 @@ using System.Runtime.InteropServices;
 
 namespace AkkaKv.Keyspace.Table;
 
-/// <summary>
-/// Hashes keys to 64 bits with secrets of this process, so that nobody outside can choose keys that collide. Eight bytes are mixed with
-/// eight others by a 64x64 multiplication whose halves are folded together (the idea of wyhash and its family); unlike in those the multiplied words
-/// are masked with secrets, not published constants, so no input is known that makes a factor zero.
-/// </summary>
+/// <summary>Hashes keys to 64 bits with secret seeds, so that clients cannot choose keys that collide. Two 8-byte words are mixed by a 64x64 multiplication whose halves are folded together, as in wyhash. Unlike there, the words are masked with secrets instead of published constants, so no known input makes a factor zero.</summary>
 internal sealed class KeyHasher
 {
     private readonly ulong _secret0;
@@ -15,7 +11,7 @@ internal sealed class KeyHasher
     private readonly ulong _secret2;
     private readonly ulong _secret3;
 
-    /// <param name="seed">Draws the secrets; two hashers of one seed agree.</param>
+    /// <param name="seed">Seeds the secrets; hashers with the same seed give the same hashes.</param>
     public KeyHasher(ulong seed)
     {
         _secret0 = NextSecret(ref seed);
@@ -25,7 +21,7 @@ internal sealed class KeyHasher
     }
 
     /// <summary>The hash of a key.</summary>
-    /// <remarks>It cannot be compiled ahead for every processor, and would run unoptimised during a node's first load.</remarks>
+    /// <remarks>This cannot be precompiled for every processor, and would otherwise run unoptimised during a node's first load.</remarks>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public ulong Hash(ReadOnlySpan<byte> key)
     {

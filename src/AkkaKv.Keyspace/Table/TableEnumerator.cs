@@ -2,7 +2,7 @@ using System.Numerics;
 
 namespace AkkaKv.Keyspace.Table;
 
-/// <summary>Goes through all entries of a table that does not change meanwhile, in no order that means anything.</summary>
+/// <summary>Enumerates all entries of a table that does not change meanwhile, in unspecified order.</summary>
 internal unsafe struct TableEnumerator
 {
     private BucketArray _array;
@@ -20,7 +20,7 @@ internal unsafe struct TableEnumerator
         _index = root->MovedBuckets;
     }
 
-    /// <summary>The entry that was found last.</summary>
+    /// <summary>The entry at the enumerator's position.</summary>
     public EntryBlock Current { get; private set; }
 
     /// <summary>Finds the next entry; false at the end.</summary>

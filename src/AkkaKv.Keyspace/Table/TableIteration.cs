@@ -57,9 +57,7 @@ internal static unsafe class TableIteration
     /// <summary>An entry at random, each about equally likely; the table must not be empty.</summary>
     public static Slot Random(HashTable table, ulong random)
     {
-        // A bucket of k entries is accepted with probability k/12, so that an entry does not become likelier by having few neighbours. (More than
-        // 12 are so rare that theirs may be a little less likely.)
-        // Several are drawn at a time: in a large table each is a miss of the caches, and so they are fetched together.
+        // A bucket of k entries is accepted with probability k/12, so that entries in sparse buckets are not favoured. (Buckets of more than 12 are rare, and their entries are slightly less likely.) Several buckets are drawn at a time, so that their cache misses overlap.
         var chainLimit = table.Root->IsGrowing ? RandomChainLimitWhileGrowing : RandomChainLimit;
         var buckets = stackalloc Bucket*[DrawnTogether];
         var numbers = stackalloc ulong[DrawnTogether];
@@ -104,7 +102,7 @@ internal static unsafe class TableIteration
         }
     }
 
-    /// <summary>Begins to load the buckets that <see cref="Random"/> will look at first when it is given the same bits.</summary>
+    /// <summary>Prefetches the buckets that <see cref="Random"/> will look at first when it is given the same bits.</summary>
     public static void PrefetchRandom(HashTable table, ulong random)
     {
         for (var i = 0; i < DrawnTogether && Sse.IsSupported; i++)
@@ -123,18 +121,18 @@ internal static unsafe class TableIteration
 
         if (table.Root->IsGrowing)
         {
-            // The upper halves of the split buckets continue the numbers of the old table. The highest bits have decided about the draw before.
+            // The upper halves of split buckets are numbered after those of the old table. The highest random bits were already used, so shift them out.
             index = Math.BigMul(random << 16, (ulong)main.BucketCount + table.Root->MovedBuckets, out _);
             return table.FirstBucket(index);
         }
 
-        // Unmoved buckets of the old table and all of the new one are drawn from one row.
+        // Draw from one index range that covers the old table's unmoved buckets and all of the new table.
         var unmoved = (ulong)main.BucketCount - table.Root->MovedBuckets;
         index = Math.BigMul(random << 8, unmoved + (ulong)target.BucketCount, out _);
         return index < unmoved ? main.Find(table.Root->MovedBuckets + index) : target.Find(index - unmoved);
     }
 
-    /// <summary>Begins to load what the next step will visit, and the bucket of the one after it.</summary>
+    /// <summary>Prefetches the entries of the next step and the bucket of the step after it.</summary>
     private static void Prefetch(BucketArray array, ulong cursor)
     {
         var bucket = array.Find(cursor & array.Mask);

@@ -4,10 +4,7 @@ using AkkaKv.Keyspace.Memory;
 
 namespace AkkaKv.Keyspace.Table;
 
-/// <summary>
-/// Keeps the size of a <see cref="HashTable"/> in step with its entries, a few buckets with each change. A table doubles when its buckets are about three quarters
-/// full, and shrinks to a quarter when they are a ninth full.
-/// </summary>
+/// <summary>Resizes a <see cref="HashTable"/> incrementally, a few buckets with each change. A table doubles when its buckets are about three quarters full, and shrinks to a quarter when they are a ninth full.</summary>
 /// <remarks>
 /// A large table doubles gradually, as in linear hashing: it splits one bucket for every four entries that it gains, and rests in between. Both arrays have memory only
 /// where they have entries, so an entry costs 11 to 13 bytes at any count, where a table that has just doubled takes 20. If the entries become fewer instead, the
@@ -34,7 +31,7 @@ internal readonly unsafe struct TableResize(TableRoot* root, NativeHeap heap, Ke
 
     private bool IsGradual => root->IsGrowing && root->Main.BucketCount >= GradualFromBuckets;
 
-    /// <summary>To be called when an entry was added. True if entries have changed their slots.</summary>
+    /// <summary>Call when an entry was added. True if entries have changed their slots.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool AfterInsert()
     {
@@ -46,7 +43,7 @@ internal readonly unsafe struct TableResize(TableRoot* root, NativeHeap heap, Ke
         return false;
     }
 
-    /// <summary>To be called when an entry was removed and others are left.</summary>
+    /// <summary>Call when an entry was removed and others are left.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void AfterRemove()
     {
@@ -65,7 +62,7 @@ internal readonly unsafe struct TableResize(TableRoot* root, NativeHeap heap, Ke
             root->IsMoveDue = false;
     }
 
-    /// <summary>Gives a table without buckets those that it would have after growing to <paramref name="count"/> entries.</summary>
+    /// <summary>Allocates the buckets of an empty table at the size it would have after growing to <paramref name="count"/> entries.</summary>
     public void Reserve(long count)
     {
         count = Math.Min(count, MaxReservedEntries);
@@ -80,7 +77,7 @@ internal readonly unsafe struct TableResize(TableRoot* root, NativeHeap heap, Ke
         root->MovedBuckets = (ulong)splits;
     }
 
-    /// <summary>Frees the old array, which must be empty, and puts the target in its place.</summary>
+    /// <summary>Frees the old array, which must be empty, and replaces it with the target.</summary>
     public void Finish()
     {
         root->Main.Free(heap);
@@ -90,7 +87,7 @@ internal readonly unsafe struct TableResize(TableRoot* root, NativeHeap heap, Ke
         root->IsMoveDue = false;
     }
 
-    /// <summary>Entries beyond those at which a table begins to double.</summary>
+    /// <summary>The number of entries above the threshold at which a table starts to double.</summary>
     private static long Surplus(long count, long buckets) => count - ((buckets * GrowAtEntriesPer2Buckets) >> 1);
 
     /// <summary>Begins to resize; true if entries have been moved already.</summary>
@@ -102,7 +99,7 @@ internal readonly unsafe struct TableResize(TableRoot* root, NativeHeap heap, Ke
         }
         catch (OutOfMemoryException)
         {
-            // Longer chains, then; the next change tries again.
+            // Without memory the chains get longer; the next change tries again.
             return false;
         }
 
@@ -143,7 +140,7 @@ internal readonly unsafe struct TableResize(TableRoot* root, NativeHeap heap, Ke
             PrefetchNextStep();
     }
 
-    /// <summary>Begins to load the entries whose keys the next step will hash: until then there is time.</summary>
+    /// <summary>Prefetches the entries whose keys the next step will hash.</summary>
     private void PrefetchNextStep()
     {
         for (var index = root->MovedBuckets; index < root->MovedBuckets + BucketsPerStep; index++)
@@ -153,7 +150,7 @@ internal readonly unsafe struct TableResize(TableRoot* root, NativeHeap heap, Ke
         }
     }
 
-    /// <summary>Moves the entries of a bucket. False: there is no memory for it, and they are where they were.</summary>
+    /// <summary>Moves the entries of a bucket. Returns false and leaves them unmoved if memory runs out.</summary>
     private bool TryMoveEntries(Bucket* first)
     {
         var moved = 0;
@@ -167,7 +164,7 @@ internal readonly unsafe struct TableResize(TableRoot* root, NativeHeap heap, Ke
                     var slot = BitOperations.TrailingZeroCount(occupied);
                     var address = bucket->AddressAt(slot);
 
-                    // In a smaller table the number of the bucket has fewer bits of the same hash, so that only growing has to look at the keys.
+                    // When shrinking, the new bucket index is just fewer bits of the old one, so only growing must rehash the keys.
                     var hash = grows ? hasher!.Hash(new EntryBlock(address).Key) : root->MovedBuckets;
                     Chain.Add(root->Target.Get(hash & root->Target.Mask, heap), bucket->TagAt(slot), address, heap);
                     moved++;
@@ -184,7 +181,7 @@ internal readonly unsafe struct TableResize(TableRoot* root, NativeHeap heap, Ke
         return true;
     }
 
-    /// <summary>Removes the first <paramref name="count"/> entries of a chain of the old array from the new one.</summary>
+    /// <summary>Undoes a partial move: removes the first <paramref name="count"/> entries of an old chain from the new array.</summary>
     private void TakeBack(Bucket* first, int count)
     {
         for (var number = 0; number < count; number++)

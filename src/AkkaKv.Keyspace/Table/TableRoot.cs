@@ -2,10 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace AkkaKv.Keyspace.Table;
 
-/// <summary>
-/// What a <see cref="HashTable"/> remembers, in native memory: that of a database lies on its own, that of a large hash, set or sorted set inside its
-/// key's block, so nothing may point to it. All zero stands for an empty table.
-/// </summary>
+/// <summary>The state of a <see cref="HashTable"/>, in native memory. A database's root is allocated separately. That of a large hash, set or sorted set is inside its key's block, which may move, so nothing may point to it. All zero is an empty table.</summary>
 [StructLayout(LayoutKind.Sequential)]
 internal struct TableRoot
 {
@@ -21,12 +18,12 @@ internal struct TableRoot
     /// <summary>Number of entries.</summary>
     public long Count;
 
-    /// <summary>In a large value that snapshots walk just now: its number among <see cref="Snapshots.ValueWalks"/>; else 0.</summary>
+    /// <summary>The link number in <see cref="Snapshots.ValueWalks"/> while snapshots walk this value; otherwise 0.</summary>
     public uint SnapshotLink;
 
-    /// <summary>Whether buckets are due to be moved. A large table also rests with a <see cref="Target"/>; see <see cref="TableResize"/>.</summary>
+    /// <summary>Whether buckets are due to be moved. A large table may pause its resize while it has a <see cref="Target"/>; see <see cref="TableResize"/>.</summary>
     public bool IsMoveDue;
 
-    /// <summary>Whether the table is on its way to twice its size.</summary>
+    /// <summary>Whether the table is being doubled.</summary>
     public readonly bool IsGrowing => Target.BucketCount > Main.BucketCount;
 }

@@ -6,16 +6,13 @@ using System.Runtime.InteropServices;
 
 namespace AkkaKv.Keyspace.Values;
 
-/// <summary>
-/// The one way to write a signed 64-bit integer in decimal: a minus if negative, no plus, no leading zero. Bytes that are such a text are stored as
-/// integers in packed values, because they come back unchanged.
-/// </summary>
+/// <summary>The canonical decimal form of a signed 64-bit integer: a minus if negative, no plus, no leading zero. Packed values store such strings as integers, because they round-trip unchanged.</summary>
 internal static class CanonicalInteger
 {
-    /// <summary>Characters of the longest one.</summary>
+    /// <summary>Length of the longest canonical integer.</summary>
     public const int MaxLength = 20;
 
-    // As many digits never overflow 64 bits.
+    // This many digits never overflow 64 bits.
     private const int SafeDigits = 18;
 
     private static ReadOnlySpan<ulong> PowersOfTen =>

@@ -3,10 +3,7 @@ using System.Runtime.CompilerServices;
 
 namespace AkkaKv.Keyspace.Values;
 
-/// <summary>
-/// An element of a value, seen in place: bytes, or an integer where it is stored as one; that then stands for the bytes of its decimal form. Valid
-/// until the next change to the database it came from.
-/// </summary>
+/// <summary>A view of one element of a value: bytes, or an integer that represents its decimal form. Valid until the next change to its database.</summary>
 public readonly ref struct Element
 {
     /// <summary>Bytes of scratch space that are enough for <see cref="AsBytes"/>.</summary>

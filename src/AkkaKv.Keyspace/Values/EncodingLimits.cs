@@ -1,12 +1,9 @@
 namespace AkkaKv.Keyspace.Values;
 
-/// <summary>
-/// Up to where values are kept in one compact buffer: Redis's parameters with Redis 7.0's defaults. A change concerns values that grow from then on; what has been
-/// turned into a large structure stays one.
-/// </summary>
+/// <summary>The size limits of compact encodings: Redis's parameters with Redis 7.0's defaults. A change affects values that grow afterwards; a value already converted to a large structure stays one.</summary>
 public sealed class EncodingLimits
 {
-    /// <summary><see cref="ListPlainLength"/> unless it is set.</summary>
+    /// <summary>The default of <see cref="ListPlainLength"/>.</summary>
     public const long ListPlainLengthDefault = 1L << 30;
 
     /// <summary><c>hash-max-listpack-entries</c>: fields of a compact hash.</summary>
@@ -33,7 +30,7 @@ public sealed class EncodingLimits
     /// <summary><c>list-max-listpack-size</c>: elements of a list's node if positive; -1 to -5: 4, 8, 16, 32, 64 KB.</summary>
     public int ListMaxListpackSize { get; set; } = -2;
 
-    /// <summary>Redis's <c>packed_threshold</c>: from how many bytes on an element of a list is dumped as a node by itself (DEBUG QUICKLIST-PACKED-THRESHOLD).</summary>
+    /// <summary>Redis's <c>packed_threshold</c>: list elements of at least this many bytes are dumped as nodes of their own (DEBUG QUICKLIST-PACKED-THRESHOLD).</summary>
     public long ListPlainLength { get; set; } = ListPlainLengthDefault;
 
     /// <summary><c>stream-node-max-bytes</c>; 0: no limit.</summary>

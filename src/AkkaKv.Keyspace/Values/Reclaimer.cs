@@ -3,24 +3,21 @@ using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Keyspace.Values;
 
-/// <summary>
-/// Large values that belong to no key any more and are freed a little at a time: so removing, overwriting and expiring a value of millions of elements takes as long as
-/// one of a few. Their memory counts as used until it is free.
-/// </summary>
+/// <summary>Frees removed large values incrementally, so that removing, overwriting or expiring a value of millions of elements is as fast as for a small one. Their memory counts as used until it is freed.</summary>
 internal sealed unsafe class Reclaimer(NativeHeap heap)
 {
-    // So many elements are freed at once; Redis frees that many in the foreground as well (LAZYFREE_THRESHOLD in lazyfree.c).
+    // This many elements are freed at once; Redis frees that many in the foreground as well (LAZYFREE_THRESHOLD in lazyfree.c).
     private const int AtOnce = 64;
 
     private readonly Queue<nint> _waiting = new();
 
-    /// <summary>Number of values that wait.</summary>
+    /// <summary>Number of values waiting to be freed.</summary>
     public int Count => _waiting.Count;
 
-    /// <summary>Bytes of the values that wait.</summary>
+    /// <summary>Bytes of the values waiting to be freed.</summary>
     public long WaitingBytes { get; private set; }
 
-    /// <summary>Frees the value and the block of a key that was taken out of the table, at once or little by little.</summary>
+    /// <summary>Frees the value and the block of a key that was taken out of the table, at once or incrementally.</summary>
     public void Free(EntryBlock entry)
     {
         if (entry.IsStructured)
@@ -40,7 +37,7 @@ internal sealed unsafe class Reclaimer(NativeHeap heap)
         entry.FreeBlocks(heap);
     }
 
-    /// <summary>Frees some of what waits, until <paramref name="budget"/>, about one for each element, is used up. Returns whether nothing is left.</summary>
+    /// <summary>Frees waiting values until <paramref name="budget"/>, about one per element, is used up. Returns whether nothing is left.</summary>
     public bool FreeSome(ref int budget)
     {
         while (budget > 0 && _waiting.TryPeek(out var address))

@@ -4,10 +4,7 @@ using AkkaKv.Keyspace.Table;
 
 namespace AkkaKv.Keyspace.Values;
 
-/// <summary>
-/// Where the value of a key is, for the editors of value types: they ask for its bytes, make room, and exchange its layout. The key's block may move at each of
-/// these, which the table learns here; spans and addresses from before must not be used afterwards. Valid until the table itself changes.
-/// </summary>
+/// <summary>The location of a key's value, through which editors read its bytes, resize it and change its layout. Each of these may move the key's block and update the table, which invalidates earlier spans and addresses. Valid until the table itself changes.</summary>
 internal readonly unsafe struct ValuePlace(DatabaseContents contents, Slot slot)
 {
     // As Redis's sds: a string that grows gets twice what it needs, but at most a megabyte more.
@@ -16,7 +13,7 @@ internal readonly unsafe struct ValuePlace(DatabaseContents contents, Slot slot)
     // A value may shrink in place as long as it wastes no more than half of its room, or no more than this.
     private const int NegligibleRoom = 128;
 
-    // A packed value that grows beyond a slab block gets this part more than it needs.
+    // A packed value that outgrows a slab block gets its length divided by this as headroom.
     private const int PackedHeadroomShare = 8;
 
     /// <summary>The key's block as it is now.</summary>
@@ -28,7 +25,7 @@ internal readonly unsafe struct ValuePlace(DatabaseContents contents, Slot slot)
     /// <summary>Where blocks of a structure come from.</summary>
     public NativeHeap Heap => contents.Heap;
 
-    /// <summary>Who frees what is large.</summary>
+    /// <summary>Frees large values incrementally.</summary>
     public Reclaimer Reclaimer => contents.Reclaimer;
 
     /// <summary>The hash function of tables.</summary>
@@ -37,13 +34,13 @@ internal readonly unsafe struct ValuePlace(DatabaseContents contents, Slot slot)
     /// <summary>The limits of compact encodings.</summary>
     public EncodingLimits Limits => contents.Limits;
 
-    /// <summary>Where hashes are noted of which some fields expire.</summary>
+    /// <summary>The index of hashes with expiring fields.</summary>
     public Expiry.ExpiringHashes ExpiringHashes => contents.ExpiringHashes;
 
-    /// <summary>Where streams are noted that have idempotent ids.</summary>
+    /// <summary>The index of streams with idempotent ids.</summary>
     public Expiry.ExpiringHashes ExpiringProducers => contents.ExpiringProducers;
 
-    /// <summary>How the value lies in memory.</summary>
+    /// <summary>The value's memory layout.</summary>
     public ValueLayout Layout => Block.Layout;
 
     /// <summary>The packed bytes, or the root of the structure.</summary>
@@ -52,9 +49,7 @@ internal readonly unsafe struct ValuePlace(DatabaseContents contents, Slot slot)
     /// <summary>Where the packed bytes or the root start.</summary>
     public byte* Address => Block.ValueAddress;
 
-    /// <summary>
-    /// To be called before each change: gives the value as it is to the snapshots that have not seen it. What follows may write to memory that is there only from now on.
-    /// </summary>
+    /// <summary>Call before each change: saves the current value for snapshots that have not visited it. Only afterwards is the value's memory safe to write.</summary>
     public void BeginChange() => contents.Marks.BeforeChange(Block);
 
     /// <summary>
@@ -71,7 +66,7 @@ internal readonly unsafe struct ValuePlace(DatabaseContents contents, Slot slot)
             return entry.Value;
         }
 
-        // The longest value has no room left, but a compact hash may become a little longer by the expiries of its fields.
+        // A value of maximum length gets no headroom, but field expiries may take a compact hash slightly beyond the maximum.
         var capacity = length < oldLength ? length : Math.Max(length, Math.Min(length + Headroom(entry, length), EntryBlock.MaxLength));
         if (entry.IsOutlined && capacity > SizeClasses.MaxSize)
         {
@@ -104,7 +99,7 @@ internal readonly unsafe struct ValuePlace(DatabaseContents contents, Slot slot)
         entry.FreeBlocks(Heap);
     }
 
-    /// <summary>Puts a successor where the key's block is. The expiry goes over if the successor has room for one, otherwise it ends.</summary>
+    /// <summary>Replaces the key's block. The expiry is kept if the successor has room for one, and removed otherwise.</summary>
     public void Replace(EntryBlock successor)
     {
         var old = Block;

@@ -51,7 +51,7 @@ internal static unsafe class FloatDistances
         return double.IsFinite(distance) ? distance : double.PositiveInfinity;
     }
 
-    // A method of its own, because the compiler inlines only so much into one.
+    // A separate method, because the compiler's inlining budget per method is limited.
     [MethodImpl(MethodImplOptions.AggressiveOptimization | MethodImplOptions.NoInlining)]
     private static double OfOtherWidth(VectorFormat format, byte* left, byte* right) => format.Kernel switch
     {
@@ -122,7 +122,7 @@ internal static unsafe class FloatDistances
 
     private readonly struct Halves : IComponents<float>
     {
-        // A half's exponent where a float has its own, and what turns one into the other.
+        // The mask of a half's exponent at a float's exponent position, and the constant that converts between the two.
         private const int Exponent = 31 << 23;
         private const int BiasDifference = (127 - 15) << 23;
         private const int SmallestNormal = BiasDifference + (1 << 23);

@@ -3,7 +3,7 @@ using AkkaKv.Keyspace.Memory;
 
 namespace AkkaKv.Keyspace.Vectors;
 
-/// <summary>Adds and removes the nodes of a graph. The same calls give the same graph on every machine. The struct is a way to use a root and holds nothing itself.</summary>
+/// <summary>Adds and removes the nodes of a graph. The same calls give the same graph on every machine. The struct is a stateless handle to a root.</summary>
 internal readonly unsafe struct GraphEditor(GraphRoot* graph, NativeHeap heap)
 {
     private const int FirstRoom = 4;
@@ -14,10 +14,7 @@ internal readonly unsafe struct GraphEditor(GraphRoot* graph, NativeHeap heap)
     /// <summary>The level for a node whose owner has this hash.</summary>
     public static int LevelOf(ulong hash) => Math.Min(BitOperations.TrailingZeroCount(hash) / BitsPerLevel, GraphRoot.LevelMax);
 
-    /// <summary>
-    /// Takes the memory for one more node, which is not yet part of the graph; the caller writes its vector. Nothing else here fails for lack of memory.
-    /// A node from a file may need room for more links than a new one gets.
-    /// </summary>
+    /// <summary>Allocates a node that is not yet part of the graph; the caller writes its vector. Inserting it afterwards cannot run out of memory. A node from a file may need room for more links than a new one gets.</summary>
     public GraphNode* Allocate(int level, int baseLinks = 0, int upperLinks = 0)
     {
         MakeRoom();
@@ -43,7 +40,7 @@ internal readonly unsafe struct GraphEditor(GraphRoot* graph, NativeHeap heap)
             Resize(graph->Room / 2);
     }
 
-    /// <summary>Gives back a node that is not part of the graph.</summary>
+    /// <summary>Frees a node that is not part of the graph.</summary>
     public void Free(GraphNode* node) => heap.Free((byte*)node, node->SizeClass);
 
     /// <summary>Makes a node from <see cref="Allocate"/> part of the graph, without links.</summary>
@@ -60,7 +57,7 @@ internal readonly unsafe struct GraphEditor(GraphRoot* graph, NativeHeap heap)
         graph->Nodes[node->Id] = node;
     }
 
-    /// <summary>Lets searches start at a node if no other is as high.</summary>
+    /// <summary>Makes a node the graph's entry point if its level is the highest.</summary>
     public void OfferAsEntry(GraphNode* node)
     {
         if (graph->Entry == null || node->Level > graph->Entry->Level)
@@ -87,13 +84,13 @@ internal readonly unsafe struct GraphEditor(GraphRoot* graph, NativeHeap heap)
     {
         WithdrawAsEntry(node);
 
-        // From the top, so that no search of a repair comes down at the node.
+        // Top layer first, so that a repair's search never descends through this node.
         for (int layer = node->Level; layer >= 0; layer--)
             new LayerLinker(graph, layer).Unlink(node);
         RemoveUnlinked(node);
     }
 
-    /// <summary>Lets searches start elsewhere than at a node that is about to lose its links.</summary>
+    /// <summary>Picks another entry point if this node, which is about to lose its links, is the current one.</summary>
     public void WithdrawAsEntry(GraphNode* node)
     {
         if (graph->Entry == node)

@@ -4,18 +4,18 @@ using System.Runtime.InteropServices;
 namespace AkkaKv.Keyspace.Vectors;
 
 /// <summary>
-/// The head of a node's block. The stored vector follows, then a <see cref="LinkList"/> for each layer from 0 to <see cref="Level"/>. The block never moves.
+/// The header of a node's block. The stored vector follows, then a <see cref="LinkList"/> for each layer from 0 to <see cref="Level"/>. The block never moves.
 /// </summary>
 [StructLayout(LayoutKind.Sequential)]
 internal unsafe struct GraphNode
 {
-    /// <summary>What the node stands for; the graph does not look at it.</summary>
+    /// <summary>The element or document that the node represents; opaque to the graph.</summary>
     public byte* Owner;
 
-    /// <summary>The place in the graph's table, by which links name the node. It changes when another node is removed.</summary>
+    /// <summary>The node's index in the graph's table, by which links refer to it. It may change when another node is removed.</summary>
     public int Id;
 
-    /// <summary>Bytes from the head to the links of layer 0.</summary>
+    /// <summary>Bytes from the header to the links of layer 0.</summary>
     public int LinksOffset;
 
     /// <summary>How many links fit layer 0.</summary>
@@ -65,7 +65,7 @@ internal readonly unsafe struct LinkList(int* start, int room)
 
     public static int BytesFor(int room) => sizeof(int) + (room * (sizeof(int) + sizeof(float)));
 
-    /// <summary>Adds a link that is not there.</summary>
+    /// <summary>Adds a new link.</summary>
     public void Add(int id, float distance)
     {
         if (Free == 0)
@@ -83,7 +83,7 @@ internal readonly unsafe struct LinkList(int* start, int room)
         distances[index] = distance;
     }
 
-    /// <summary>Removes a link that is there, and returns its distance.</summary>
+    /// <summary>Removes a link that exists, and returns its distance.</summary>
     public float Remove(int id)
     {
         var index = Ids.IndexOf(id);

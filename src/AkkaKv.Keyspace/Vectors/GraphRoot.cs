@@ -19,7 +19,7 @@ internal unsafe struct GraphRoot
     /// <summary>The most links of a node in one layer. A removal takes time in proportion to the square of this.</summary>
     public const int LinksMax = 3 * EffectiveMMax;
 
-    // A larger M links as this one does: more links cost memory and time, and find nothing more.
+    // A larger M is capped at this: more links cost memory and time without improving recall.
     private const int EffectiveMMax = 128;
 
     /// <summary>The nodes by id. Ids have no gaps.</summary>
@@ -30,7 +30,7 @@ internal unsafe struct GraphRoot
 
     public VectorFormat Format;
 
-    /// <summary>The paper's M: a node has at most so many links in a layer, and twice as many in layer 0.</summary>
+    /// <summary>The paper's M: a node has at most this many links in a layer, and twice as many in layer 0.</summary>
     public int M;
 
     public int Count;

@@ -36,7 +36,7 @@ internal sealed unsafe class GraphSearch
     /// <summary>The working memory of this thread.</summary>
     public static GraphSearch Current => _current ??= new GraphSearch();
 
-    /// <summary>Whether the last search has ended for lack of effort.</summary>
+    /// <summary>Whether the last search stopped at its effort limit.</summary>
     public bool HasUsedUpEffort { get; private set; }
 
     /// <summary>Encodes a vector as a node without links, which is valid until the next call.</summary>

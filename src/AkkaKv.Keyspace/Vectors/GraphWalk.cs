@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 
 namespace AkkaKv.Keyspace.Vectors;
 
-/// <summary>Decides which nodes a <see cref="GraphWalk"/> may return, and names them by something that lasts longer than their ids.</summary>
+/// <summary>Filters the nodes that a <see cref="GraphWalk"/> may return, and gives them labels that are more stable than their ids.</summary>
 internal unsafe interface INodeLabels
 {
     /// <summary>The node's label, or a negative number if it is not wanted. A node may be asked about twice if the graph changes during the walk.</summary>
@@ -15,7 +15,7 @@ internal unsafe interface INodeLabels
 /// </summary>
 internal sealed unsafe class GraphWalk
 {
-    // Bytes of vectors that are compared in about 100 microseconds, and what a comparison costs beside its vector.
+    // Bytes of vectors that are compared in about 100 microseconds, and the fixed cost of a comparison in bytes.
     private const int BytesPerStep = 400_000;
     private const int BytesPerVisit = 400;
 
@@ -29,7 +29,7 @@ internal sealed unsafe class GraphWalk
     private long _radius;
     private long _effort;
 
-    // The way down to the layer: where the walk is, and the nearest node so far.
+    // The state of the descent to the target layer: the current position and the nearest node so far.
     private bool _isDescending;
     private int _upperLayer;
     private long _nearest;
@@ -39,7 +39,7 @@ internal sealed unsafe class GraphWalk
 
     public int FoundCount => _found.Count;
 
-    /// <summary>How many comparisons make a step of long work.</summary>
+    /// <summary>How many comparisons make one step of background work.</summary>
     public static int ComparisonsPerStep(VectorFormat format) => Math.Max(1, BytesPerStep / (format.Bytes + BytesPerVisit));
 
     /// <summary>A <see cref="Candidate"/> with a label in place of the id. The order is arbitrary, but near ones tend to come first.</summary>

@@ -8,7 +8,7 @@ internal readonly unsafe struct LayerLinker(GraphRoot* graph, int layer)
     /// <summary>The width of the search for new neighbours of a node that a removal has left with too few.</summary>
     public const int RepairEf = 48;
 
-    /// <summary>A node with fewer links takes neighbours that lead in no new direction, too.</summary>
+    /// <summary>A node with fewer links than this also accepts neighbours that the diversity heuristic rejects.</summary>
     private int LinksMin => Math.Max(graph->RoomIn(layer) / 4, 2);
 
     /// <summary>Links a node to some of the <see cref="Candidate"/>s, which are sorted by their distance from it.</summary>
@@ -46,7 +46,7 @@ internal readonly unsafe struct LayerLinker(GraphRoot* graph, int layer)
         }
     }
 
-    /// <summary>Takes all links from a node, and links its neighbours to each other in its place.</summary>
+    /// <summary>Removes all links of a node, and links its former neighbours to each other.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public void Unlink(GraphNode* node)
     {
@@ -77,7 +77,7 @@ internal readonly unsafe struct LayerLinker(GraphRoot* graph, int layer)
         return count;
     }
 
-    /// <summary>Writes those of some nodes to which a node has no link as sorted <see cref="Candidate"/>s, and returns their number.</summary>
+    /// <summary>Writes the given nodes that this node is not linked to as sorted <see cref="Candidate"/>s, and returns their number.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public int RankStrangers(GraphNode* node, ReadOnlySpan<int> others, Span<long> candidates)
     {

@@ -13,11 +13,11 @@ internal static unsafe class NodePrefetch
     // The processor fetches the rest of a longer vector by itself, once it is read in order.
     private const int BytesMax = 16 * CacheLine;
 
-    /// <summary>The head and the beginning of the vector.</summary>
+    /// <summary>The header and the beginning of the vector.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static void Start(GraphNode* node, int vectorBytes) => Fetch((byte*)node, Math.Min(sizeof(GraphNode) + vectorBytes, StartBytesMax));
 
-    /// <summary>What follows the <see cref="Start"/>, for the node that is compared next. For all of a node's neighbours it would be more than the processor can wait for.</summary>
+    /// <summary>Prefetches the part after <see cref="Start"/> for the node that is compared next. Doing so for all neighbours would exceed the processor's limit of outstanding loads.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static void Rest(GraphNode* node, int vectorBytes) =>
         Fetch((byte*)node + StartBytesMax + CacheLine, Math.Min(sizeof(GraphNode) + vectorBytes, BytesMax) - StartBytesMax - CacheLine);

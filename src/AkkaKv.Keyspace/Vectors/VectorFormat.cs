@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace AkkaKv.Keyspace.Vectors;
 
-/// <summary>What restores a stored vector to its size.</summary>
+/// <summary>The factors that restore a stored vector's magnitude.</summary>
 /// <param name="Norm">The length that the vector had before it was normalized.</param>
 /// <param name="Range">The magnitude that 127 stands for in <see cref="Quantization.Q8"/>; otherwise 0.</param>
 internal readonly record struct VectorScale(float Norm, float Range);
@@ -48,7 +48,7 @@ internal readonly record struct VectorFormat(int Dimensions, Quantization Quanti
         return new VectorScale(norm, 0);
     }
 
-    /// <summary>Writes what is left of the original vector. Bits become 1 and -1.</summary>
+    /// <summary>Reconstructs the original vector, within quantization loss. Bits become 1 and -1.</summary>
     public void Decode(ReadOnlySpan<byte> stored, VectorScale scale, Span<float> vector)
     {
         for (var index = 0; index < Dimensions; index++)

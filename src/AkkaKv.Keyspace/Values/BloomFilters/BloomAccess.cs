@@ -2,13 +2,13 @@ using System.Runtime.InteropServices;
 
 namespace AkkaKv.Keyspace.Values.BloomFilters;
 
-/// <summary>The ways to a Bloom filter in a database. A filter is created from its header, which leaves nothing to settings.</summary>
+/// <summary>Reads, edits and creates Bloom filters in a database. A filter is defined entirely by its header, not by settings.</summary>
 public static class BloomAccess
 {
     /// <summary>Bytes that <see cref="WriteNewHeader"/> writes.</summary>
     public const int NewHeaderLength = BloomHeader.Length + BloomLayer.Length;
 
-    /// <summary>Reads the filter of an entry: one of the database, or one that a snapshot hands out.</summary>
+    /// <summary>Reads the filter of an entry from the database or a snapshot.</summary>
     public static BloomView ReadBloom(this Entry entry) => new(entry.Block);
 
     /// <summary>Changes the filter of an entry of the database.</summary>
@@ -28,7 +28,7 @@ public static class BloomAccess
             ? MemoryMarshal.Read<BloomHeader>(header).Measure(LayersOf(header))
             : -1;
 
-    /// <summary>Adds a key, which must not be there, with the filter of a header that <see cref="Measure"/> accepts. No bit is set.</summary>
+    /// <summary>Adds a new key with the filter of a header that <see cref="Measure"/> accepts. No bit is set.</summary>
     public static BloomEditor CreateBloom(this Database database, ReadOnlySpan<byte> key, ReadOnlySpan<byte> header)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(Measure(header));

@@ -13,7 +13,7 @@ public struct BloomLayer
     private const double Ln2 = 0.693147180559945;
     private const double Ln2Squared = 0.480453013918201;
 
-    // What the smallest positive error rate needs.
+    // The number of hashes that the smallest positive error rate needs.
     private const int HashesMax = 1075;
 
     // More than any layer holds, and little enough that no sum over the layers overflows.
@@ -22,16 +22,16 @@ public struct BloomLayer
     /// <summary>Length of the bit array.</summary>
     public ulong Bytes;
 
-    /// <summary>Bits that are used, unless <see cref="Log2Bits"/> tells.</summary>
+    /// <summary>Bits in use, if <see cref="Log2Bits"/> is 0.</summary>
     public ulong Bits;
 
     /// <summary>Items that were added to it.</summary>
     public ulong Items;
 
-    /// <summary>Its rate of false positives when it is full.</summary>
+    /// <summary>The layer's false positive rate when it is full.</summary>
     public double ErrorRate;
 
-    /// <summary>What that rate needs.</summary>
+    /// <summary>Bits per item needed for the error rate.</summary>
     public double BitsPerItem;
 
     /// <summary>Bits that an item sets.</summary>

@@ -7,7 +7,7 @@ namespace AkkaKv.Keyspace.Values.BloomFilters;
 /// <summary>The operations of Bloom filters.</summary>
 internal sealed class BloomOperations() : FilterOperations<BloomProbes>("MBbloom--", version: 4)
 {
-    // The versions of the saved form that brought a field.
+    // The RDB encoding versions that introduced each field.
     private const int VersionWithBits = 1;
     private const int VersionWithOptions = 2;
     private const int VersionWithExpansion = 4;

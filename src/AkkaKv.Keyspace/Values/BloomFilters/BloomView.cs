@@ -20,7 +20,7 @@ public readonly unsafe struct BloomView
 
     internal BloomView(EntryBlock entry) => _root = (BloomRoot*)entry.ValueAddress;
 
-    /// <summary>How many items were added, without those that it seemed to have already.</summary>
+    /// <summary>Number of items added, excluding those that the filter reported as already present.</summary>
     public long Items => (long)_root->Items;
 
     /// <summary>The number of layers.</summary>
@@ -53,7 +53,7 @@ public readonly unsafe struct BloomView
     /// <summary>True if the item was added, and at the filter's error rate for one that was not.</summary>
     public bool Contains(ReadOnlySpan<byte> item) => Contains(BloomHash.Of(item, _root->Options));
 
-    /// <summary>The rest of the layer that has byte <paramref name="offset"/> of all bit arrays in a row; empty if there is no such byte.</summary>
+    /// <summary>The bytes from <paramref name="offset"/>, counted across all bit arrays, to the end of that layer; empty if the offset is out of range.</summary>
     public ReadOnlySpan<byte> DataFrom(long offset) => _root->Chain.From(offset);
 
     /// <summary>Writes everything but the bit arrays, as BF.SCANDUMP has it.</summary>

@@ -18,7 +18,7 @@ public readonly ref struct CountMinEditor
 
     private CountMinView View => new(_place.Entry);
 
-    /// <summary>Adds a key, which must not be there, with an empty sketch of dimensions that <see cref="CountMinView.Allows"/>.</summary>
+    /// <summary>Adds a new key with an empty sketch of dimensions that <see cref="CountMinView.Allows"/>.</summary>
     public static CountMinView Create(Database database, ReadOnlySpan<byte> key, int width, int depth)
     {
         var sketch = new CountMinView(FlatValue.Create(database, key, DataType.CountMin, CountMinView.SizeOf(width, depth)).Entry);

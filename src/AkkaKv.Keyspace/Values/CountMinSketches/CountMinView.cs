@@ -14,12 +14,12 @@ public readonly ref struct CountMinView
     /// <summary>Most counters of a sketch: 500 MB, so that its DUMP fits one argument.</summary>
     public const int CountersMax = 500 * 1024 * 1024 / sizeof(uint);
 
-    /// <summary>Most rows. Every item is hashed once for each; the least probability of an error that can be asked for needs 149.</summary>
+    /// <summary>The maximum number of rows. Every item is hashed once per row; the smallest allowed error probability needs 149.</summary>
     public const int DepthMax = 65_536;
 
     private readonly Span<byte> _bytes;
 
-    /// <summary>The sketch of an entry: one of the database, or one that a snapshot hands out.</summary>
+    /// <summary>The sketch of an entry from the database or a snapshot.</summary>
     public CountMinView(Entry entry) => _bytes = entry.Block.Value;
 
     /// <summary>Counters in a row.</summary>

@@ -2,16 +2,16 @@ using System.Runtime.InteropServices;
 
 namespace AkkaKv.Keyspace.Values.CuckooFilters;
 
-/// <summary>The ways to a cuckoo filter in a database.</summary>
+/// <summary>Reads, edits and creates a cuckoo filter in a database.</summary>
 public static class CuckooAccess
 {
-    /// <summary>Reads the filter of an entry: one of the database, or one that a snapshot hands out.</summary>
+    /// <summary>Reads the filter of an entry from the database or a snapshot.</summary>
     public static CuckooView ReadCuckoo(this Entry entry) => new(entry.Block);
 
     /// <summary>Changes the filter of an entry of the database.</summary>
     public static CuckooEditor EditCuckoo(this Database database, Entry entry) => new(database.PlaceOf(entry));
 
-    /// <summary>Adds a key, which must not be there, with the filter of a header that <see cref="CuckooHeader.Measure"/> accepts. All slots are free.</summary>
+    /// <summary>Adds a new key with the filter of a header that <see cref="CuckooHeader.Measure"/> accepts. All slots are free.</summary>
     public static CuckooEditor CreateCuckoo(this Database database, ReadOnlySpan<byte> key, CuckooHeader header)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(header.Measure());

@@ -2,10 +2,10 @@ using System.Runtime.CompilerServices;
 
 namespace AkkaKv.Keyspace.Values.CuckooFilters;
 
-/// <summary>What a filter keeps of an item, and a number whose low bits are the first of its two buckets in any layer.</summary>
+/// <summary>An item's fingerprint, and a hash whose low bits select the first of its two buckets in any layer.</summary>
 internal readonly record struct CuckooItem(byte Fingerprint, ulong Home)
 {
-    /// <summary>The number of the other bucket. Applied twice, it leads back.</summary>
+    /// <summary>The hash of the item's other bucket. Applying it twice gives the first bucket.</summary>
     public ulong Alternative => Home ^ (Fingerprint * 0x5bd1e995UL);
 
     public static CuckooItem Of(ReadOnlySpan<byte> item)
@@ -32,7 +32,7 @@ internal readonly unsafe struct CuckooBuckets(uint count, int size)
         return slot != null ? slot : FindIn(At(data, item.Alternative), content);
     }
 
-    /// <summary>How often the item's buckets have its fingerprint. As in Redis, a bucket that is both of them counts twice.</summary>
+    /// <summary>How often the item's fingerprint occurs in its two buckets. As in Redis, it counts twice if both are the same bucket.</summary>
     public int CountOf(byte* data, CuckooItem item) =>
         new ReadOnlySpan<byte>(At(data, item.Home), size).Count(item.Fingerprint) + new ReadOnlySpan<byte>(At(data, item.Alternative), size).Count(item.Fingerprint);
 

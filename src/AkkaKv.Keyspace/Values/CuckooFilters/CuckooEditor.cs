@@ -23,7 +23,7 @@ public readonly unsafe struct CuckooEditor
 
     private CuckooRoot* Root => (CuckooRoot*)_place.Address;
 
-    /// <summary>Adds an item, also once more unless <paramref name="onlyIfAbsent"/>.</summary>
+    /// <summary>Adds an item. A duplicate is added again unless <paramref name="onlyIfAbsent"/>.</summary>
     public Insertion Add(ReadOnlySpan<byte> item, bool onlyIfAbsent)
     {
         var hashed = CuckooItem.Of(item);
@@ -61,7 +61,7 @@ public readonly unsafe struct CuckooEditor
     }
 
     /// <summary>Moves fingerprints to free slots of older layers, and frees the newest layers if that empties them.</summary>
-    /// <param name="allLayers">Goes on behind the first layer that cannot be emptied.</param>
+    /// <param name="allLayers">Whether to continue after the first layer that cannot be emptied.</param>
     public void Compact(bool allLayers)
     {
         _place.BeginChange();
@@ -95,7 +95,7 @@ public readonly unsafe struct CuckooEditor
         chunk.CopyTo(Root->Chain.From(offset));
     }
 
-    /// <summary>Older layers have no more buckets than this one, so a bucket's number here has all the bits that they need. True if nothing is left.</summary>
+    /// <summary>Moves a layer's fingerprints to older layers, and returns true if it is then empty. Older layers have no more buckets, so a bucket index here has all the bits they need.</summary>
     private static bool Drain(Layer<CuckooBuckets>* layer, Layer<CuckooBuckets>* oldest)
     {
         var isEmptied = true;

@@ -8,7 +8,7 @@ namespace AkkaKv.Keyspace.Values.CuckooFilters;
 [StructLayout(LayoutKind.Sequential, Pack = 1, Size = Length)]
 public struct CuckooHeader
 {
-    /// <summary>Its bytes.</summary>
+    /// <summary>Size of the header in bytes.</summary>
     public const int Length = 38;
 
     /// <summary>The largest bucket, as in Redis.</summary>

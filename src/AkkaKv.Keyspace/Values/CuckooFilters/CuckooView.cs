@@ -39,10 +39,10 @@ public readonly unsafe struct CuckooView
         Expansion = _root->Expansion,
     };
 
-    /// <summary>True if the item was added and not deleted, and now and then for another.</summary>
+    /// <summary>True if the item was added and not deleted, or occasionally as a false positive.</summary>
     public bool Contains(ReadOnlySpan<byte> item) => Contains(CuckooItem.Of(item));
 
-    /// <summary>How often the filter has the item, or more.</summary>
+    /// <summary>An upper bound on how often the filter holds the item.</summary>
     public long CountOf(ReadOnlySpan<byte> item)
     {
         var hashed = CuckooItem.Of(item);
@@ -52,7 +52,7 @@ public readonly unsafe struct CuckooView
         return count;
     }
 
-    /// <summary>The rest of the layer that has byte <paramref name="offset"/> of all buckets in a row; empty if there is no such byte.</summary>
+    /// <summary>The bytes from <paramref name="offset"/>, counted across all layers, to the end of that layer; empty if the offset is out of range.</summary>
     public ReadOnlySpan<byte> DataFrom(long offset) => _root->Chain.From(offset);
 
     internal ReadOnlySpan<byte> DataOf(int index) => _root->Chain.Layers[index].Bytes;

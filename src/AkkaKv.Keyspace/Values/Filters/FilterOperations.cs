@@ -4,7 +4,7 @@ using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Keyspace.Values.Filters;
 
-/// <summary>What Bloom and cuckoo filters have in common: their root begins with a <see cref="LayerChain{TShape}"/>, and they can be loaded in chunks.</summary>
+/// <summary>The base of Bloom and cuckoo filters: their root begins with a <see cref="LayerChain{TShape}"/>, and they can be loaded in chunks.</summary>
 internal abstract unsafe class FilterOperations<TShape>(string moduleName, int version) : ModuleOperations(moduleName, version), IStructureOperations
     where TShape : unmanaged
 {
@@ -83,7 +83,7 @@ internal abstract unsafe class FilterOperations<TShape>(string moduleName, int v
     protected static ulong TakeAtMost(ModuleFields fields, ulong max) =>
         fields.TakeNumber() is var number && number <= max ? number : throw new InvalidDataException($"it has the number {number} where the limit is {max}");
 
-    /// <summary>What SCANDUMP answers first.</summary>
+    /// <summary>The header that SCANDUMP returns first.</summary>
     protected abstract byte[] HeaderOf(Entry entry);
 
     private static LayerChain<TShape>* ChainOf(EntryBlock entry) => (LayerChain<TShape>*)entry.ValueAddress;

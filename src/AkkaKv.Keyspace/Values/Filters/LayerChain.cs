@@ -3,7 +3,7 @@ using AkkaKv.Keyspace.Memory;
 
 namespace AkkaKv.Keyspace.Values.Filters;
 
-/// <summary>One layer of a filter: a block of bits or buckets, and what its type needs to know about it.</summary>
+/// <summary>One layer of a filter: a block of bits or buckets, with its type-specific parameters.</summary>
 internal unsafe struct Layer<TShape>
     where TShape : unmanaged
 {
@@ -54,7 +54,7 @@ internal unsafe struct LayerChain<TShape>
         Layers = null;
     }
 
-    /// <summary>The rest of the layer that has byte <paramref name="offset"/> of all layers in a row; empty if there is no such byte.</summary>
+    /// <summary>The bytes from <paramref name="offset"/>, counted across all layers, to the end of that layer; empty if the offset is out of range.</summary>
     public readonly Span<byte> From(long offset)
     {
         for (var index = 0; index < Count && offset >= 0; offset -= Layers[index++].Length)

@@ -5,10 +5,7 @@ using AkkaKv.Keyspace.Values.SortedSets;
 
 namespace AkkaKv.Keyspace.Values.Hashes;
 
-/// <summary>
-/// The root of a large hash of which some fields expire. It begins as that of any large hash, so that whoever does not ask for expiries need not know. The fields that
-/// expire have room for the time in their blocks.
-/// </summary>
+/// <summary>The root of a large hash with expiring fields. It starts with an ordinary hash root, so code that ignores expiries can treat both alike. Expiring fields store their time in their blocks.</summary>
 [StructLayout(LayoutKind.Sequential)]
 internal unsafe struct ExpiringHashRoot
 {

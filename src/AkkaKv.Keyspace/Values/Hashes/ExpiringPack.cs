@@ -3,11 +3,8 @@ using AkkaKv.Keyspace.Values.Packed;
 
 namespace AkkaKv.Keyspace.Values.Hashes;
 
-/// <summary>
-/// A compact hash of which some fields expire, as Redis 7.4 has it: a listpack of fields, values and expiries in turn, ordered by expiry; those that do not expire have 0 and
-/// stand last, in the order in which they came. So what has expired is always the beginning. Fields are named by their offset.
-/// </summary>
-/// <param name="place">Where the value is; its change has been announced.</param>
+/// <summary>A compact hash with expiring fields, as in Redis 7.4: a listpack of (field, value, expiry) triples, ordered by expiry. Fields without an expiry have 0 and come last, in insertion order, so expired fields are always a prefix. Fields are identified by their offset.</summary>
+/// <param name="place">The value's location. The caller has already called BeginChange.</param>
 internal readonly ref struct ExpiringPack(ValuePlace place)
 {
     /// <summary>Entries of one field.</summary>
@@ -15,12 +12,12 @@ internal readonly ref struct ExpiringPack(ValuePlace place)
 
     private const long Never = 0;
 
-    // The entry of 0: one byte, and its length in another.
+    // Size of the listpack entry for expiry 0: one byte, and one for its length.
     private const int NeverSize = 2;
 
     private PackedEditor Packed => new(place);
 
-    /// <summary>Where a listpack of this kind has a field, or -1.</summary>
+    /// <summary>The offset of a field, or -1.</summary>
     public static int Find(ReadOnlySpan<byte> pack, Element field) => Listpack.Find(pack, field, Listpack.First(pack), EntriesPerField - 1);
 
     /// <summary>When the field at an offset expires, or <see cref="Database.NoExpiry"/>.</summary>
@@ -54,7 +51,7 @@ internal readonly ref struct ExpiringPack(ValuePlace place)
         return true;
     }
 
-    /// <summary>The first field that has not expired, or the end; <paramref name="expired"/> is how many stand before it.</summary>
+    /// <summary>The offset of the first unexpired field, or the end; <paramref name="expired"/> is the number of fields before it.</summary>
     public static int FirstUnexpired(ReadOnlySpan<byte> pack, long nowMs, out int expired)
     {
         expired = 0;
@@ -74,7 +71,7 @@ internal readonly ref struct ExpiringPack(ValuePlace place)
     /// <summary>Makes an ordinary compact hash one in which fields may expire.</summary>
     public static void Begin(ValuePlace place) => Rewrite(place, ValueLayout.ExpiringPacked, 2);
 
-    /// <summary>Makes it an ordinary one again.</summary>
+    /// <summary>Converts the value back to an ordinary compact hash.</summary>
     public static void End(ValuePlace place) => Rewrite(place, ValueLayout.Packed, EntriesPerField);
 
     /// <summary>Gives a field a value. Returns whether the field is new.</summary>
@@ -133,7 +130,7 @@ internal readonly ref struct ExpiringPack(ValuePlace place)
         return end;
     }
 
-    /// <summary>Exchanges the first <paramref name="middle"/> bytes with those behind them.</summary>
+    /// <summary>Exchanges the first <paramref name="middle"/> bytes with those after them.</summary>
     private static void Rotate(Span<byte> bytes, int middle)
     {
         bytes[..middle].Reverse();

@@ -5,10 +5,10 @@ using AkkaKv.Keyspace.Values.SortedSets;
 namespace AkkaKv.Keyspace.Values.Hashes;
 
 /// <summary>
-/// A large hash of which some fields expire: a table of all fields, and a tree of those that expire in the order of time. The struct is a way to use a root and holds nothing itself.
+/// A large hash with expiring fields: a table of all fields, and a tree of those that expire in the order of time. The struct is a stateless handle to a root.
 /// </summary>
 /// <param name="root">The root.</param>
-/// <param name="heap">Where the blocks lie; may be null for one that is only read.</param>
+/// <param name="heap">The heap that holds the blocks; may be null for one that is only read.</param>
 /// <param name="hasher">The hash function; may be null for one that is only walked.</param>
 internal readonly unsafe struct ExpiringTable(ExpiringHashRoot* root, NativeHeap? heap, KeyHasher? hasher)
 {
@@ -29,14 +29,14 @@ internal readonly unsafe struct ExpiringTable(ExpiringHashRoot* root, NativeHeap
         place.Convert(ValueLayout.ExpiringStructured, new ReadOnlySpan<byte>(&root, sizeof(ExpiringHashRoot)));
     }
 
-    /// <summary>Makes it an ordinary one again; no field expires any more.</summary>
+    /// <summary>Converts the value back to an ordinary large hash, once no field has an expiry.</summary>
     public static void End(ValuePlace place)
     {
         var root = ((ExpiringHashRoot*)place.Address)->Hash;
         place.Convert(ValueLayout.Structured, new ReadOnlySpan<byte>(&root, sizeof(HashRoot)));
     }
 
-    /// <summary>Makes one of a compact hash of which some fields expire.</summary>
+    /// <summary>Converts a compact hash with expiring fields to this form.</summary>
     public static void Convert(ValuePlace place)
     {
         var heap = place.Heap;
@@ -110,7 +110,7 @@ internal readonly unsafe struct ExpiringTable(ExpiringHashRoot* root, NativeHeap
         root->Hash.Bytes += heap.UsedBytes - before;
     }
 
-    /// <summary>Takes a field's expiry away, if there is such a field and it has one. Returns what it was.</summary>
+    /// <summary>Removes a field's expiry, if it has one, and returns the old expiry.</summary>
     private long EndExpiry(ReadOnlySpan<byte> field)
     {
         var element = Fields.Find(field);

@@ -3,10 +3,7 @@ using AkkaKv.Keyspace.Values.Packed;
 
 namespace AkkaKv.Keyspace.Values.Hashes;
 
-/// <summary>
-/// A hash to change. It is compact up to <see cref="EncodingLimits.HashMaxListpackEntries"/> fields, none of them or of their values longer than
-/// <see cref="EncodingLimits.HashMaxListpackValue"/>, then a table for good. Arguments must not lie in the hash itself. A hash that lost its last field has to be removed by the caller.
-/// </summary>
+/// <summary>Edits a hash. It is compact up to <see cref="EncodingLimits.HashMaxListpackEntries"/> fields with no field or value longer than <see cref="EncodingLimits.HashMaxListpackValue"/>, and then permanently a table. Arguments must not point into the hash itself. The caller must remove a hash that has become empty.</summary>
 public readonly unsafe ref struct HashEditor
 {
     private readonly ValuePlace _place;
@@ -103,7 +100,7 @@ public readonly unsafe ref struct HashEditor
     /// <param name="nowMs">The time, Unix milliseconds.</param>
     /// <param name="max">How many at most.</param>
     /// <param name="state">Handed to <paramref name="expired"/>.</param>
-    /// <param name="expired">Is told each field before it goes.</param>
+    /// <param name="expired">Called with each field before it is removed.</param>
     public int RemoveExpired<TState>(long nowMs, int max, ref TState state, HashFieldVisitor<TState> expired)
     {
         var count = (int)Math.Min(View.CountExpired(nowMs), max);
@@ -132,7 +129,7 @@ public readonly unsafe ref struct HashEditor
         return count;
     }
 
-    /// <summary>Makes room for so many fields in a hash that is empty yet: one that will be large is a table from the start.</summary>
+    /// <summary>Makes room for this many fields in a hash that is empty yet: one that will be large is a table from the start.</summary>
     public void Reserve(long count)
     {
         if (count <= _place.Limits.HashMaxListpackEntries || View.Count > 0)
@@ -207,7 +204,7 @@ public readonly unsafe ref struct HashEditor
         return true;
     }
 
-    /// <summary>The database knows when the next field expires. A hash whose last expiry has gone is an ordinary one again.</summary>
+    /// <summary>Updates the database's index of field expiries. A hash without expiring fields becomes an ordinary hash again.</summary>
     private void EndExpiringChange(long nextBefore)
     {
         var next = View.NextFieldExpiryMs;

@@ -3,7 +3,7 @@ using AkkaKv.Keyspace.Values.Packed;
 
 namespace AkkaKv.Keyspace.Values.Hashes;
 
-/// <summary>Goes through the fields of a hash that does not change meanwhile: in the order of a compact one, in no order of a large one.</summary>
+/// <summary>Enumerates the fields of a hash that does not change meanwhile: in stored order if it is compact, otherwise in unspecified order.</summary>
 public ref struct HashEnumerator
 {
     private readonly ReadOnlySpan<byte> _pack;
@@ -32,7 +32,7 @@ public ref struct HashEnumerator
         _nowMs = nowMs;
     }
 
-    /// <summary>The field that was found last.</summary>
+    /// <summary>The field at the enumerator's position.</summary>
     public readonly HashField Current
     {
         get

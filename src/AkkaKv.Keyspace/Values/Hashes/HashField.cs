@@ -1,6 +1,6 @@
 namespace AkkaKv.Keyspace.Values.Hashes;
 
-/// <summary>A field of a hash with its value, seen in place.</summary>
+/// <summary>A field of a hash with its value, viewed without copying.</summary>
 public readonly ref struct HashField
 {
     internal HashField(Element name, Element value, long expireAtMs = Database.NoExpiry)
@@ -20,14 +20,14 @@ public readonly ref struct HashField
     /// <summary>The field.</summary>
     public Element Name { get; }
 
-    /// <summary>Its value.</summary>
+    /// <summary>The field's value.</summary>
     public Element Value { get; }
 
     /// <summary>When the field expires, Unix milliseconds, or <see cref="Database.NoExpiry"/>.</summary>
     public long ExpireAtMs { get; }
 }
 
-/// <summary>Is called with each field that a walk finds. It must not change the database.</summary>
-/// <param name="state">What the caller handed to the walk.</param>
+/// <summary>Called with each field that a walk finds. It must not change the database.</summary>
+/// <param name="state">The caller's state.</param>
 /// <param name="field">The field, valid during the call.</param>
 public delegate void HashFieldVisitor<TState>(ref TState state, HashField field);

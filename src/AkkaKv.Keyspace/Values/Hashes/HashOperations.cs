@@ -123,7 +123,7 @@ internal sealed unsafe class HashOperations : TableOperations, ICollectionOperat
             output.Int64(nextExpiryMs);
         if (entry.IsCompact)
         {
-            // The place of a packed value may be larger than the value.
+            // The buffer of a packed value may be longer than the listpack.
             output.String(hash.Pack[..Listpack.TotalBytes(hash.Pack)]);
             return;
         }

@@ -4,16 +4,13 @@ using AkkaKv.Keyspace.Values.Packed;
 
 namespace AkkaKv.Keyspace.Values.Hashes;
 
-/// <summary>
-/// A hash to read, where it lies: a listpack of fields and values in turn, or a table of fields. Valid until the next change to its database. Fields that have expired but are still
-/// there are left out where the time is given.
-/// </summary>
+/// <summary>A read-only view of a hash: a listpack of alternating fields and values, or a table of fields. Valid until the next change to its database. If a time is given, expired fields are hidden.</summary>
 public readonly unsafe ref struct HashView
 {
-    // Nothing has expired yet.
+    // A time at which no field has expired.
     private const long BeforeAll = long.MinValue;
 
-    // So many draws may hit fields that have expired before the others are counted through.
+    // How many random draws may hit expired fields before falling back to a linear scan.
     private const int DrawsAtRandom = 16;
 
     private readonly EntryBlock _block;
@@ -134,7 +131,7 @@ public readonly unsafe ref struct HashView
         return IsPacked ? Find(Pack, Element.Canonical(field)) >= 0 : !Fields.Find(field).IsNull;
     }
 
-    /// <summary>Goes through all fields.</summary>
+    /// <summary>Enumerates all fields.</summary>
     public HashEnumerator GetEnumerator()
     {
         if (!IsPacked)
@@ -159,7 +156,7 @@ public readonly unsafe ref struct HashView
     }
 
     /// <summary>
-    /// Visits a few fields and returns the cursor to go on with; starts with 0, and is finished when it returns 0. Every field that is there from start to end is visited
+    /// Visits a few fields and returns the cursor to continue with; starts with 0, and is finished when it returns 0. Every field that is there from start to end is visited
     /// at least once, whatever happens between the calls. A compact hash is visited at once.
     /// </summary>
     public ulong Scan<TState>(ulong cursor, ref TState state, HashFieldVisitor<TState> visit)
@@ -175,12 +172,12 @@ public readonly unsafe ref struct HashView
         return 0;
     }
 
-    /// <summary>Where a listpack of fields and values has a field, or -1.</summary>
+    /// <summary>The offset of a field in a listpack of fields and values, or -1.</summary>
     internal static int Find(ReadOnlySpan<byte> pack, Element field) => Listpack.Find(pack, field, Listpack.First(pack), 1);
 
     private HashField RandomUnexpired(ulong random)
     {
-        // A table is drawn from; if most of its fields have expired, and always in a listpack, the one with a number is sought.
+        // Sample a table at random. For a listpack, or if most fields have expired, scan to a random index instead.
         for (var draw = 0; !IsPacked && draw < DrawsAtRandom; draw++)
         {
             var drawn = TableIteration.Random(Fields.Table, random).Entry;

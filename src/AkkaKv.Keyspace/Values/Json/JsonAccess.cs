@@ -2,19 +2,19 @@ using System.Diagnostics;
 
 namespace AkkaKv.Keyspace.Values.Json;
 
-/// <summary>The ways to a JSON document in a database.</summary>
+/// <summary>Reads, edits and creates a JSON document in a database.</summary>
 public static unsafe class JsonAccess
 {
     /// <summary>The top value of an entry's document.</summary>
     public static JsonValue ReadJson(this Database database, Entry entry) => RootOf(entry);
 
-    /// <summary>The <see cref="JsonValue.TextSize"/> of an entry's document without a visit; 0 for one that is too small to keep it.</summary>
+    /// <summary>The cached <see cref="JsonValue.TextSize"/> of an entry's document; 0 for a small document, which does not cache it.</summary>
     public static long KnownJsonTextSize(this Database database, Entry entry) => entry.Block.IsStructured ? JsonRoot.Of(entry.Block)->TextSize : 0;
 
     /// <summary>Changes the document of an entry of the database.</summary>
     public static JsonEditor EditJson(this Database database, Entry entry) => new(database.PlaceOf(entry));
 
-    /// <summary>Adds a key, which must not be there, with a copy of a value from a <see cref="JsonParser"/>.</summary>
+    /// <summary>Adds a new key with a copy of a value from a <see cref="JsonParser"/>.</summary>
     public static void CreateJson(this Database database, ReadOnlySpan<byte> key, JsonValue value)
     {
         if (value.Packed.Length <= JsonTag.PackedMax)

@@ -100,7 +100,7 @@ internal readonly unsafe struct JsonBlocks(NativeHeap heap, JsonRoot* root)
         }
         catch (OutOfMemoryException)
         {
-            // Removing must work without memory, and the large block still serves.
+            // Removal must work without memory, so keep the larger block.
         }
     }
 
@@ -111,7 +111,7 @@ internal readonly unsafe struct JsonBlocks(NativeHeap heap, JsonRoot* root)
         FreeSome(cell, ref unlimited);
     }
 
-    /// <summary>As <see cref="Free"/>, until the budget, one for each row, is used up. False: the rest of the value is good only for another call.</summary>
+    /// <summary>Like <see cref="Free"/>, within a budget of one per row. After false, the value may only be passed to this method again.</summary>
     public bool FreeSome(byte* cell, ref int budget)
     {
         if (JsonTag.IsTable(cell))

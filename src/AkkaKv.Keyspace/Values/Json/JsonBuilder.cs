@@ -80,7 +80,7 @@ internal sealed unsafe class JsonBuilder
 
     public void EndArray(int start) => EndContainer(start, JsonTag.Array);
 
-    /// <summary>Ends an object. Of members with one name, the first keeps its place and gets the value of the last, as in Redis.</summary>
+    /// <summary>Ends an object. For duplicate names, the first member keeps its position and gets the value of the last, as in Redis.</summary>
     public void EndObject(int start, int members)
     {
         if (members > 1)
@@ -99,7 +99,7 @@ internal sealed unsafe class JsonBuilder
             JsonTag.Write(ResizeHead(start, JsonTag.WideHeadSize, out var length), tag | JsonTag.Wide, length);
     }
 
-    /// <summary>Moves the content from <paramref name="start"/> on, so that a head of this size fits in front of it. Returns the head.</summary>
+    /// <summary>Moves the content from <paramref name="start"/> on, so that a header of this size fits in front of it. Returns the header.</summary>
     private byte* ResizeHead(int start, int headSize, out int length)
     {
         length = Length - start;
@@ -130,7 +130,7 @@ internal sealed unsafe class JsonBuilder
         if (distinct == members)
             return;
 
-        // The merged members are written behind the object, and then moved over it.
+        // The merged members are written after the object, and then moved over it.
         _bytes.Reserve(end - start);
         for (var name = start; name < end; name = Behind(Behind(name)))
         {

@@ -49,7 +49,7 @@ internal static class JsonCborReader
         BFloat16 = 0x10000,
     }
 
-    /// <summary>Reads one value, which must be all there is. Returns null, or what is wrong.</summary>
+    /// <summary>Reads one value, which must span the whole input. Returns null or an error message.</summary>
     public static string? Read(ReadOnlySpan<byte> cbor, JsonBuilder builder)
     {
         try

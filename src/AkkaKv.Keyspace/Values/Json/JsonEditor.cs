@@ -23,7 +23,7 @@ public readonly unsafe struct JsonEditor
 
     private JsonBlocks Blocks => new(_place.Heap, JsonRoot.Of(_place.Block));
 
-    /// <summary>Whether the document's <see cref="JsonValue.TextSize"/> may grow by so much. This does not visit the document, except at the very limit.</summary>
+    /// <summary>Whether the document's <see cref="JsonValue.TextSize"/> may grow by this amount. It walks the document only when close to the limit.</summary>
     public bool HasRoomFor(long textSize)
     {
         if (IsStructured)
@@ -180,7 +180,7 @@ public readonly unsafe struct JsonEditor
             throw new InvalidOperationException($"The value at this location is not of the kind {kind}.");
     }
 
-    /// <summary>Finds a container, and makes sure that it is a table or has room for so many more bytes.</summary>
+    /// <summary>Finds a container, and makes sure that it is a table or has room for this many more bytes.</summary>
     private JsonTarget FindContainer(ReadOnlySpan<int> location, JsonKind kind, long growth)
     {
         var target = JsonTarget.Find(_place.Block, location);
@@ -190,7 +190,7 @@ public readonly unsafe struct JsonEditor
         return target;
     }
 
-    /// <summary>Gives the outer value of a target a cell if it has none, or else makes it a table. Returns the target anew.</summary>
+    /// <summary>Gives a target's outer value its own cell, or converts it to a table if it has one. Returns the updated target.</summary>
     private JsonTarget Unpack(scoped in JsonTarget target, ReadOnlySpan<int> location)
     {
         if (target.Cell == null)

@@ -11,7 +11,7 @@ internal static class JsonEscapes
     /// <summary>The quote, the backslash and the control characters.</summary>
     public static readonly SearchValues<byte> Needed = SearchValues.Create([(byte)'"', (byte)'\\', .. Enumerable.Range(0, ' ').Select(code => (byte)code)]);
 
-    /// <summary>The letter that stands for a byte behind a backslash; 0 if the byte needs the long form.</summary>
+    /// <summary>The letter that stands for a byte after a backslash; 0 if the byte needs the long form.</summary>
     public static byte LetterOf(byte code) => code switch
     {
         (byte)'"' or (byte)'\\' => code,
@@ -23,7 +23,7 @@ internal static class JsonEscapes
         _ => 0,
     };
 
-    /// <summary>The byte that a letter behind a backslash stands for; -1 if none.</summary>
+    /// <summary>The byte that a letter after a backslash stands for; -1 if none.</summary>
     public static int CodeOf(byte letter) => letter switch
     {
         (byte)'"' or (byte)'\\' or (byte)'/' => letter,

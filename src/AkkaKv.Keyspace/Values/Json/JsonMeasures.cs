@@ -2,7 +2,7 @@ using AkkaKv.Keyspace.Memory;
 
 namespace AkkaKv.Keyspace.Values.Json;
 
-/// <summary>What can only be known by visiting a whole value: its depth, its sizes, and whether it equals another.</summary>
+/// <summary>Computations that traverse a whole JSON value: depth, sizes and equality.</summary>
 internal static unsafe class JsonMeasures
 {
     /// <summary>Characters of the longest float, <c>-2.2250738585072014e-308</c>. Formatting each one only to measure it would be slow.</summary>
@@ -41,7 +41,7 @@ internal static unsafe class JsonMeasures
         return size;
     }
 
-    /// <summary>What a child adds to the text size of its parent.</summary>
+    /// <summary>A child's contribution to the text size of its parent.</summary>
     public static long TextSizeOfChild(JsonChild child, bool isMember) => TextSizeOf(child.Value) + 1 + (isMember ? TextSizeOfName(child.Name) : 0);
 
     /// <summary>A name with its quotes and its colon.</summary>

@@ -5,10 +5,10 @@ namespace AkkaKv.Keyspace.Values.Json;
 /// <summary>Reads a number of JSON text. One without a fraction and an exponent is an integer if it fits 64 bits; any other is the nearest double.</summary>
 internal static class JsonNumberReader
 {
-    // So many digits never overflow a signed 64-bit integer.
+    // This many digits never overflow a signed 64-bit integer.
     private const int SafeDigits = 18;
 
-    /// <summary>Reads the number at <paramref name="at"/> and moves behind it. Returns null, or what is wrong at the position that it has moved to.</summary>
+    /// <summary>Reads the number at <paramref name="at"/> and advances past it. Returns null, or an error message for the new position.</summary>
     public static string? Read(ReadOnlySpan<byte> text, ref int at, JsonBuilder builder, FloatPrecision rounding)
     {
         var start = at;

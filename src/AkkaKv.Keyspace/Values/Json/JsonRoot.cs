@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace AkkaKv.Keyspace.Values.Json;
 
-/// <summary>What the block of a key holds for a document of more than <see cref="JsonTag.PackedMax"/> bytes. A smaller document lies there itself.</summary>
+/// <summary>The root in a key's block for a document of more than <see cref="JsonTag.PackedMax"/> bytes. A smaller document is stored there directly.</summary>
 [StructLayout(LayoutKind.Sequential, Pack = 1)]
 internal unsafe struct JsonRoot
 {

@@ -3,15 +3,10 @@ using AkkaKv.Keyspace.Table;
 
 namespace AkkaKv.Keyspace.Values.Json;
 
-/// <summary>
-/// The head of a large array or object. Its rows follow: one cell for an element, two for a member's name and value. An object then has a hash index,
-/// with linear probing, of its rows' numbers plus one. A removed member leaves a vacant row, so that the others keep their order and their place in the index.
-/// </summary>
+/// <summary>The header of a large array or object. Its rows follow: one cell for an element, two for a member's name and value. An object then has a linear-probing hash index of row numbers plus one. A removed member leaves a vacant row, so that the others keep their order and index slots.</summary>
 internal unsafe struct JsonTable
 {
-    /// <summary>
-    /// Hashes the names of members. .NET seeds the hash of strings anew in each process, so clients cannot choose names that collide. Only speed depends on it.
-    /// </summary>
+    /// <summary>Hashes member names. .NET seeds string hashes randomly in each process, so clients cannot choose names that collide. Only speed depends on it.</summary>
     public static readonly KeyHasher NameHasher = new(((ulong)(uint)"json".GetHashCode(StringComparison.Ordinal) << 32) | (uint)"name".GetHashCode(StringComparison.Ordinal));
 
     /// <summary>Elements or members.</summary>
@@ -38,7 +33,7 @@ internal unsafe struct JsonTable
 
     private readonly long IndexOffset => (sizeof(JsonTable) + ((long)Capacity * RowSize) + sizeof(int) - 1) & -sizeof(int);
 
-    /// <summary>The head of an empty table.</summary>
+    /// <summary>The header of an empty table.</summary>
     public static JsonTable Empty(bool hasNames, int capacity) =>
         new() { Capacity = capacity, IndexSlots = hasNames ? (int)BitOperations.RoundUpToPowerOf2((uint)(capacity + (capacity / 3) + 1)) : 0 };
 
@@ -77,7 +72,7 @@ internal unsafe struct JsonTable
         if (!table->HasNames)
             return;
 
-        // The slot of a vacant row is reused, or a member that comes and goes would lengthen its own chain each time.
+        // Reuse a vacant row's slot; otherwise repeatedly adding and removing a member would lengthen its probe chain.
         var index = Index(table);
         var mask = index.Length - 1;
         var slot = (int)NameHasher.Hash(new JsonValue(row).Text) & mask;

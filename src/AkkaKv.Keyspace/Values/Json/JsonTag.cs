@@ -37,7 +37,7 @@ internal static unsafe class JsonTag
     public const byte Float32 = 0xC8;
     public const byte Float64 = 0xC9;
 
-    // These three stand only in cells.
+    // These three tags occur only in cells.
     public const byte Box = 0xCA;
     public const byte ArrayTable = 0xCB;
     public const byte ObjectTable = 0xCC;
@@ -57,7 +57,7 @@ internal static unsafe class JsonTag
 
     private const int AddressBits = 56;
 
-    // By tag, from Null on.
+    // Value sizes by tag, starting at Null.
     private static ReadOnlySpan<byte> FixedSizes => [1, 1, 1, 1, 3, 5, 9, 9, 5, 9, 9, 9, 9, 0, 0, 0, 5, 5, 5, 5, 5, 5, 5, 5, 5, 5, 5, 5, 5, 5, 5, 5];
 
     /// <summary>Bytes of a value with its tag.</summary>
@@ -79,7 +79,7 @@ internal static unsafe class JsonTag
     /// <summary>Bytes in front of a string of this length.</summary>
     public static int StringHeadSize(int length) => length <= ShortStringMax ? 1 : length <= ushort.MaxValue ? NarrowHeadSize : WideHeadSize;
 
-    /// <summary>Writes the head of a string and returns where its content goes.</summary>
+    /// <summary>Writes the header of a string and returns where its content goes.</summary>
     public static byte* WriteStringHead(byte* target, int length)
     {
         if (length <= ShortStringMax)
@@ -113,7 +113,7 @@ internal static unsafe class JsonTag
     /// <summary>Makes a cell refer to a box or a table.</summary>
     public static void Refer(byte* cell, byte tag, byte* block, byte sizeClass) => Write(cell, tag, (ulong)block | ((ulong)sizeClass << AddressBits));
 
-    /// <summary>The number behind a tag.</summary>
+    /// <summary>The number after a tag.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static T Read<T>(byte* value)
         where T : unmanaged => Unsafe.ReadUnaligned<T>(value + 1);

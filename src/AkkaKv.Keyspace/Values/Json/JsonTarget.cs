@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace AkkaKv.Keyspace.Values.Json;
 
-/// <summary>Where a value of a document lies, and what must be moved and adjusted when its size changes.</summary>
+/// <summary>The location of a value in a document, with the enclosing data that must be adjusted when its size changes.</summary>
 internal unsafe ref struct JsonTarget
 {
     /// <summary>The last cell on the way to the value; null in a document that is packed as a whole.</summary>
@@ -36,7 +36,7 @@ internal unsafe ref struct JsonTarget
         return new JsonTarget { Cell = entry.IsStructured ? cell : null, Outer = outer, Value = value, Steps = location };
     }
 
-    /// <summary>Where a child of a packed container begins, with its name; the container's end for the position behind the last.</summary>
+    /// <summary>Where a child of a packed container begins, with its name; the container's end for the position after the last.</summary>
     public static byte* StartOf(byte* container, int position)
     {
         if (*container is not (JsonTag.Array or JsonTag.Object) || position < 0)

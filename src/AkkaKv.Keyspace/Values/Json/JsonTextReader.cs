@@ -20,7 +20,7 @@ internal ref struct JsonTextReader(ReadOnlySpan<byte> text, JsonBuilder builder,
     private int _at;
     private string? _problem;
 
-    /// <summary>Reads the whole text. Returns null, or what is wrong with its position.</summary>
+    /// <summary>Reads the whole text. Returns null, or an error message that includes the position.</summary>
     public string? Read()
     {
         if (_text.Length > JsonLimits.TextSizeMax)
@@ -122,7 +122,7 @@ internal ref struct JsonTextReader(ReadOnlySpan<byte> text, JsonBuilder builder,
         return true;
     }
 
-    /// <summary>Passes the comma behind a child, or stops at the closing bracket.</summary>
+    /// <summary>Passes the comma after a child, or stops at the closing bracket.</summary>
     private bool ReadSeparator(char closing, string ended, string unexpected)
     {
         var next = Peek();

@@ -3,10 +3,7 @@ using System.Runtime.CompilerServices;
 
 namespace AkkaKv.Keyspace.Values.Json;
 
-/// <summary>
-/// A JSON value, seen in place. One of a document is valid until the next change to its database, and one of a <see cref="JsonParser"/> until that is reset.
-/// <c>default</c> stands for no value; of it only <see cref="Exists"/> may be asked.
-/// </summary>
+/// <summary>A view of a JSON value. One from a document is valid until the next change to its database, and one from a <see cref="JsonParser"/> until the parser is reset. <c>default</c> means no value, on which only <see cref="Exists"/> may be read.</summary>
 public readonly unsafe struct JsonValue
 {
     private readonly byte* _at;
@@ -21,7 +18,7 @@ public readonly unsafe struct JsonValue
     /// <summary>Whether there is a value.</summary>
     public bool Exists => _at != null;
 
-    /// <summary>The kind, which says what else may be asked.</summary>
+    /// <summary>The kind of value, which determines the properties that may be read.</summary>
     public JsonKind Kind => *_at switch
     {
         <= JsonTag.ShortStringMax or JsonTag.String or (JsonTag.String | JsonTag.Wide) => JsonKind.String,
@@ -70,7 +67,7 @@ public readonly unsafe struct JsonValue
     /// <summary>The content of a <see cref="JsonKind.String"/>, without quotes and escapes.</summary>
     public ReadOnlySpan<byte> Text => JsonTag.TextOf(_at);
 
-    /// <summary>The number of elements or members; 0 for any other kind. Those of a packed container are counted anew each time.</summary>
+    /// <summary>The number of elements or members; 0 for any other kind. Those of a packed container are counted again each time.</summary>
     public int Count
     {
         get
@@ -175,7 +172,7 @@ public readonly unsafe struct JsonValue
     public JsonChildren GetEnumerator() => new(_at);
 
     /// <summary>Whether two values have the same content, whatever the order of their members.</summary>
-    /// <param name="other">The one that came from a parser, if any did: its objects have no index, and are not searched.</param>
+    /// <param name="other">The other value. Pass a parsed value here: its objects have no index and are only enumerated.</param>
     /// <param name="numbersByValue">Whether <c>1</c> equals <c>1.0</c>.</param>
     public bool DeepEquals(JsonValue other, bool numbersByValue = false) => JsonMeasures.AreEqual(this, other, numbersByValue);
 }

@@ -93,7 +93,7 @@ public sealed unsafe class JsonWriter
     /// <summary>Opens an object.</summary>
     public void BeginObject() => Open((byte)'{');
 
-    /// <summary>Writes what stands in front of an element.</summary>
+    /// <summary>Writes the separator and indentation before an element.</summary>
     public void BeginElement(in JsonFormat format = default)
     {
         if (_hasChildren)
@@ -102,7 +102,7 @@ public sealed unsafe class JsonWriter
         BeginLine(format);
     }
 
-    /// <summary>Writes what stands in front of a member's value.</summary>
+    /// <summary>Writes the separator, indentation and name before a member's value.</summary>
     public void BeginMember(ReadOnlySpan<byte> name, in JsonFormat format = default)
     {
         BeginElement(format);

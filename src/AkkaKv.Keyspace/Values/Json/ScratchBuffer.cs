@@ -3,10 +3,7 @@ using System.Runtime.InteropServices;
 
 namespace AkkaKv.Keyspace.Values.Json;
 
-/// <summary>
-/// Bytes that grow at their end, for the length of one command. Small contents use a pinned array. Larger ones use native memory until <see cref="Reset"/>,
-/// so that large documents cause no garbage collections.
-/// </summary>
+/// <summary>An append-only byte buffer for the duration of one command. Small contents use a pinned array. Larger ones use native memory until <see cref="Reset"/>, so that large documents cause no garbage collections.</summary>
 internal sealed unsafe class ScratchBuffer
 {
     private const int PinnedSize = 16 * 1024;
@@ -26,7 +23,7 @@ internal sealed unsafe class ScratchBuffer
     /// <summary>Bytes of content.</summary>
     public int Length { get; set; }
 
-    /// <summary>Makes room behind the content and returns where it is. <see cref="Length"/> stays.</summary>
+    /// <summary>Makes room after the content and returns where it is. <see cref="Length"/> stays.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public byte* Reserve(int size)
     {

@@ -2,10 +2,10 @@ using AkkaKv.Keyspace.Values.Packed;
 
 namespace AkkaKv.Keyspace.Values.Lists;
 
-/// <summary>The ways to a list in a database.</summary>
+/// <summary>Reads, edits and creates a list in a database.</summary>
 public static class ListAccess
 {
-    /// <summary>Reads the list of an entry: one of the database, or one that a snapshot hands out.</summary>
+    /// <summary>Reads the list of an entry from the database or a snapshot.</summary>
     public static ListView ReadList(this Database database, Entry entry)
     {
         ArgumentNullException.ThrowIfNull(database);
@@ -15,7 +15,7 @@ public static class ListAccess
     /// <summary>Changes the list of an entry of the database.</summary>
     public static ListEditor EditList(this Database database, Entry entry) => new(database.PlaceOf(entry));
 
-    /// <summary>Adds a key, which must not be there, with an empty list; the caller puts something into it or removes the key.</summary>
+    /// <summary>Adds a new key with an empty list; the caller puts something into it or removes the key.</summary>
     public static ListEditor CreateList(this Database database, ReadOnlySpan<byte> key)
     {
         Span<byte> empty = stackalloc byte[Listpack.EmptySize];

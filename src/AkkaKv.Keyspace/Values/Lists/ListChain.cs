@@ -13,13 +13,13 @@ internal readonly unsafe ref struct ListChain(ListRoot* root, NativeHeap heap, L
     // The smallest room for entries that a node begins with.
     private const int FirstLength = 512;
 
-    // A node at an end begins with this part of what the whole list takes, so that little is wasted on a list that stays small.
+    // A new end node starts at the list's size divided by this, so that a list that stays small wastes little.
     private const int NewNodeShare = 4;
 
-    // A list of one node gives memory back when less than this part of it is used.
+    // A single-node list shrinks when its usage falls below its capacity divided by this.
     private const int ShrinkShare = 8;
 
-    /// <summary>Adds an element behind the last one.</summary>
+    /// <summary>Adds an element after the last one.</summary>
     public void PushLast(Element element)
     {
         var before = heap.UsedBytes;
@@ -56,11 +56,11 @@ internal readonly unsafe ref struct ListChain(ListRoot* root, NativeHeap heap, L
         root->Bytes += heap.UsedBytes - before;
     }
 
-    /// <summary>Adds entries that lie encoded elsewhere, at most <see cref="ListNodeLimit.Length"/> bytes of them, as a node of their own.</summary>
+    /// <summary>Adds entries that are already encoded, at most <see cref="ListNodeLimit.Length"/> bytes of them, as a node of their own.</summary>
     /// <param name="entries">The entries.</param>
     /// <param name="count">Their number, not 0.</param>
     /// <param name="roomBefore">Bytes to leave free before them.</param>
-    /// <param name="roomBehind">Bytes to leave free behind them.</param>
+    /// <param name="roomBehind">Bytes to leave free after them.</param>
     public void AddLast(ReadOnlySpan<byte> entries, int count, int roomBefore, int roomBehind)
     {
         var before = heap.UsedBytes;
@@ -118,7 +118,7 @@ internal readonly unsafe ref struct ListChain(ListRoot* root, NativeHeap heap, L
         root->Bytes += heap.UsedBytes - before;
     }
 
-    /// <summary>Adds an element before the entry or node's end at a place.</summary>
+    /// <summary>Inserts an element at an offset in a node: before an entry or at the node's end.</summary>
     public void Insert(ListNode node, int at, Element element)
     {
         var before = heap.UsedBytes;
@@ -127,7 +127,7 @@ internal readonly unsafe ref struct ListChain(ListRoot* root, NativeHeap heap, L
         root->Bytes += heap.UsedBytes - before;
     }
 
-    /// <summary>Puts another element where an entry is.</summary>
+    /// <summary>Replaces the entry at an offset in a node.</summary>
     public void Replace(ListNode node, int at, Element element)
     {
         if (ListpackEntry.Size(element) == node.SizeAt(at))
@@ -223,14 +223,14 @@ internal readonly unsafe ref struct ListChain(ListRoot* root, NativeHeap heap, L
         return ListNode.Create(heap, (int)Math.Max(length, size));
     }
 
-    /// <summary>Adds an element before a place and tells where it stands.</summary>
+    /// <summary>Inserts an element at an offset, and updates the node and offset to where it was stored.</summary>
     private void InsertAt(ref ListNode node, ref int at, Element element)
     {
         var size = ListpackEntry.Size(element);
         if (TryInsertInto(ref node, ref at, element, size))
             return;
 
-        // The node is full: the element goes between it, or the one of the halves that it is split into, and its neighbour.
+        // The node is full, so the element goes at a node boundary. The node is split first if the offset is inside it.
         if (at == node.Start)
         {
             var previous = node.Previous;
@@ -291,7 +291,7 @@ internal readonly unsafe ref struct ListChain(ListRoot* root, NativeHeap heap, L
         return node;
     }
 
-    /// <summary>Moves the entries from a place on into a node of their own behind this one.</summary>
+    /// <summary>Moves the entries from an offset on into a new node after this one.</summary>
     private void Split(ListNode node, int at)
     {
         var count = 0;
@@ -324,7 +324,7 @@ internal readonly unsafe ref struct ListChain(ListRoot* root, NativeHeap heap, L
         Replace(first, joined);
     }
 
-    /// <summary>Gives the memory of a list back that was longer once.</summary>
+    /// <summary>Frees the spare memory of a list that has become shorter.</summary>
     private void Shrink()
     {
         if (root->NodeCount != 1)
@@ -339,14 +339,14 @@ internal readonly unsafe ref struct ListChain(ListRoot* root, NativeHeap heap, L
         Replace(node, smaller);
     }
 
-    /// <summary>To be called before a node is changed or freed: snapshots that walk the list may need it.</summary>
+    /// <summary>Call before a node is changed or freed: snapshots that walk the list may need it.</summary>
     private void BeforeChange(ListNode node)
     {
         if (root->SnapshotLink != 0)
             heap.Walks.BeforeChange(root->SnapshotLink, node);
     }
 
-    /// <summary>Puts a node with the same entries where another one is, and frees that.</summary>
+    /// <summary>Replaces a node with one that has the same entries, and frees the old one.</summary>
     private void Replace(ListNode node, ListNode successor)
     {
         BeforeChange(node);

@@ -2,13 +2,10 @@ using AkkaKv.Keyspace.Values.Packed;
 
 namespace AkkaKv.Keyspace.Values.Lists;
 
-/// <summary>
-/// A list to change. While it is small it is one listpack, then a chain of nodes for good; how much a node holds, <see cref="EncodingLimits.ListMaxListpackSize"/> says.
-/// Arguments must not lie in the list itself. A list that lost its last element has to be removed by the caller.
-/// </summary>
+/// <summary>Edits a list. A small list is one listpack; a larger one is permanently a chain of nodes, sized by <see cref="EncodingLimits.ListMaxListpackSize"/>. Arguments must not point into the list itself. The caller must remove a list that has become empty.</summary>
 public readonly unsafe ref struct ListEditor
 {
-    // Up to here moving all entries for a push at the head costs less than what a node takes in memory is worth.
+    // Up to this many bytes, moving all entries for a push at the front is a better trade than a node's memory overhead.
     private const int PackedMax = 1024;
 
     private readonly ValuePlace _place;
@@ -48,7 +45,7 @@ public readonly unsafe ref struct ListEditor
         root->NoteGrowth(limit);
     }
 
-    /// <summary>Adds an element behind the last one.</summary>
+    /// <summary>Adds an element after the last one.</summary>
     public void PushLast(ReadOnlySpan<byte> bytes)
     {
         _place.BeginChange();
@@ -99,7 +96,7 @@ public readonly unsafe ref struct ListEditor
         root->NoteShrinking(limit);
     }
 
-    /// <summary>Puts another element in the place of the one with this number, which exists.</summary>
+    /// <summary>Replaces the element at an existing index.</summary>
     public void Set(long index, ReadOnlySpan<byte> bytes)
     {
         _place.BeginChange();
@@ -116,7 +113,7 @@ public readonly unsafe ref struct ListEditor
         NoteShrinking();
     }
 
-    /// <summary>Adds an element before the one with this number, which exists, or behind the last one.</summary>
+    /// <summary>Adds an element before the one at this index, which exists, or after the last one.</summary>
     public void Insert(long index, ReadOnlySpan<byte> bytes)
     {
         if (index == View.Count)
@@ -148,9 +145,7 @@ public readonly unsafe ref struct ListEditor
         return removed;
     }
 
-    /// <summary>
-    /// Adds entries that lie encoded elsewhere and have been checked behind the last one; in a list that is empty and will be large, as they are.
-    /// </summary>
+    /// <summary>Appends the entries of a validated listpack. They are copied without re-encoding if the list is empty and will be large.</summary>
     /// <param name="pack">A listpack that has been checked.</param>
     public void Append(ReadOnlySpan<byte> pack)
     {
@@ -193,7 +188,7 @@ public readonly unsafe ref struct ListEditor
             Root->NoteShrinking(Limit);
     }
 
-    /// <summary>Whether the list is a listpack and stays one with an entry more of that size; otherwise it has become a chain.</summary>
+    /// <summary>Whether the list stays a listpack after adding an entry of this size. If not, it is a chain on return.</summary>
     private bool KeepsPacked(int size, bool isAtFront)
     {
         if (!IsPacked)

@@ -3,7 +3,7 @@ using AkkaKv.Keyspace.Values.Packed;
 
 namespace AkkaKv.Keyspace.Values.Lists;
 
-/// <summary>Goes forwards through elements of a list that does not change meanwhile.</summary>
+/// <summary>Enumerates, front to back, the elements of a list that does not change meanwhile.</summary>
 public unsafe ref struct ListEnumerator
 {
     private ListNode _node;
@@ -26,7 +26,7 @@ public unsafe ref struct ListEnumerator
         _left = count;
     }
 
-    /// <summary>The element that was found last.</summary>
+    /// <summary>The element at the enumerator's position.</summary>
     public readonly Element Current => ListpackEntry.Read(in *_current);
 
     /// <summary>Finds the next element; false at the end.</summary>
@@ -52,7 +52,7 @@ public unsafe ref struct ListEnumerator
     public readonly ListEnumerator GetEnumerator() => this;
 }
 
-/// <summary>Goes backwards through elements of a list that does not change meanwhile.</summary>
+/// <summary>Enumerates, back to front, the elements of a list that does not change meanwhile.</summary>
 public unsafe ref struct ListReverseEnumerator
 {
     private ListNode _node;
@@ -74,7 +74,7 @@ public unsafe ref struct ListReverseEnumerator
         _left = count;
     }
 
-    /// <summary>The element that was found last.</summary>
+    /// <summary>The element at the enumerator's position.</summary>
     public readonly Element Current => ListpackEntry.Read(in *_current);
 
     /// <summary>Finds the next element; false at the end.</summary>

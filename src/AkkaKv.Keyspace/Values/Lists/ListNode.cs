@@ -6,10 +6,7 @@ using AkkaKv.Keyspace.Values.Packed;
 
 namespace AkkaKv.Keyspace.Values.Lists;
 
-/// <summary>
-/// A block that holds consecutive elements of a large list as entries of a listpack, with free room before and behind them: pushing and popping at either
-/// end moves nothing. Places are offsets from the block's start.
-/// </summary>
+/// <summary>A block of consecutive elements of a large list, as listpack entries with free room on both sides, so that pushing and popping at either end moves nothing. Offsets count from the block's start.</summary>
 internal readonly unsafe struct ListNode
 {
     /// <summary>Bytes before the room for entries.</summary>
@@ -32,7 +29,7 @@ internal readonly unsafe struct ListNode
         set => _head->Previous = (byte*)value._head;
     }
 
-    /// <summary>The node with the elements behind these.</summary>
+    /// <summary>The node with the elements after these.</summary>
     public ListNode Next
     {
         get => new(_head->Next);
@@ -63,7 +60,7 @@ internal readonly unsafe struct ListNode
     /// <summary>Bytes free before the first entry.</summary>
     public int RoomBefore => Start - HeadSize;
 
-    /// <summary>Bytes free behind the last entry.</summary>
+    /// <summary>Bytes free after the last entry.</summary>
     public int RoomBehind => Capacity - End;
 
     /// <summary>One bit for each snapshot of the database; see <see cref="Snapshots.DatabaseSnapshot"/>.</summary>
@@ -73,10 +70,10 @@ internal readonly unsafe struct ListNode
         set => _head->SnapshotMarks = value;
     }
 
-    /// <summary>Whether two names are of one node.</summary>
+    /// <summary>Whether both refer to the same node.</summary>
     public bool Is(ListNode other) => _head == other._head;
 
-    /// <summary>Takes a node without entries with room for so many bytes of them; <see cref="Place"/> says where they will start.</summary>
+    /// <summary>Allocates an empty node with room for this many bytes of entries; <see cref="Place"/> sets where they start.</summary>
     public static ListNode Create(NativeHeap heap, int length)
     {
         var block = heap.Allocate((long)length + HeadSize, out var sizeClass);
@@ -91,7 +88,7 @@ internal readonly unsafe struct ListNode
     /// <summary>Gives the node's block back.</summary>
     public void Free(NativeHeap heap) => heap.Free((byte*)_head, _head->SizeClass);
 
-    /// <summary>Leaves so much room before the entries, moving them if there are any.</summary>
+    /// <summary>Positions the entries after this many free bytes, moving them if there are any.</summary>
     public void Place(int roomBefore)
     {
         Debug.Assert(roomBefore >= 0 && HeadSize + roomBefore + Length <= Capacity);
@@ -101,7 +98,7 @@ internal readonly unsafe struct ListNode
         _head->Start = start;
     }
 
-    /// <summary>Adds entries behind the last one, where there is room for them.</summary>
+    /// <summary>Adds entries after the last one, where there is room for them.</summary>
     public void Append(ReadOnlySpan<byte> entries, int count)
     {
         Debug.Assert(entries.Length <= RoomBehind);
@@ -119,7 +116,7 @@ internal readonly unsafe struct ListNode
         _head->Count += count;
     }
 
-    /// <summary>Adds an element of that encoded size behind the last one, where there is room for it.</summary>
+    /// <summary>Adds an element of that encoded size after the last one, where there is room for it.</summary>
     public void Append(Element element, int size)
     {
         Debug.Assert(size <= RoomBehind);
@@ -195,7 +192,7 @@ internal readonly unsafe struct ListNode
         _head->Count -= count;
     }
 
-    /// <summary>Removes the entries from <paramref name="at"/> on, which <paramref name="count"/> are.</summary>
+    /// <summary>Removes the <paramref name="count"/> entries from <paramref name="at"/> to the end.</summary>
     public void Cut(int at, int count)
     {
         _head->End = at;
@@ -243,7 +240,7 @@ internal readonly unsafe struct ListNode
         return removed;
     }
 
-    /// <summary>Where the entry with a number from 0 to <see cref="Count"/> starts or would start, sought from the nearer end.</summary>
+    /// <summary>The offset of the entry with an index from 0 to <see cref="Count"/>, searching from the nearer end.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public int Seek(int index)
     {
@@ -263,14 +260,14 @@ internal readonly unsafe struct ListNode
         return at;
     }
 
-    /// <summary>The element at a place.</summary>
+    /// <summary>The element at an offset.</summary>
     public Element Get(int at)
     {
         Debug.Assert(at >= Start && at < End);
         return ListpackEntry.Read(in Address[at]);
     }
 
-    /// <summary>Bytes of the entry at a place.</summary>
+    /// <summary>Bytes of the entry at an offset.</summary>
     public int SizeAt(int at)
     {
         Debug.Assert(at >= Start && at < End);

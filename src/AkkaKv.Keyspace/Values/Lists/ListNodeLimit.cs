@@ -2,8 +2,8 @@ using AkkaKv.Keyspace.Memory;
 
 namespace AkkaKv.Keyspace.Values.Lists;
 
-/// <summary>How much a node of a large list may hold: <c>list-max-listpack-size</c>, made into what the allocator has.</summary>
-/// <param name="setting">Positive: so many elements, but no more than 8 KB; -1 to -5: 4, 8, 16, 32, 64 KB.</param>
+/// <summary>The capacity of a large list's node: <c>list-max-listpack-size</c>, fitted to the allocator's block sizes.</summary>
+/// <param name="setting">Positive: this many elements, but no more than 8 KB; -1 to -5: 4, 8, 16, 32, 64 KB.</param>
 internal readonly struct ListNodeLimit(int setting)
 {
     private const int SafetyLimit = 8192;

@@ -2,7 +2,7 @@ using AkkaKv.Keyspace.Values.Packed;
 
 namespace AkkaKv.Keyspace.Values.Lists;
 
-/// <summary>Goes through the pieces that a list lies in: entries as in a listpack, one behind the other, without its head and end.</summary>
+/// <summary>Enumerates the pieces that a list is stored in: runs of listpack entries, without header or terminator.</summary>
 public ref struct ListPieces
 {
     private readonly ReadOnlySpan<byte> _pack;
@@ -20,10 +20,10 @@ public ref struct ListPieces
         _next = first;
     }
 
-    /// <summary>The entries of the piece that was found last.</summary>
+    /// <summary>The entries of the piece at the enumerator's position.</summary>
     public readonly ReadOnlySpan<byte> Entries => _pack.IsEmpty ? _node.Entries : _pack[Listpack.HeadSize..^1];
 
-    /// <summary>The number of entries of the piece that was found last.</summary>
+    /// <summary>The number of entries of the piece at the enumerator's position.</summary>
     public readonly int Count => _pack.IsEmpty ? _node.Count : Listpack.Count(_pack);
 
     /// <summary>Finds the next piece; false at the end.</summary>

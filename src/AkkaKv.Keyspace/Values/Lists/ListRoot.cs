@@ -23,7 +23,7 @@ internal unsafe struct ListRoot
     /// <summary>Bytes of the heap that the nodes take.</summary>
     public long Bytes;
 
-    /// <summary>While snapshots walk the list: its number among <see cref="Snapshots.ValueWalks"/>; else 0.</summary>
+    /// <summary>The link number in <see cref="Snapshots.ValueWalks"/> while snapshots walk the list; otherwise 0.</summary>
     public uint SnapshotLink;
 
     /// <summary>Whether Redis 8 would call the list a quicklist: it has outgrown one listpack, and has not shrunk to half of one since.</summary>
@@ -76,7 +76,7 @@ internal unsafe struct ListRoot
             IsQuicklist = !FitsListpack(limit.Count / 2, limit.ListpackLength / 2);
     }
 
-    /// <summary>Whether all elements fit into one listpack of at most so many elements and bytes. It looks at no more nodes than hold these bytes.</summary>
+    /// <summary>Whether all elements fit into one listpack of at most this many elements and bytes. It looks at no more nodes than hold these bytes.</summary>
     public readonly bool FitsListpack(int count, int length)
     {
         // An entry has at least two bytes, so a long list needs no look at its nodes.
@@ -88,7 +88,7 @@ internal unsafe struct ListRoot
         return left >= 0;
     }
 
-    /// <summary>Puts a node behind the last one.</summary>
+    /// <summary>Puts a node after the last one.</summary>
     public void LinkLast(ListNode node) => LinkBetween(Last, node, default);
 
     /// <summary>Puts a node between two neighbours, of which one or both may be missing.</summary>
@@ -100,7 +100,7 @@ internal unsafe struct ListRoot
         NodeCount++;
     }
 
-    /// <summary>Puts a node where another one is.</summary>
+    /// <summary>Replaces a node in the chain with another.</summary>
     public void Exchange(ListNode old, ListNode node)
     {
         node.Previous = old.Previous;

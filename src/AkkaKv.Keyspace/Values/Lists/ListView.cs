@@ -3,7 +3,7 @@ using AkkaKv.Keyspace.Values.Packed;
 
 namespace AkkaKv.Keyspace.Values.Lists;
 
-/// <summary>A list to read, where it lies: a listpack, or a chain of nodes. Valid until the next change to its database.</summary>
+/// <summary>A list for reading without a copy: a listpack, or a chain of nodes. Valid until the next change to its database.</summary>
 public readonly unsafe ref struct ListView
 {
     private readonly EntryBlock _block;
@@ -30,12 +30,12 @@ public readonly unsafe ref struct ListView
         }
     }
 
-    /// <summary>The pieces that the list lies in, the only one of a listpack too: for writing it out.</summary>
+    /// <summary>The pieces that the list is stored in, for writing it out. A listpack is one piece.</summary>
     public ListPieces Pieces => IsPacked ? new ListPieces(Pack) : new ListPieces(Root->First);
 
     private ListRoot* Root => (ListRoot*)_block.ValueAddress;
 
-    /// <summary>The element with this number, from 0 on, or from -1 on backwards from the end. False if there is none.</summary>
+    /// <summary>The element at this index, from 0 on, or from -1 on backwards from the end. False if there is none.</summary>
     public bool TryGet(long index, out Element element)
     {
         element = default;
@@ -58,10 +58,10 @@ public readonly unsafe ref struct ListView
         return true;
     }
 
-    /// <summary>Goes through all elements.</summary>
+    /// <summary>Enumerates all elements.</summary>
     public ListEnumerator GetEnumerator() => Range(0, Count);
 
-    /// <summary>Goes through <paramref name="count"/> elements from a number on, which all exist.</summary>
+    /// <summary>Enumerates <paramref name="count"/> elements from a number on, which all exist.</summary>
     public ListEnumerator Range(long first, long count)
     {
         Debug.Assert(first >= 0 && count >= 0 && first + count <= Count);
@@ -73,7 +73,7 @@ public readonly unsafe ref struct ListView
         return new ListEnumerator(node, node.Seek((int)first), count);
     }
 
-    /// <summary>Goes through <paramref name="count"/> elements backwards, beginning with a number; all of them exist.</summary>
+    /// <summary>Enumerates <paramref name="count"/> elements backwards, beginning with a number; all of them exist.</summary>
     public ListReverseEnumerator Reverse(long first, long count)
     {
         Debug.Assert(count >= 0 && first >= count - 1 && first < Count);
@@ -89,7 +89,7 @@ public readonly unsafe ref struct ListView
         return new ListReverseEnumerator(node, node.Seek((int)first + 1), count);
     }
 
-    /// <summary>The node with an element's number, sought from the nearer end; the number becomes one within the node.</summary>
+    /// <summary>Finds the node that holds a list index, from the nearer end, and makes the index relative to that node.</summary>
     internal static ListNode FindNode(ListRoot* root, ref long index)
     {
         if (index <= root->Count / 2)

@@ -2,19 +2,16 @@ using AkkaKv.Keyspace.Values.Packed;
 
 namespace AkkaKv.Keyspace.Values.Lists;
 
-/// <summary>
-/// A list as the nodes that a list of Redis has in a file: entries of a listpack, or one long element by itself, which is a plain node. Where our own nodes have no such element, they are
-/// these.
-/// </summary>
+/// <summary>Enumerates a list as the quicklist nodes of an RDB file: runs of listpack entries, or a single long element (a plain node). Our own nodes are used as they are unless they contain a long element.</summary>
 /// <param name="list">The list.</param>
-/// <param name="plainLength">From how many bytes on an element is a plain node; see <see cref="EncodingLimits.ListPlainLength"/>.</param>
+/// <param name="plainLength">Elements of at least this many bytes become plain nodes; see <see cref="EncodingLimits.ListPlainLength"/>.</param>
 public ref struct QuicklistNodes(ListView list, long plainLength)
 {
     private ListPieces _pieces = list.Pieces;
     private ReadOnlySpan<byte> _rest;
     private int _restCount;
 
-    /// <summary>The entries of the node that was found last, without a listpack's head and end.</summary>
+    /// <summary>The entries of the node at the enumerator's position, without a listpack's header and terminator.</summary>
     public ReadOnlySpan<byte> Entries { get; private set; }
 
     /// <summary>The number of its elements.</summary>

@@ -4,13 +4,10 @@ using System.Diagnostics;
 namespace AkkaKv.Keyspace.Values.Packed;
 
 /// <summary>
-/// A sorted row of different integers in Redis's own byte format: the head (<see cref="IntsetHead"/>), then the integers, little-endian, all of one width.
+/// A sorted row of different integers in Redis's own byte format: the header (<see cref="IntsetHead"/>), then the integers, little-endian, all of one width.
 /// The width is the smallest that the integers ever needed: it grows with the first integer that does not fit, and never shrinks.
 /// </summary>
-/// <remarks>
-/// Pure functions over bytes. Those of a changing method's buffer that lie behind the set are room; its result is the set's new length. Only
-/// <see cref="Validate"/> may be given bytes from outside.
-/// </remarks>
+/// <remarks>Pure functions over bytes. A modifying method uses the buffer after the set as spare room and returns the set's new length. Only <see cref="Validate"/> accepts untrusted bytes.</remarks>
 internal static class Intset
 {
     /// <summary>The length of a set without integers.</summary>
@@ -72,12 +69,12 @@ internal static class Intset
     /// <summary>Whether the integer is in the set.</summary>
     public static bool Contains(ReadOnlySpan<byte> set, long value) => Find(set, value) >= 0;
 
-    /// <summary>The length of the set after an integer is added that is not in it: so much room <see cref="Insert"/> needs.</summary>
+    /// <summary>The set's length in bytes after adding a new integer, which is the room that <see cref="Insert"/> needs.</summary>
     public static int SizeWith(ReadOnlySpan<byte> set, long value) =>
         Size(Math.Max(IntsetHead.Width(set), WidthOf(value)), IntsetHead.Count(set) + 1);
 
     /// <summary>Adds an integer that is not in the set.</summary>
-    /// <param name="buffer">The set with room behind it, <see cref="SizeWith"/> in all.</param>
+    /// <param name="buffer">The set with room after it, <see cref="SizeWith"/> in all.</param>
     /// <param name="index">The rank that it gets: the complement of what <see cref="Find"/> returned.</param>
     /// <param name="value">The integer.</param>
     public static int Insert(Span<byte> buffer, int index, long value)
@@ -114,10 +111,7 @@ internal static class Intset
         return Size(width, count - 1);
     }
 
-    /// <summary>
-    /// Whether bytes from outside are a set. Without <paramref name="deep"/> only that reading it stays inside them; with it also that its integers ascend.
-    /// A set without integers is none, because there is no key with one.
-    /// </summary>
+    /// <summary>Whether untrusted bytes are a valid intset. The shallow check only ensures that reads stay in bounds; <paramref name="deep"/> also checks the order. An empty set is invalid, because no key can hold one.</summary>
     public static bool Validate(ReadOnlySpan<byte> bytes, bool deep)
     {
         if (bytes.Length < EmptySize)
@@ -135,10 +129,10 @@ internal static class Intset
         return true;
     }
 
-    /// <summary>Gives every integer more bytes, from the last on, so that none is overwritten before it was read; leaves one place free.</summary>
+    /// <summary>Widens all integers, last first so that none is overwritten before it is read, and leaves a gap for one more.</summary>
     private static void Widen(Span<byte> buffer, int oldWidth, int width, int count, int gap)
     {
-        // An integer that needs more than all others is below or above all of them.
+        // An integer that needs a larger width is below or above all others.
         Debug.Assert(gap == 0 || gap == count);
         var shift = gap == 0 ? 1 : 0;
         for (var i = count - 1; i >= 0; i--)

@@ -5,17 +5,13 @@ using System.Runtime.InteropServices;
 
 namespace AkkaKv.Keyspace.Values.Packed;
 
-/// <summary>
-/// Elements in one run of bytes, in Redis's listpack format, byte for byte: total size (32 bits) and number of entries (16 bits; 65535: nobody knows, they
-/// have to be counted), little-endian, the entries (<see cref="ListpackEntry"/>), and 0xFF. Entries are named by their offset; it is valid until something
-/// before it changes. Methods trust the bytes, which outside ones earn by <see cref="Validate"/>.
-/// </summary>
+/// <summary>A sequence of elements in Redis's listpack format, byte for byte: total size (32 bits) and entry count (16 bits; 65535 means unknown), little-endian, then the entries (<see cref="ListpackEntry"/>) and 0xFF. An entry is identified by its offset, which is valid until something before it changes. Methods trust the bytes, so untrusted input must pass <see cref="Validate"/> first.</summary>
 internal static class Listpack
 {
-    /// <summary>Bytes of one without entries.</summary>
+    /// <summary>Size of an empty listpack.</summary>
     public const int EmptySize = HeadSize + 1;
 
-    /// <summary>Where the first entry stands.</summary>
+    /// <summary>Size of the header, which is the offset of the first entry.</summary>
     public const int HeadSize = 6;
 
     /// <summary>Redis adds nothing to a listpack that would become larger than this.</summary>
@@ -60,7 +56,7 @@ internal static class Listpack
     /// <summary>The last entry, or -1.</summary>
     public static int Last(ReadOnlySpan<byte> pack) => Previous(pack, TotalBytes(pack) - 1);
 
-    /// <summary>The entry behind this one, or -1.</summary>
+    /// <summary>The entry after this one, or -1.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static int Next(ReadOnlySpan<byte> pack, int at) => AtOrNone(pack, Behind(pack, at));
 
@@ -72,7 +68,7 @@ internal static class Listpack
         return at == HeadSize ? -1 : at - ListpackEntry.SizeBefore(in EntryAt(pack, at));
     }
 
-    /// <summary>The entry with this number, from 0 on, or from -1 on backwards from the end; -1 if there is none.</summary>
+    /// <summary>The entry at this index, from 0 on, or from -1 on backwards from the end; -1 if there is none.</summary>
     public static int Seek(ReadOnlySpan<byte> pack, int index)
     {
         int count = StoredCount(pack);
@@ -111,7 +107,7 @@ internal static class Listpack
         return ListpackEntry.Read(in EntryAt(pack, at));
     }
 
-    /// <summary>Where the entry behind this one starts; the end (<see cref="TotalBytes"/> - 1) if there is none.</summary>
+    /// <summary>Where the entry after this one starts; the end (<see cref="TotalBytes"/> - 1) if there is none.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static int Behind(ReadOnlySpan<byte> pack, int at)
     {
@@ -169,7 +165,7 @@ internal static class Listpack
     /// <summary>Inserts as the first one.</summary>
     public static int Prepend(Span<byte> buffer, ReadOnlySpan<byte> element) => Insert(buffer, HeadSize, Element.Canonical(element));
 
-    /// <summary>Inserts whole entries that lie encoded elsewhere, before the entry or end at an offset.</summary>
+    /// <summary>Inserts whole entries that are already encoded, before the entry or end at an offset.</summary>
     public static int InsertEncoded(Span<byte> buffer, int at, ReadOnlySpan<byte> entries, int count)
     {
         var total = OpenGap(buffer, at, entries.Length, count);
@@ -236,7 +232,7 @@ internal static class Listpack
         return stored == UnknownCount || stored == count;
     }
 
-    /// <summary>Notes that so many entries were added or, if negative, removed.</summary>
+    /// <summary>Notes that this many entries were added or, if negative, removed.</summary>
     internal static void AddToCount(Span<byte> buffer, int added)
     {
         var stored = StoredCount(buffer);
@@ -261,7 +257,7 @@ internal static class Listpack
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static int AtOrNone(ReadOnlySpan<byte> pack, int at) => EntryAt(pack, at) == ListpackEntry.End ? -1 : at;
 
-    /// <summary>Moves what stands from an offset on and counts the entries that the caller writes there.</summary>
+    /// <summary>Opens a gap at an offset, and adds the entries that the caller will write there to the count.</summary>
     private static int OpenGap(Span<byte> buffer, int at, int size, int count)
     {
         var total = TotalBytes(buffer);

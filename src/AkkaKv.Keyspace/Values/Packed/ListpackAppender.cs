@@ -9,7 +9,7 @@ internal ref struct ListpackAppender
     private int _at;
     private int _added;
 
-    /// <param name="buffer">The listpack with room for what is added behind it.</param>
+    /// <param name="buffer">The listpack with room for what is added after it.</param>
     public ListpackAppender(Span<byte> buffer)
     {
         _buffer = buffer;

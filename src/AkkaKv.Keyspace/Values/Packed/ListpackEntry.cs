@@ -27,7 +27,7 @@ internal static class ListpackEntry
     /// <summary>Bytes of the longest entry that holds an integer.</summary>
     public const int MaxIntegerSize = 10;
 
-    /// <summary>An entry takes at most so many bytes more than its element has.</summary>
+    /// <summary>The most bytes that an entry adds to its element's length.</summary>
     public const int MaxOverhead = 10;
 
     private const byte SixBitText = 0x80;
@@ -74,7 +74,7 @@ internal static class ListpackEntry
         return size != 0 ? size : LongSizeAt(in entry);
     }
 
-    /// <summary>Bytes of the whole entry that ends where this is, exclusive.</summary>
+    /// <summary>Size of the entry that ends just before this byte.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static int SizeBefore(ref readonly byte end)
     {
@@ -108,7 +108,7 @@ internal static class ListpackEntry
     {
         if (!element.IsInteger)
         {
-            // The common case: a short text, whose length stands in the first byte.
+            // The common case: a short text, whose length is in the first byte.
             var text = element.Text;
             int first = entry;
             if (first is >= SixBitText and < ThirteenBitInteger)
@@ -126,9 +126,7 @@ internal static class ListpackEntry
         return size + WriteBackLength(target[size..], size);
     }
 
-    /// <summary>
-    /// Checks the entry at <paramref name="at"/> of bytes that nobody vouches for, and gives where the next one starts. Nothing outside of them is read.
-    /// </summary>
+    /// <summary>Validates the entry at <paramref name="at"/> in untrusted bytes, and returns the next entry's offset. Never reads out of bounds.</summary>
     public static bool TryValidate(ReadOnlySpan<byte> bytes, int at, out int next)
     {
         next = 0;
@@ -184,7 +182,7 @@ internal static class ListpackEntry
         _ => MaxBackLength,
     };
 
-    /// <summary>Bytes of a body whose head is all there.</summary>
+    /// <summary>Size of an entry's body. Its encoding header must be complete.</summary>
     private static long BodySize(ReadOnlySpan<byte> entry) => entry[0] switch
     {
         < SixBitText => 1,

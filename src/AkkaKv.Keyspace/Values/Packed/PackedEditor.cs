@@ -1,14 +1,12 @@
 namespace AkkaKv.Keyspace.Values.Packed;
 
-/// <summary>
-/// Changes the listpack that is a key's value, and makes room for it. Elements must not lie in the value itself, whose block may move. The caller has announced the change.
-/// </summary>
+/// <summary>Edits the listpack that is a key's value, resizing it as needed. Elements must not point into the value, whose block may move. The caller has already called BeginChange.</summary>
 internal readonly ref struct PackedEditor(ValuePlace place)
 {
     /// <summary>The listpack as it is now.</summary>
     public ReadOnlySpan<byte> Pack => place.Bytes;
 
-    /// <summary>Whether the listpack can take so many bytes more.</summary>
+    /// <summary>Whether the listpack can take this many bytes more.</summary>
     public bool HasRoomFor(long size) => place.Bytes.Length + size <= EntryBlock.MaxLength;
 
     /// <summary>Inserts an element before the entry or end at an offset.</summary>

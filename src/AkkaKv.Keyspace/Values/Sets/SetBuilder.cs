@@ -5,7 +5,7 @@ using AkkaKv.Keyspace.Values.Packed;
 namespace AkkaKv.Keyspace.Values.Sets;
 
 /// <summary>
-/// A set that no key has yet, in the memory of its database: the result of an operation on sets, which may be stored when it is complete. Whoever began it disposes it.
+/// A set not yet stored under a key, in the memory of its database: the result of an operation on sets, which may be stored when it is complete. The creator disposes it.
 /// </summary>
 public unsafe ref struct SetBuilder
 {
@@ -14,7 +14,7 @@ public unsafe ref struct SetBuilder
     private readonly Database _database;
     private readonly DatabaseContents _contents;
 
-    // Stands for the table of a database: editors move the block and leave its new address there.
+    // A stand-in for a database's table: editors store the block's new address here when they move it.
     private readonly Bucket* _bucket;
     private readonly byte _bucketClass;
     private bool _isStored;
@@ -41,20 +41,20 @@ public unsafe ref struct SetBuilder
 
     private readonly Slot Slot => new(_bucket, 0);
 
-    /// <summary>Gives a key this set as its value, whatever it had before, without an expiry. The set is not there any more afterwards.</summary>
+    /// <summary>Stores this set under a key, replacing any value and expiry. The builder is empty afterwards.</summary>
     public void Store(ReadOnlySpan<byte> key)
     {
         Debug.Assert(!_isStored && ReferenceEquals(_contents, _database.Contents) && View.Count > 0);
         _database.RemoveToReplace(key);
         var block = Slot.Entry;
 
-        // A root goes over with its bytes, and with it what it points to.
+        // Copying a root's bytes transfers ownership of the blocks it points to.
         _database.Create(key, DataType.Set, block.Layout, block.Value);
         block.FreeBlocks(_contents.Heap);
         _isStored = true;
     }
 
-    /// <summary>Frees the set unless it was stored; a large one little by little.</summary>
+    /// <summary>Frees the set unless it was stored; a large one incrementally.</summary>
     public void Dispose()
     {
         if (!_isStored)

@@ -3,20 +3,16 @@ using AkkaKv.Keyspace.Values.Packed;
 
 namespace AkkaKv.Keyspace.Values.Sets;
 
-/// <summary>
-/// A set to change. It is a set of integers until it has more than <see cref="EncodingLimits.SetMaxIntsetEntries"/> or gets a member that is none. In the second case it is a listpack
-/// up to <see cref="EncodingLimits.SetMaxListpackEntries"/> members of <see cref="EncodingLimits.SetMaxListpackValue"/> bytes, as in Redis 8. Beyond these limits it is a table for good.
-/// A set that lost its last member has to be removed by the caller.
-/// </summary>
+/// <summary>Edits a set. It is an intset until it exceeds <see cref="EncodingLimits.SetMaxIntsetEntries"/> or gets a non-integer member. In the second case it is a listpack up to <see cref="EncodingLimits.SetMaxListpackEntries"/> members of <see cref="EncodingLimits.SetMaxListpackValue"/> bytes, as in Redis 8. Beyond these limits it is permanently a table. The caller must remove a set that has become empty.</summary>
 public readonly unsafe ref struct SetEditor
 {
-    // Whatever set-max-listpack-entries says, a listpack stays below the 65,535 entries that its head can count.
+    // Whatever set-max-listpack-entries says, a listpack stays below the 65,535 entries that its header can count.
     private const int PackedCountLimit = ushort.MaxValue - 1;
 
     // Enough for the integers of a listpack at the default limits.
     private const int StackPackMax = 2048;
 
-    // An intset is one value: whatever set-max-intset-entries says, it must not outgrow the longest one.
+    // An intset must not exceed the maximum value length, regardless of set-max-intset-entries.
     private const long MaxIntsetEntries = EntryBlock.MaxLength / (2 * sizeof(long));
 
     private readonly ValuePlace _place;
@@ -42,7 +38,7 @@ public readonly unsafe ref struct SetEditor
 
     private long MaxPackedLength => _place.Limits.SetMaxListpackValue;
 
-    /// <summary>Adds a member, which must not lie in this set. Returns whether it is new.</summary>
+    /// <summary>Adds a member, which must not point into this set. Returns whether it is new.</summary>
     public bool Add(ReadOnlySpan<byte> member)
     {
         switch (_place.Layout)
@@ -68,7 +64,7 @@ public readonly unsafe ref struct SetEditor
         return Add(member.AsBytes(scratch));
     }
 
-    /// <summary>Removes a member, which may be given as it lies in this set. False if there is none.</summary>
+    /// <summary>Removes a member; the argument may point into this set. False if it is not a member.</summary>
     public bool Remove(ReadOnlySpan<byte> member)
     {
         switch (_place.Layout)
@@ -99,7 +95,7 @@ public readonly unsafe ref struct SetEditor
         return Remove(member.AsBytes(scratch));
     }
 
-    /// <summary>Makes room for so many members that are not all integers, in a set that is empty yet: one that will be large is a table from the start.</summary>
+    /// <summary>Makes room for this many members that are not all integers, in a set that is empty yet: one that will be large is a table from the start.</summary>
     public void Reserve(long count)
     {
         if (View.Count > 0)
@@ -119,7 +115,7 @@ public readonly unsafe ref struct SetEditor
         Root->Bytes += _place.Heap.UsedBytes - before;
     }
 
-    /// <summary>Converts the set before so many members are added, as Redis 8 does: by their number, even if few of them turn out to be new.</summary>
+    /// <summary>Converts the set before this many members are added, as Redis 8 does: by their number, even if few of them turn out to be new.</summary>
     /// <param name="count">How many will be added.</param>
     /// <param name="first">The first of them, which decides about an empty set.</param>
     public void Expect(long count, ReadOnlySpan<byte> first)
@@ -193,7 +189,7 @@ public readonly unsafe ref struct SetEditor
         return true;
     }
 
-    /// <summary>Adds a member to a table, after the change was announced.</summary>
+    /// <summary>Adds a member to a table. The caller has already called BeginChange.</summary>
     private bool AddToTable(ReadOnlySpan<byte> member)
     {
         var before = _place.Heap.UsedBytes;

@@ -3,7 +3,7 @@ using AkkaKv.Keyspace.Values.Packed;
 
 namespace AkkaKv.Keyspace.Values.Sets;
 
-/// <summary>Goes through the members of a set that does not change meanwhile: integers in ascending order, a large set in no order.</summary>
+/// <summary>Enumerates the members of a set that does not change meanwhile: integers in ascending order, a large set in no order.</summary>
 public ref struct SetEnumerator
 {
     private readonly ValueLayout _layout;
@@ -25,7 +25,7 @@ public ref struct SetEnumerator
         _elements = elements;
     }
 
-    /// <summary>The member that was found last.</summary>
+    /// <summary>The member at the enumerator's position.</summary>
     public readonly Element Current => _layout switch
     {
         ValueLayout.Integers => new Element(Intset.Get(_bytes, _current)),

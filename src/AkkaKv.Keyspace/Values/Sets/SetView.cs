@@ -5,7 +5,7 @@ using AkkaKv.Keyspace.Values.Packed;
 namespace AkkaKv.Keyspace.Values.Sets;
 
 /// <summary>
-/// A set to read, where it lies: integers in ascending order, a listpack of members in the order in which they were added, or a table of members. Valid until the next change
+/// A set for reading without a copy: integers in ascending order, a listpack of members in the order in which they were added, or a table of members. Valid until the next change
 /// to its database.
 /// </summary>
 public readonly unsafe ref struct SetView
@@ -69,7 +69,7 @@ public readonly unsafe ref struct SetView
         return !Members.Find(member.AsBytes(scratch)).IsNull;
     }
 
-    /// <summary>Goes through all members.</summary>
+    /// <summary>Enumerates all members.</summary>
     public SetEnumerator GetEnumerator() => _block.Layout switch
     {
         ValueLayout.Integers => new SetEnumerator(ValueLayout.Integers, _block.Value),
@@ -95,7 +95,7 @@ public readonly unsafe ref struct SetView
     }
 
     /// <summary>
-    /// Visits a few members and returns the cursor to go on with; starts with 0, and is finished when it returns 0. Every member that is there from start to end is
+    /// Visits a few members and returns the cursor to continue with; starts with 0, and is finished when it returns 0. Every member that is there from start to end is
     /// visited at least once, whatever happens between the calls. A compact set is visited at once.
     /// </summary>
     public ulong Scan<TState>(ulong cursor, ref TState state, SetMemberVisitor<TState> visit)
@@ -112,7 +112,7 @@ public readonly unsafe ref struct SetView
         return 0;
     }
 
-    /// <summary>Where a listpack of members has one, or -1.</summary>
+    /// <summary>The offset of a member in a listpack, or -1.</summary>
     internal static int Find(ReadOnlySpan<byte> pack, Element member) => Listpack.Find(pack, member, Listpack.First(pack), 0);
 
     private ref struct Walker<TState>
@@ -122,7 +122,7 @@ public readonly unsafe ref struct SetView
     }
 }
 
-/// <summary>Is called with each member that a walk finds. It must not change the database.</summary>
-/// <param name="state">What the caller handed to the walk.</param>
+/// <summary>Called with each member that a walk finds. It must not change the database.</summary>
+/// <param name="state">The caller's state.</param>
 /// <param name="member">The member, valid during the call.</param>
 public delegate void SetMemberVisitor<TState>(ref TState state, Element member);

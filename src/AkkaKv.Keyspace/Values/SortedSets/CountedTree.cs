@@ -8,23 +8,20 @@ namespace AkkaKv.Keyspace.Values.SortedSets;
 /// The elements of a large sorted set in order: a B+ tree whose branches count what is below them, so that an element by rank and the rank of
 /// an element cost O(log n) like everything else. It holds addresses of the elements' blocks and does not own them.
 /// </summary>
-/// <remarks>
-/// On the way down a change sees to it that the node it goes into has room, or something left to spare: so there is no way back up, and nodes
-/// need not know their parents. Elements added in order fill the nodes to the brim; in random order they fill them to about four fifths.
-/// </remarks>
+/// <remarks>A change splits or refills each node before descending into it, so it never goes back up and nodes need no parent pointers. Elements added in order fill the nodes completely; in random order, to about four fifths.</remarks>
 internal readonly unsafe struct CountedTree(TreeRoot* root, NativeHeap heap)
 {
     // 32 to the 12th power is far more than any memory holds.
     private const int MaxHeight = 12;
 
-    // The only leaf of a small tree grows in these steps, each with its head just a slab block (192, 416 and 920 bytes).
+    // The only leaf of a small tree grows in these steps, each with its header just a slab block (192, 416 and 920 bytes).
     private const int FirstCapacity = 12;
     private const int SecondCapacity = 28;
 
     /// <summary>Number of elements.</summary>
     public long Count => root->Count;
 
-    /// <summary>Number of elements that a bound follows.</summary>
+    /// <summary>Number of elements before a bound.</summary>
     public long Rank<TBound>(TBound bound)
         where TBound : struct, ITreeBound, allows ref struct
     {
@@ -42,7 +39,7 @@ internal readonly unsafe struct CountedTree(TreeRoot* root, NativeHeap heap)
         return rank + node->Below(bound);
     }
 
-    /// <summary>The element with so many before it; nowhere if there are not so many.</summary>
+    /// <summary>The element at a rank; none if the rank is out of range.</summary>
     public TreePlace At(long rank)
     {
         if ((ulong)rank >= (ulong)root->Count)
@@ -59,23 +56,23 @@ internal readonly unsafe struct CountedTree(TreeRoot* root, NativeHeap heap)
         return new TreePlace(node, (int)rank);
     }
 
-    /// <summary>Adds an element that is not there.</summary>
+    /// <summary>Adds a new element.</summary>
     public void Insert(double score, EntryBlock element) =>
         Insert(new ElementBound(score, element.Key, behind: false), new TreeSlot(score, element));
 
-    /// <summary>Adds an element that is behind all others; nothing is compared.</summary>
+    /// <summary>Adds an element that is after all others; nothing is compared.</summary>
     public void Append(double score, EntryBlock element) => Insert(default(EndBound), new TreeSlot(score, element));
 
-    /// <summary>Removes an element that is there.</summary>
-    /// <exception cref="InvalidOperationException">It is not: the tree is corrupt.</exception>
+    /// <summary>Removes an element that exists.</summary>
+    /// <exception cref="InvalidOperationException">The element is missing: the tree is corrupt.</exception>
     public void Remove(double score, EntryBlock element) => Remove(new RouteToElement(score, element.Key), element);
 
-    /// <summary>Removes the element with so many before it.</summary>
-    /// <exception cref="InvalidOperationException">It is another one: the tree is corrupt.</exception>
+    /// <summary>Removes the element at a rank.</summary>
+    /// <exception cref="InvalidOperationException">Another element has that rank: the tree is corrupt.</exception>
     public void RemoveAt(long rank, EntryBlock element) => Remove(new RouteToRank(rank), element);
 
-    /// <summary>Gives an element that is there another score.</summary>
-    /// <exception cref="InvalidOperationException">It is not there: the tree is corrupt.</exception>
+    /// <summary>Changes the score of an existing element.</summary>
+    /// <exception cref="InvalidOperationException">The element is missing: the tree is corrupt.</exception>
     public void ChangeScore(double score, EntryBlock element, double newScore)
     {
         if (TryChangeInPlace(score, element, newScore))
@@ -88,7 +85,7 @@ internal readonly unsafe struct CountedTree(TreeRoot* root, NativeHeap heap)
     /// Frees the elements' blocks and the nodes from the end until nothing is left (then the result is true) or the budget of elements is used up;
     /// after that the tree may only be freed further.
     /// </summary>
-    /// <param name="budget">How many elements may be freed; becomes what is left of it.</param>
+    /// <param name="budget">How many elements may be freed; reduced by the work done.</param>
     /// <param name="ownsElements">Whether the elements' blocks are freed, too.</param>
     public bool FreeSome(ref int budget, bool ownsElements = true)
     {
@@ -106,7 +103,7 @@ internal readonly unsafe struct CountedTree(TreeRoot* root, NativeHeap heap)
                 node->Remove(node->Count - 1);
             }
 
-            // A branch that has lost its last child goes with it.
+            // Free a branch together with its last child.
             while (node != null && node->Count == 0)
             {
                 node->Free(heap);
@@ -142,7 +139,7 @@ internal readonly unsafe struct CountedTree(TreeRoot* root, NativeHeap heap)
             node = node->ChildAt(index)->Child;
         }
 
-        // Only now, because making room may run out of memory.
+        // Find the index only now, because making room may run out of memory.
         var place = node->Below(bound);
         while (height-- > 0)
         {
@@ -195,7 +192,7 @@ internal readonly unsafe struct CountedTree(TreeRoot* root, NativeHeap heap)
             firsts[--firstCount]->Least = *node->At(0);
     }
 
-    /// <summary>Most changes of a score are small beside the distance to the neighbours.</summary>
+    /// <summary>Most score changes are too small to move an element past its neighbours.</summary>
     private bool TryChangeInPlace(double score, EntryBlock element, double newScore)
     {
         var bound = new ElementBound(score, element.Key, behind: true);
@@ -236,7 +233,7 @@ internal readonly unsafe struct CountedTree(TreeRoot* root, NativeHeap heap)
         }
     }
 
-    /// <summary>Stays on in Release: going on would lose data.</summary>
+    /// <summary>Also checked in release builds: continuing would lose data.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static void Expect(bool condition)
     {

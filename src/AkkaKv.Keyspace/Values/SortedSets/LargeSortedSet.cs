@@ -6,7 +6,7 @@ using AkkaKv.Keyspace.Table;
 namespace AkkaKv.Keyspace.Values.SortedSets;
 
 /// <summary>
-/// A large sorted set: a hash table finds an element by its member, a counted tree has them in order. The struct is a way to use a root and holds nothing itself.
+/// A large sorted set: a hash table finds an element by its member, a counted tree has them in order. The struct is a stateless handle to a root.
 /// </summary>
 /// <remarks>As with <see cref="ElementTable"/>, one that is only read needs no heap, and one that is only walked no hash function.</remarks>
 internal readonly unsafe struct LargeSortedSet(SortedSetRoot* root, NativeHeap? heap, KeyHasher? hasher)
@@ -14,7 +14,7 @@ internal readonly unsafe struct LargeSortedSet(SortedSetRoot* root, NativeHeap? 
     /// <summary>Frees all but the root, about as many elements as the budget says; true when nothing is left.</summary>
     public static bool FreeSome(SortedSetRoot* root, NativeHeap heap, ref int budget)
     {
-        // The table is freed when the elements are gone and is not asked for any: nothing is hashed.
+        // The table is freed after its elements and is never searched, so it needs no hasher.
         var table = new HashTable(&root->Table, heap, hasher: null);
         return new CountedTree(&root->Tree, heap).FreeSome(ref budget) && table.FreeSome(static (_, _) => { }, ref budget);
     }
@@ -45,7 +45,7 @@ internal readonly unsafe struct LargeSortedSet(SortedSetRoot* root, NativeHeap? 
     /// <summary>An element's score.</summary>
     public static double ScoreOf(EntryBlock element) => Unsafe.ReadUnaligned<double>(element.ValueAddress);
 
-    /// <summary>Adds a member that is not there.</summary>
+    /// <summary>Adds a new member.</summary>
     public void Add(ReadOnlySpan<byte> member, double score)
     {
         var before = heap!.UsedBytes;
@@ -53,7 +53,7 @@ internal readonly unsafe struct LargeSortedSet(SortedSetRoot* root, NativeHeap? 
         root->Bytes += heap.UsedBytes - before;
     }
 
-    /// <summary>Adds a member that is not there and comes behind all others.</summary>
+    /// <summary>Adds a new member that sorts after all others.</summary>
     public void Append(ReadOnlySpan<byte> member, double score)
     {
         var before = heap!.UsedBytes;
@@ -81,7 +81,7 @@ internal readonly unsafe struct LargeSortedSet(SortedSetRoot* root, NativeHeap? 
         root->Bytes += heap.UsedBytes - before;
     }
 
-    /// <summary>Removes the element with so many before it, which there is; nothing is compared.</summary>
+    /// <summary>Removes the element at an existing rank, without comparisons.</summary>
     public void RemoveAt(long rank)
     {
         var before = heap!.UsedBytes;
@@ -92,7 +92,7 @@ internal readonly unsafe struct LargeSortedSet(SortedSetRoot* root, NativeHeap? 
         root->Bytes += heap.UsedBytes - before;
     }
 
-    /// <summary>Makes room in an empty one for so many elements.</summary>
+    /// <summary>Makes room in an empty one for this many elements.</summary>
     public void Reserve(long count)
     {
         var before = heap!.UsedBytes;

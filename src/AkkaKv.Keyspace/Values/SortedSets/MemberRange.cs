@@ -23,7 +23,7 @@ public readonly ref struct MemberLimit
     /// <summary>Before every member.</summary>
     public static MemberLimit Lowest => new(Kind.Lowest, default);
 
-    /// <summary>Behind every member.</summary>
+    /// <summary>After every member.</summary>
     public static MemberLimit Highest => new(Kind.Highest, default);
 
     /// <summary>At a member, which is part of the range or not.</summary>
@@ -71,7 +71,7 @@ public readonly ref struct MemberRange(MemberLimit min, MemberLimit max)
     public bool IsBefore(ReadOnlySpan<byte> member) =>
         !_min.IsLowest && (_min.IsHighest || member.SequenceCompareTo(_min.Member) < (_min.IsExcluded ? 1 : 0));
 
-    /// <summary>Whether a member is behind the range.</summary>
+    /// <summary>Whether a member is after the range.</summary>
     public bool IsBehind(ReadOnlySpan<byte> member) =>
         !_max.IsHighest && (_max.IsLowest || member.SequenceCompareTo(_max.Member) > (_max.IsExcluded ? -1 : 0));
 }

@@ -13,7 +13,7 @@ internal static class PackedSortedSet
     /// <summary>The element of a member, or -1.</summary>
     public static int Find(ReadOnlySpan<byte> pack, ReadOnlySpan<byte> member) => Listpack.Find(pack, member, Listpack.First(pack), skip: 1);
 
-    /// <summary>The element with so many before it, which there is.</summary>
+    /// <summary>The offset of the element at an existing rank.</summary>
     public static int At(ReadOnlySpan<byte> pack, int rank) => Listpack.Seek(pack, rank * 2);
 
     /// <summary>The next element, or -1.</summary>
@@ -30,7 +30,7 @@ internal static class PackedSortedSet
 
     public static double ScoreAt(ReadOnlySpan<byte> pack, int at) => ScoreText.Read(Listpack.Get(pack, Listpack.Behind(pack, at)));
 
-    /// <summary>How many elements are before one.</summary>
+    /// <summary>The rank of the element at an offset.</summary>
     public static int RankOf(ReadOnlySpan<byte> pack, int at)
     {
         var rank = 0;
@@ -39,7 +39,7 @@ internal static class PackedSortedSet
         return rank;
     }
 
-    /// <summary>Adds a member that is not there.</summary>
+    /// <summary>Adds a new member.</summary>
     public static void Add(ValuePlace place, ReadOnlySpan<byte> member, double score)
     {
         Span<byte> scratch = stackalloc byte[ScoreText.MaxLength];
@@ -48,10 +48,10 @@ internal static class PackedSortedSet
         new PackedEditor(place).InsertPair(PlaceFor(place.Bytes, member, score), memberElement, scoreElement);
     }
 
-    /// <summary>Removes so many elements from one on.</summary>
+    /// <summary>Removes a number of elements, starting at an offset.</summary>
     public static void Remove(ValuePlace place, int at, int count) => new PackedEditor(place).Delete(at, count * 2);
 
-    /// <summary>Before which offset an element goes.</summary>
+    /// <summary>The offset at which to insert an element.</summary>
     private static int PlaceFor(ReadOnlySpan<byte> pack, ReadOnlySpan<byte> member, double score)
     {
         Span<byte> scratch = stackalloc byte[Element.ScratchSize];

@@ -13,6 +13,6 @@ public readonly record struct ScoreRange(double Min, double Max, bool WithoutMin
     /// <summary>Whether a score is before the range.</summary>
     public bool IsBefore(double score) => WithoutMin ? score <= Min : score < Min;
 
-    /// <summary>Whether a score is behind the range.</summary>
+    /// <summary>Whether a score is after the range.</summary>
     public bool IsBehind(double score) => WithoutMax ? score >= Max : score > Max;
 }

@@ -31,7 +31,7 @@ internal static class ScoreText
         return new Element(scratch[..length]);
     }
 
-    /// <summary>The score that an element stands for. Text that is none, which no sorted set has, is 0, as Redis reads it.</summary>
+    /// <summary>The score that an element encodes. Invalid text, which no sorted set contains, reads as 0, as in Redis.</summary>
     public static double Read(Element element)
     {
         if (element.IsInteger)

@@ -13,7 +13,7 @@ public static class SortedSetAccess
     /// <summary>A key's sorted set to be changed.</summary>
     public static SortedSetEditor EditSortedSet(this Database database, Entry entry) => new(database.PlaceOf(entry));
 
-    /// <summary>Adds a key that is not there, with an empty sorted set, which the caller fills or removes.</summary>
+    /// <summary>Adds a new key with an empty sorted set, which the caller fills or removes.</summary>
     public static SortedSetEditor CreateSortedSet(this Database database, ReadOnlySpan<byte> key)
     {
         Span<byte> empty = stackalloc byte[Listpack.EmptySize];
@@ -21,10 +21,10 @@ public static class SortedSetAccess
         return new SortedSetEditor(database.Create(key, DataType.ZSet, ValueLayout.Packed, empty));
     }
 
-    /// <summary>Adds a key that is not there, with the sorted set of a listpack: members with scores, in order, none twice.</summary>
+    /// <summary>Adds a new key with the sorted set of a listpack: members with scores, in order, none twice.</summary>
     public static void CreateSortedSet(this Database database, ReadOnlySpan<byte> key, ReadOnlySpan<byte> pack) =>
         database.Create(key, DataType.ZSet, ValueLayout.Packed, pack);
 
-    /// <summary>Begins a sorted set that no key has yet.</summary>
+    /// <summary>Begins a sorted set not yet stored under a key.</summary>
     public static SortedSetBuilder BuildSortedSet(this Database database) => new(database);
 }

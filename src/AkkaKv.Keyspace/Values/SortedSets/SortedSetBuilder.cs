@@ -4,8 +4,8 @@ using AkkaKv.Keyspace.Table;
 namespace AkkaKv.Keyspace.Values.SortedSets;
 
 /// <summary>
-/// A sorted set that no key has yet, in the memory of its database: the result of a command, which may be stored when it is complete. Until then it is a large one
-/// whatever its size, as in Redis: a compact one could not hold the score -0. Whoever began it disposes it.
+/// A sorted set not yet stored under a key, in the memory of its database: the result of a command, which may be stored when it is complete. Until then it is a large one
+/// whatever its size, as in Redis: a compact one could not hold the score -0. The creator disposes it.
 /// </summary>
 public readonly unsafe ref struct SortedSetBuilder
 {
@@ -14,7 +14,7 @@ public readonly unsafe ref struct SortedSetBuilder
     private readonly Database _database;
     private readonly DatabaseContents _contents;
 
-    // Stands for the table of a database: the editor moves the block and leaves its new address there. Empty once the value is stored: all copies of this struct see it.
+    // A stand-in for a database's table: the editor stores the block's new address here when it moves it. Cleared once the value is stored, which all copies of this struct see.
     private readonly Bucket* _bucket;
     private readonly byte _bucketClass;
 
@@ -41,7 +41,7 @@ public readonly unsafe ref struct SortedSetBuilder
 
     private bool IsStored => _bucket->Count == 0;
 
-    /// <summary>Gives a key this sorted set as its value, whatever it had before, without an expiry. It is not there any more afterwards.</summary>
+    /// <summary>Stores this sorted set under a key, replacing any value and expiry. The builder is empty afterwards.</summary>
     public void Store(ReadOnlySpan<byte> key)
     {
         Debug.Assert(!IsStored && ReferenceEquals(_contents, _database.Contents) && View.Count > 0);
@@ -55,14 +55,14 @@ public readonly unsafe ref struct SortedSetBuilder
             return;
         }
 
-        // The root goes over with its bytes, and with it what it points to.
+        // Copying the root's bytes transfers ownership of the blocks it points to.
         var block = Slot.Entry;
         _database.Create(key, DataType.ZSet, block.Layout, block.Value);
         block.FreeBlocks(_contents.Heap);
         _bucket->Clear(0);
     }
 
-    /// <summary>Frees the sorted set unless it was stored; a large one little by little.</summary>
+    /// <summary>Frees the sorted set unless it was stored; a large one incrementally.</summary>
     public void Dispose()
     {
         if (!IsStored)

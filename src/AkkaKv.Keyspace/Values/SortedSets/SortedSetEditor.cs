@@ -20,7 +20,7 @@ public readonly unsafe ref struct SortedSetEditor
 
     private LargeSortedSet Large => new((SortedSetRoot*)_place.Address, _place.Heap, _place.Hasher);
 
-    /// <summary>Finds a member. If it is there, its score may be changed with what comes back, or it be removed, before anything else changes.</summary>
+    /// <summary>Finds a member. The result can be used to change its score or remove it, until the next change.</summary>
     public SortedSetElement Find(ReadOnlySpan<byte> member)
     {
         if (IsLarge)
@@ -35,10 +35,10 @@ public readonly unsafe ref struct SortedSetEditor
     }
 
     /// <summary>
-    /// Adds a member that is not there. A compact sorted set that would exceed the limits becomes a large one, exactly when Redis's would.
+    /// Adds a new member. A compact sorted set that would exceed the limits becomes a large one, exactly when Redis's would.
     /// </summary>
     /// <param name="member">The member; not of this sorted set.</param>
-    /// <param name="score">Its score, which is a number.</param>
+    /// <param name="score">Its score; not NaN.</param>
     public void Add(ReadOnlySpan<byte> member, double score)
     {
         Debug.Assert(!double.IsNaN(score) && !Find(member).Exists);
@@ -52,9 +52,9 @@ public readonly unsafe ref struct SortedSetEditor
     }
 
     /// <summary>Gives a member that <see cref="Find"/> found another score.</summary>
-    /// <param name="element">What was found.</param>
+    /// <param name="element">The result of <see cref="Find"/>.</param>
     /// <param name="member">The member; not of this sorted set.</param>
-    /// <param name="score">Its new score, which is a number.</param>
+    /// <param name="score">Its new score; not NaN.</param>
     public void ChangeScore(SortedSetElement element, ReadOnlySpan<byte> member, double score)
     {
         Debug.Assert(element.Exists && !double.IsNaN(score));
@@ -93,7 +93,7 @@ public readonly unsafe ref struct SortedSetEditor
         return true;
     }
 
-    /// <summary>Removes the elements of a range of ranks, which there are.</summary>
+    /// <summary>Removes the elements in a range of existing ranks.</summary>
     public void Remove(RankRange range)
     {
         Debug.Assert(range.First >= 0 && range.Count >= 0 && range.First + range.Count <= View.Count);
@@ -111,7 +111,7 @@ public readonly unsafe ref struct SortedSetEditor
             large.RemoveAt(range.First);
     }
 
-    /// <summary>Makes an empty sorted set a large one, with room for so many members, however few there will be; see <see cref="PackIfSmall"/>.</summary>
+    /// <summary>Makes an empty sorted set a large one, with room for this many members, however few there will be; see <see cref="PackIfSmall"/>.</summary>
     public void Grow(long count)
     {
         Debug.Assert(View.Count == 0);
@@ -195,7 +195,7 @@ public readonly struct SortedSetElement
     /// <summary>Whether there is such a member.</summary>
     public bool Exists { get; }
 
-    /// <summary>Its score.</summary>
+    /// <summary>The member's score.</summary>
     public double Score { get; }
 
     internal EntryBlock Block { get; }

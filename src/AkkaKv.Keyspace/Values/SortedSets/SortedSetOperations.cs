@@ -39,7 +39,7 @@ internal sealed unsafe class SortedSetOperations : TableOperations, ICollectionO
 
     public override TableRoot* TableOf(EntryBlock entry) => &RootOf(entry)->Table;
 
-    /// <summary>None: the tree points at the members, too.</summary>
+    /// <summary>No element can move, because the tree also points to the members.</summary>
     public override TableRoot* MovableElementsOf(EntryBlock entry) => null;
 
     public override byte RdbTypeOfParts(in SnapshotPart start) => RdbValueType.SortedSet2;
@@ -103,12 +103,12 @@ internal sealed unsafe class SortedSetOperations : TableOperations, ICollectionO
     {
         if (entry.IsCompact)
         {
-            // The place of a packed value may be larger than the value.
+            // The buffer of a packed value may be longer than the listpack.
             output.String(entry.Block.Value[..Listpack.TotalBytes(entry.Block.Value)]);
             return;
         }
 
-        // From the highest to the lowest, as in Redis: a loader that inserts them finds the place of each at once.
+        // Highest score first, as in Redis, so that a loader finds each insertion point at once.
         var set = ViewOf(entry);
         output.Number((ulong)set.Count);
         for (var walk = set.Walk(set.Count - 1, long.MaxValue, downwards: true); walk.MoveNext();)

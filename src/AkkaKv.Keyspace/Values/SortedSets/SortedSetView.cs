@@ -95,10 +95,7 @@ public readonly unsafe ref struct SortedSetView
         return new RankRange(first, behind - first);
     }
 
-    /// <summary>
-    /// The elements whose member is in a range. Only if all scores are equal is that a question with one answer; otherwise it is Redis's for compact sorted sets, which looks for
-    /// the first one from below, or <paramref name="downwards"/> for the last one from above, and goes on while it is in the range.
-    /// </summary>
+    /// <summary>The elements whose member is in a range. The result is well defined only if all scores are equal. Otherwise it matches Redis for compact sorted sets: find the first match from below (from above if <paramref name="downwards"/>), and continue while in range.</summary>
     public RankRange InRange(MemberRange range, bool downwards = false)
     {
         if (range.IsEmpty)
@@ -111,7 +108,7 @@ public readonly unsafe ref struct SortedSetView
         return new RankRange(first, Math.Max(behind - first, 0));
     }
 
-    /// <summary>Visits the elements of one bucket, or all of a compact sorted set, and returns the cursor to go on with; as <see cref="Database.Scan"/>.</summary>
+    /// <summary>Visits the elements of one bucket, or all of a compact sorted set, and returns the cursor to continue with; as <see cref="Database.Scan"/>.</summary>
     public ulong Scan<TState>(ulong cursor, ref TState state, SortedSetVisitor<TState> visit)
     {
         if (!_isLarge)
@@ -161,13 +158,13 @@ public readonly unsafe ref struct SortedSetView
     }
 }
 
-/// <summary>Elements one after the other: the rank of the lowest one, and how many.</summary>
+/// <summary>A run of consecutive elements: the lowest rank and the count.</summary>
 /// <param name="First">The rank of the lowest one.</param>
 /// <param name="Count">How many there are.</param>
 public readonly record struct RankRange(long First, long Count);
 
-/// <summary>Is called with elements of a sorted set. It must not change the database.</summary>
-/// <param name="state">What the caller handed over.</param>
+/// <summary>Called with elements of a sorted set. It must not change the database.</summary>
+/// <param name="state">The caller's state.</param>
 /// <param name="member">The member, valid during the call.</param>
 /// <param name="score">Its score.</param>
 public delegate void SortedSetVisitor<TState>(ref TState state, Element member, double score);

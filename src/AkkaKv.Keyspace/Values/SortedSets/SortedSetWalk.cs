@@ -1,6 +1,6 @@
 namespace AkkaKv.Keyspace.Values.SortedSets;
 
-/// <summary>Goes through elements of a sorted set in order, upwards or downwards; valid until the next change to its database.</summary>
+/// <summary>Enumerates elements of a sorted set in order, upwards or downwards; valid until the next change to its database.</summary>
 public ref struct SortedSetWalk
 {
     private readonly ReadOnlySpan<byte> _pack;
@@ -30,10 +30,10 @@ public ref struct SortedSetWalk
     /// <summary>The member.</summary>
     public readonly Element Member => _isLarge ? new Element(_place.Element.Key) : PackedSortedSet.MemberAt(_pack, _at);
 
-    /// <summary>Its score.</summary>
+    /// <summary>The member's score.</summary>
     public readonly double Score => _isLarge ? _place.Score : PackedSortedSet.ScoreAt(_pack, _at);
 
-    /// <summary>This walk, where it stands.</summary>
+    /// <summary>The enumerator itself, positioned at the current element.</summary>
     public readonly SortedSetWalk Current => this;
 
     /// <summary>To the next element; the first call is for the first one. False if there is none left.</summary>

@@ -3,7 +3,7 @@ using AkkaKv.Keyspace.Memory;
 
 namespace AkkaKv.Keyspace.Values.SortedSets;
 
-/// <summary>Keeps the nodes of a <see cref="CountedTree"/> neither full nor nearly empty: splits, joins and levels neighbours below one branch.</summary>
+/// <summary>Keeps the nodes of a <see cref="CountedTree"/> neither full nor nearly empty by splitting, merging and rebalancing siblings.</summary>
 internal static unsafe class TreeBalance
 {
     /// <summary>Makes room in a full child of a branch that is not full itself; <paramref name="bound"/>: where something is to be added.</summary>
@@ -14,7 +14,7 @@ internal static unsafe class TreeBalance
         Debug.Assert(!parent->IsFull && child->IsFull);
         if (index == parent->Count - 1 && bound.Follows(child->At(child->Count - 1)))
         {
-            // Added at the end, probably one of many: what is left behind stays full.
+            // An append is probably one of many, so leave the old node full.
             Split(parent, index, child->Count - 1, heap);
         }
         else if (index == 0 && !bound.Follows(child->At(0)))
@@ -35,10 +35,10 @@ internal static unsafe class TreeBalance
         }
     }
 
-    /// <summary>Whether a node has so few slots left that it should get some before one is taken away.</summary>
+    /// <summary>Whether a node is underfull and must be refilled before a removal.</summary>
     public static bool IsScarce(TreeNode* node) => node->Count <= node->Capacity / 4;
 
-    /// <summary>Gives a scarce child slots of a neighbour, or joins the two.</summary>
+    /// <summary>Refills an underfull child from a sibling, or merges the two.</summary>
     public static void Refill(TreeNode* parent, int index, NativeHeap heap)
     {
         if (parent->Count == 1)
@@ -72,10 +72,10 @@ internal static unsafe class TreeBalance
         }
     }
 
-    // A neighbour with less room than an eighth would soon have to be relieved again.
+    // A sibling with less than an eighth free would soon be full again.
     private static bool IsRoomy(TreeNode* node) => node->Count <= node->Capacity - (node->Capacity / 8);
 
-    /// <summary>Moves the slots from <paramref name="at"/> on to a new node behind.</summary>
+    /// <summary>Moves the slots from <paramref name="at"/> on to a new right sibling.</summary>
     private static void Split(TreeNode* parent, int index, int at, NativeHeap heap)
     {
         var left = parent->ChildAt(index)->Child;

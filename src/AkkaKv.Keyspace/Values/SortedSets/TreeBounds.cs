@@ -1,6 +1,6 @@
 namespace AkkaKv.Keyspace.Values.SortedSets;
 
-/// <summary>A point between two elements of a tree: the elements that it follows are the first ones, however many.</summary>
+/// <summary>A boundary between two elements of a tree. The elements before it form a prefix of the tree's order.</summary>
 internal unsafe interface ITreeBound
 {
     /// <summary>Whether the bound follows all elements below a score and none above it, so that only those with that very score need <see cref="Follows"/>.</summary>
@@ -10,7 +10,7 @@ internal unsafe interface ITreeBound
     bool Follows(TreeSlot* slot);
 }
 
-/// <summary>The place of an element in the tree's order, by score and then by member as bytes: just before it or just behind it.</summary>
+/// <summary>A boundary just before or after an element, ordered by score and then by member bytes.</summary>
 internal readonly unsafe ref struct ElementBound(double score, ReadOnlySpan<byte> member, bool behind) : ITreeBound
 {
     private readonly double _score = score;
@@ -27,7 +27,7 @@ internal readonly unsafe ref struct ElementBound(double score, ReadOnlySpan<byte
         slot->Score < _score || (slot->Score == _score && slot->Member.SequenceCompareTo(_member) < _limit);
 }
 
-/// <summary>Before or behind all elements of a score.</summary>
+/// <summary>Before or after all elements of a score.</summary>
 internal readonly unsafe struct ScoreBound(double score, bool behind) : ITreeBound
 {
     public bool TryGetScore(out double boundScore)
@@ -39,7 +39,7 @@ internal readonly unsafe struct ScoreBound(double score, bool behind) : ITreeBou
     public bool Follows(TreeSlot* slot) => slot->Score < score || (behind && slot->Score == score);
 }
 
-/// <summary>Before or behind a member, in a tree whose elements all have the same score.</summary>
+/// <summary>Before or after a member, in a tree whose elements all have the same score.</summary>
 internal readonly unsafe ref struct MemberBound(ReadOnlySpan<byte> member, bool behind) : ITreeBound
 {
     private readonly ReadOnlySpan<byte> _member = member;
@@ -54,7 +54,7 @@ internal readonly unsafe ref struct MemberBound(ReadOnlySpan<byte> member, bool 
     public bool Follows(TreeSlot* slot) => slot->Member.SequenceCompareTo(_member) < _limit;
 }
 
-/// <summary>Behind everything.</summary>
+/// <summary>A boundary after all elements.</summary>
 internal readonly unsafe struct EndBound : ITreeBound
 {
     public bool TryGetScore(out double boundScore)

@@ -7,13 +7,13 @@ using AkkaKv.Keyspace.Memory;
 namespace AkkaKv.Keyspace.Values.SortedSets;
 
 /// <summary>
-/// A node of the tree: a head and an ordered row of slots, <see cref="TreeSlot"/> in a leaf, <see cref="BranchSlot"/> in a branch. Leaves are
+/// A node of the tree: a header and an ordered row of slots, <see cref="TreeSlot"/> in a leaf, <see cref="BranchSlot"/> in a branch. Leaves are
 /// linked in order.
 /// </summary>
 [StructLayout(LayoutKind.Sequential)]
 internal unsafe struct TreeNode
 {
-    /// <summary>Slots of a leaf that is not the only node: with the head exactly a slab block of 920 bytes.</summary>
+    /// <summary>Slots of a leaf that is not the only node: with the header exactly a slab block of 920 bytes.</summary>
     public const int LeafCapacity = 64;
 
     /// <summary>Children of a branch: the same block.</summary>
@@ -26,7 +26,7 @@ internal unsafe struct TreeNode
     /// <summary>The leaf before this one.</summary>
     public TreeNode* Previous;
 
-    /// <summary>The leaf behind this one.</summary>
+    /// <summary>The leaf after this one.</summary>
     public TreeNode* Next;
 
     private ushort _count;
@@ -72,7 +72,7 @@ internal unsafe struct TreeNode
         return (BranchSlot*)(Slots + (index * BranchSlot.Size));
     }
 
-    /// <summary>Number of slots that a bound follows.</summary>
+    /// <summary>Number of slots before a bound.</summary>
     public int Below<TBound>(TBound bound, int from = 0)
         where TBound : struct, ITreeBound, allows ref struct
     {
@@ -99,7 +99,7 @@ internal unsafe struct TreeNode
         return low;
     }
 
-    /// <summary>The child of a branch that has the last element which a bound follows; the first one if it follows none.</summary>
+    /// <summary>The child that holds the last element before a bound, or the first child if there is no such element.</summary>
     public int ChildFor<TBound>(TBound bound)
         where TBound : struct, ITreeBound, allows ref struct
     {
@@ -148,7 +148,7 @@ internal unsafe struct TreeNode
         return moved;
     }
 
-    /// <summary>Puts this leaf behind another one.</summary>
+    /// <summary>Puts this leaf after another one.</summary>
     public void LinkBehind(TreeNode* leaf)
     {
         var self = (TreeNode*)Unsafe.AsPointer(ref this);
@@ -175,7 +175,7 @@ internal unsafe struct TreeNode
         return node;
     }
 
-    /// <summary>Begins to load a whole child, whose search would otherwise wait for one cache line after the other.</summary>
+    /// <summary>Prefetches a whole child, so that searching it does not wait for each cache line in turn.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private void PrefetchChild(int index)
     {

@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace AkkaKv.Keyspace.Values.SortedSets;
 
-/// <summary>An element's place in the tree, from which one can walk in both directions; valid until the tree changes. <c>default</c> is nowhere.</summary>
+/// <summary>A bidirectional cursor at an element of the tree; valid until the tree changes. <c>default</c> is at no element.</summary>
 internal unsafe struct TreePlace
 {
     private TreeNode* _leaf;
@@ -22,7 +22,7 @@ internal unsafe struct TreePlace
 
     public readonly EntryBlock Element => _leaf->At(_index)->Element;
 
-    /// <summary>To the next element, or nowhere behind the last one.</summary>
+    /// <summary>Moves to the next element, or past the end.</summary>
     public void MoveNext()
     {
         if (++_index < _leaf->Count)
@@ -31,7 +31,7 @@ internal unsafe struct TreePlace
         _index = 0;
     }
 
-    /// <summary>To the previous element, or nowhere before the first one.</summary>
+    /// <summary>Moves to the previous element, or before the start.</summary>
     public void MovePrevious()
     {
         if (--_index >= 0)

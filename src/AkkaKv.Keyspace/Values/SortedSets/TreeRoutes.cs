@@ -1,19 +1,19 @@
 namespace AkkaKv.Keyspace.Values.SortedSets;
 
-/// <summary>The way from the top of a tree to an element that is to be removed.</summary>
+/// <summary>The path from a tree's root to an element that is to be removed.</summary>
 internal unsafe interface ITreeRoute
 {
-    /// <summary>The child of a branch to which the way leads.</summary>
+    /// <summary>The index of the child on the path.</summary>
     int ChildOf(TreeNode* branch);
 
-    /// <summary>The way goes on below that child.</summary>
+    /// <summary>Descends into that child.</summary>
     void Enter(TreeNode* branch, int child);
 
-    /// <summary>The element's place in the leaf at the end.</summary>
+    /// <summary>The element's index in the final leaf.</summary>
     int PlaceIn(TreeNode* leaf);
 }
 
-/// <summary>To an element by its score and its member.</summary>
+/// <summary>The path to an element by score and member.</summary>
 internal readonly unsafe ref struct RouteToElement(double score, ReadOnlySpan<byte> member) : ITreeRoute
 {
     private readonly ElementBound _bound = new(score, member, behind: true);
@@ -27,7 +27,7 @@ internal readonly unsafe ref struct RouteToElement(double score, ReadOnlySpan<by
     public int PlaceIn(TreeNode* leaf) => leaf->Below(_bound) - 1;
 }
 
-/// <summary>To an element by the number of those before it.</summary>
+/// <summary>The path to an element by rank.</summary>
 internal unsafe struct RouteToRank(long rank) : ITreeRoute
 {
     private long _left = rank;

@@ -4,7 +4,7 @@ using AkkaKv.Keyspace.Table;
 
 namespace AkkaKv.Keyspace.Values.Streams;
 
-/// <summary>What is kept of a consumer group, as the value of an element whose key is the group's name. The element does not move while the group is there.</summary>
+/// <summary>The state of a consumer group, as the value of an element whose key is the group's name. The element does not move while the group is there.</summary>
 [StructLayout(LayoutKind.Sequential)]
 internal unsafe struct GroupState
 {
@@ -14,7 +14,7 @@ internal unsafe struct GroupState
     /// <summary>How many entries the group has read, or <see cref="StreamGroup.UnknownRead"/>.</summary>
     public long EntriesRead;
 
-    /// <summary>What was delivered and not acknowledged, by id: a <see cref="PendingState"/> each.</summary>
+    /// <summary>Deliveries not yet acknowledged, by id: a <see cref="PendingState"/> each.</summary>
     public IdTreeRoot Pending;
 
     /// <summary>The pending entries that no consumer has (XNACK), by <see cref="PendingState.TimeKey"/>: in the order of their release.</summary>
@@ -37,7 +37,7 @@ internal unsafe struct GroupState
 
     public static GroupState* Of(EntryBlock element) => (GroupState*)element.ValueAddress;
 
-    /// <summary>Adds a group that is not there.</summary>
+    /// <summary>Adds a new group.</summary>
     public static EntryBlock Create(TableRoot* groups, NativeHeap heap, KeyHasher hasher, ReadOnlySpan<byte> name)
     {
         var state = default(GroupState);
@@ -46,7 +46,7 @@ internal unsafe struct GroupState
         return table.Find(name);
     }
 
-    /// <summary>Frees what is pending in the group until <paramref name="budget"/> is used up; true when nothing is left of it.</summary>
+    /// <summary>Frees the group's pending entries until <paramref name="budget"/> is used up; true when none is left.</summary>
     public static bool FreePending(GroupState* group, NativeHeap heap, ref int budget)
     {
         var pending = new IdTree(&group->Pending, heap);
@@ -128,22 +128,22 @@ internal unsafe struct GroupState
     }
 }
 
-/// <summary>What is kept of a consumer, as the value of an element whose key is the consumer's name. The element does not move while the consumer is there.</summary>
+/// <summary>The state of a consumer, as the value of an element whose key is the consumer's name. The element does not move while the consumer is there.</summary>
 [StructLayout(LayoutKind.Sequential)]
 internal unsafe struct ConsumerState
 {
-    /// <summary>When the consumer was last heard of, Unix milliseconds.</summary>
+    /// <summary>When the consumer was last seen, Unix milliseconds.</summary>
     public long SeenAtMs;
 
     /// <summary>When it last got an entry to acknowledge, Unix milliseconds, or <see cref="StreamConsumer.NeverActive"/>.</summary>
     public long ActiveAtMs;
 
-    /// <summary>The consumer's part of what is pending in the group: the same <see cref="PendingState"/>s.</summary>
+    /// <summary>The consumer's pending entries, which share their <see cref="PendingState"/>s with the group.</summary>
     public IdTreeRoot Pending;
 
     public static ConsumerState* Of(EntryBlock element) => (ConsumerState*)element.ValueAddress;
 
-    /// <summary>Adds a consumer that is not there.</summary>
+    /// <summary>Adds a new consumer.</summary>
     public static EntryBlock Create(TableRoot* consumers, NativeHeap heap, KeyHasher hasher, ReadOnlySpan<byte> name)
     {
         var state = default(ConsumerState);
@@ -172,7 +172,7 @@ internal unsafe struct PendingState
     /// <summary>The element of the consumer that it was delivered to; null if it is nacked.</summary>
     public byte* Consumer;
 
-    /// <summary>Its key in the group's trees that are ordered by time.</summary>
+    /// <summary>The delivery's key in the group's time-ordered trees.</summary>
     public readonly StreamId TimeKey => new((ulong)Math.Max(DeliveredAtMs, 0), Serial);
 
     public static PendingState* Create(NativeHeap heap)

@@ -3,13 +3,13 @@ namespace AkkaKv.Keyspace.Values.Streams;
 /// <summary>What happens to an entry that a trim would remove.</summary>
 public enum TrimDecision
 {
-    /// <summary>It is removed.</summary>
+    /// <summary>The entry is removed.</summary>
     Remove,
 
-    /// <summary>It stays.</summary>
+    /// <summary>The entry is kept.</summary>
     Keep,
 
-    /// <summary>It stays, and so do all later ones.</summary>
+    /// <summary>The entry and all later ones are kept.</summary>
     Stop,
 }
 

@@ -1,13 +1,13 @@
 namespace AkkaKv.Keyspace.Values.Streams;
 
-/// <summary>Where an <see cref="IdTree"/> has an id; valid until the tree changes. <c>default</c> stands for nowhere.</summary>
+/// <summary>A cursor at an id in an <see cref="IdTree"/>; valid until the tree changes. <c>default</c> is at no id.</summary>
 internal readonly unsafe struct IdPlace(IdTreeNode* leaf, int index)
 {
     public bool Exists => leaf != null;
 
     public StreamId Id => IdTreeNode.Ids(leaf)[index];
 
-    /// <summary>What belongs to the id.</summary>
+    /// <summary>The value stored under the id.</summary>
     public byte* Value
     {
         get => (byte*)IdTreeNode.Values(leaf)[index];

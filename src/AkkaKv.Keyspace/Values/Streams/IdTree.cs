@@ -4,7 +4,7 @@ using AkkaKv.Keyspace.Memory;
 
 namespace AkkaKv.Keyspace.Values.Streams;
 
-/// <summary>What an <see cref="IdTree"/> remembers. All zero stands for an empty one.</summary>
+/// <summary>The state of an <see cref="IdTree"/>. All zero is an empty tree.</summary>
 [StructLayout(LayoutKind.Sequential)]
 internal unsafe struct IdTreeRoot
 {
@@ -12,12 +12,9 @@ internal unsafe struct IdTreeRoot
     public long Count;
 }
 
-/// <summary>
-/// Addresses by id, in order: a B+ tree in native memory. Streams find their nodes in one, groups and consumers what is pending. Ids that come in order fill the nodes;
-/// a node that has become scarce is joined with one beside it. The tree does not own what the addresses point to.
-/// </summary>
-/// <param name="root">What the tree remembers.</param>
-/// <param name="heap">Where its nodes lie; may be null for one that is only read.</param>
+/// <summary>A B+ tree in native memory from stream ids to addresses. It indexes a stream's nodes and the pending entries of groups and consumers. Ascending ids fill the nodes completely; an underfull node is merged with a sibling. The tree does not own the addressed memory.</summary>
+/// <param name="root">The tree's state.</param>
+/// <param name="heap">The heap that holds its nodes; may be null for one that is only read.</param>
 internal readonly unsafe struct IdTree(IdTreeRoot* root, NativeHeap? heap)
 {
     // 8 ids at least in every node but the last ones: more levels than any memory holds.
@@ -69,7 +66,7 @@ internal readonly unsafe struct IdTree(IdTreeRoot* root, NativeHeap? heap)
         return !place.Exists ? Last : place.Id == id ? place : place.Previous;
     }
 
-    /// <summary>Adds an id that is not there.</summary>
+    /// <summary>Adds a new id.</summary>
     public void Insert(StreamId id, byte* value)
     {
         Debug.Assert(!Find(id).Exists);
@@ -81,7 +78,7 @@ internal readonly unsafe struct IdTree(IdTreeRoot* root, NativeHeap? heap)
         var leaf = Descend(id, branches, indexes, out var height);
         for (var level = 0; level < height; level++)
         {
-            // A branch's first id stays the bound of what is below.
+            // Keep a branch's first id a lower bound of its subtree.
             if (indexes[level] == 0 && id < IdTreeNode.Ids(branches[level])[0])
                 IdTreeNode.Ids(branches[level])[0] = id;
         }

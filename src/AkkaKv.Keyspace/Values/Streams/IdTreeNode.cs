@@ -4,10 +4,7 @@ using AkkaKv.Keyspace.Memory;
 
 namespace AkkaKv.Keyspace.Values.Streams;
 
-/// <summary>
-/// A node of an <see cref="IdTree"/> in native memory: this head, then ids in order, then as many addresses. In a leaf those are the values, in a branch the children,
-/// whose ids all are at least the one beside the child and, but for the last, less than the next one.
-/// </summary>
+/// <summary>A node of an <see cref="IdTree"/> in native memory: this header, the sorted ids, then one address per id. In a leaf the addresses are values. In a branch they are children, each holding the ids from its own id up to, but excluding, the next one.</summary>
 [StructLayout(LayoutKind.Sequential)]
 internal unsafe struct IdTreeNode
 {
@@ -17,7 +14,7 @@ internal unsafe struct IdTreeNode
     private const int FirstCapacity = 4;
     private const int SecondCapacity = 12;
 
-    /// <summary>The leaves before and behind this one.</summary>
+    /// <summary>The leaves before and after this one.</summary>
     public IdTreeNode* Previous;
     public IdTreeNode* Next;
 
@@ -87,7 +84,7 @@ internal unsafe struct IdTreeNode
         return below < branch->Count && Ids(branch)[below] == id ? below : Math.Max(below - 1, 0);
     }
 
-    /// <summary>Puts an id at a place; the node is not full.</summary>
+    /// <summary>Puts an id at an index; the node is not full.</summary>
     public static void Insert(IdTreeNode* node, int index, StreamId id, nint value)
     {
         Debug.Assert(!node->IsFull && index <= node->Count);

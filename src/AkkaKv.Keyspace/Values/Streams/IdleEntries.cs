@@ -1,7 +1,7 @@
 namespace AkkaKv.Keyspace.Values.Streams;
 
 /// <summary>
-/// Goes through the pending entries of a group in the order in which XREADGROUP CLAIM takes them: nacked entries as they were released, then the others from
+/// Enumerates the pending entries of a group in the order in which XREADGROUP CLAIM takes them: nacked entries as they were released, then the others from
 /// the longest idle on. Entries may be claimed meanwhile, and do not come again.
 /// </summary>
 public unsafe struct IdleEntries
@@ -19,7 +19,7 @@ public unsafe struct IdleEntries
         _serialEnd = group->NextSerial;
     }
 
-    /// <summary>The entry that was found last.</summary>
+    /// <summary>The entry at the enumerator's position.</summary>
     public PendingEntry Current { get; private set; }
 
     /// <summary>Finds the next entry; false at the end.</summary>

@@ -17,7 +17,7 @@ internal unsafe struct ProducerState
     /// <summary>The element of the id that was recorded last.</summary>
     public byte* Newest;
 
-    /// <summary>The time of the oldest id when expiry last looked, and a serial number. Evicting an id leaves it, so that XADD need not reorder producers.</summary>
+    /// <summary>The oldest id's time at the last expiry check, and a serial number. Evicting an id does not update it, so that XADD need not reorder producers.</summary>
     public StreamId ExpiryKey;
 
     public static ProducerState* Of(EntryBlock element) => (ProducerState*)element.ValueAddress;
@@ -39,7 +39,7 @@ internal unsafe struct ProducerState
         return copy;
     }
 
-    /// <summary>Adds an id that is not there.</summary>
+    /// <summary>Adds a new id.</summary>
     public static void Append(ProducerState* producer, ReadOnlySpan<byte> name, StreamId entryId, NativeHeap heap, KeyHasher hasher)
     {
         var element = EntryBlock.Create(heap, name, sizeof(IdempotentIdState), sizeof(IdempotentIdState), expirySpace: false);

@@ -4,7 +4,7 @@ using AkkaKv.Keyspace.Table;
 
 namespace AkkaKv.Keyspace.Values.Streams;
 
-/// <summary>What a stream keeps for idempotent XADD, in a block of its own that other streams do not pay for.</summary>
+/// <summary>A stream's state for idempotent XADD, in a separate block so that other streams do not pay for it.</summary>
 [StructLayout(LayoutKind.Sequential)]
 internal unsafe struct ProducersRoot
 {
@@ -57,7 +57,7 @@ internal unsafe struct ProducersRoot
         return root;
     }
 
-    /// <summary>Adds a producer that is not there.</summary>
+    /// <summary>Adds a new producer.</summary>
     public static void Insert(ProducersRoot* root, EntryBlock producer, NativeHeap heap, KeyHasher hasher)
     {
         var table = new HashTable(&root->Producers, heap, hasher);

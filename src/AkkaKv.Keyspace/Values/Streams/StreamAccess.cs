@@ -1,18 +1,18 @@
 namespace AkkaKv.Keyspace.Values.Streams;
 
-/// <summary>The ways to a stream in a database.</summary>
+/// <summary>Reads, edits and creates a stream in a database.</summary>
 public static class StreamAccess
 {
     // Some tens of microseconds of work.
     private const int IdsExpiredAtOnce = 200;
 
-    /// <summary>Reads the stream of an entry: one of the database, or one that a snapshot hands out.</summary>
+    /// <summary>Reads the stream of an entry from the database or a snapshot.</summary>
     public static StreamView ReadStream(this Database database, Entry entry) => new(entry.Block, database.Contents.Hasher);
 
     /// <summary>Changes the stream of an entry of the database.</summary>
     public static StreamEditor EditStream(this Database database, Entry entry) => new(database.PlaceOf(entry));
 
-    /// <summary>Removes some idempotent ids whose time is over. False if there were none to look at.</summary>
+    /// <summary>Removes some expired idempotent ids. False if none were due.</summary>
     public static bool ExpireIdempotentIds(this Database database, long nowMs)
     {
         var streams = database.Contents.ExpiringProducers;
@@ -22,7 +22,7 @@ public static class StreamAccess
         return true;
     }
 
-    /// <summary>Adds a key, which must not be there, with an empty stream; unlike other values it may stay so.</summary>
+    /// <summary>Adds a new key with an empty stream; unlike other values it may stay so.</summary>
     public static unsafe StreamEditor CreateStream(this Database database, ReadOnlySpan<byte> key)
     {
         var root = default(StreamRoot);

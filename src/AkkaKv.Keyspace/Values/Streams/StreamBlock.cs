@@ -9,7 +9,7 @@ internal readonly unsafe struct StreamBlock(byte* block)
 {
     private const int HeadSize = 8;
 
-    // A node that is being filled gets this part more than it needs, so that its entries are not moved with every one that is added.
+    // A node being filled gets its size divided by this as headroom, so that it is not reallocated for every entry.
     private const int HeadroomShare = 2;
 
     public byte* Address => block;
@@ -21,7 +21,7 @@ internal readonly unsafe struct StreamBlock(byte* block)
         set => block[1] = value;
     }
 
-    /// <summary>The listpack with the room behind it.</summary>
+    /// <summary>The listpack with the room after it.</summary>
     public Span<byte> Buffer => new(block + HeadSize, (int)(NativeHeap.CapacityOf(block, *block) - HeadSize));
 
     /// <summary>The listpack.</summary>
@@ -50,7 +50,7 @@ internal readonly unsafe struct StreamBlock(byte* block)
         return created;
     }
 
-    /// <summary>The block itself, or instead of it a larger one, which has room for so many bytes more.</summary>
+    /// <summary>Returns this block if it has room for the added bytes, otherwise a larger replacement.</summary>
     public StreamBlock WithRoom(NativeHeap heap, int added)
     {
         var pack = Pack;
@@ -62,7 +62,7 @@ internal readonly unsafe struct StreamBlock(byte* block)
         return larger;
     }
 
-    /// <summary>The block itself, or instead of it one without room to spare.</summary>
+    /// <summary>Returns this block if it has no spare room, otherwise a tightly sized replacement.</summary>
     public StreamBlock Fitted(NativeHeap heap)
     {
         var pack = Pack;

@@ -114,7 +114,7 @@ public readonly unsafe ref struct StreamEditor
         }
         finally
         {
-            // There may be no memory for what a snapshot needs of the next node: what went before that is gone.
+            // Also runs if a snapshot's copy of the next node runs out of memory, because earlier nodes are already removed.
             FindFirst();
             Root->Bytes += Heap.UsedBytes - before;
         }
@@ -122,7 +122,7 @@ public readonly unsafe ref struct StreamEditor
         return deleted;
     }
 
-    /// <summary>Removes the old entries that a filter lets go, and returns how many. As in Redis, such a trim is exact but for its limit.</summary>
+    /// <summary>Removes the old entries that a filter allows, and returns how many. As in Redis, such a trim is exact except for its limit.</summary>
     public long Trim<TFilter>(in StreamTrim trim, ref TFilter filter)
         where TFilter : ITrimFilter, allows ref struct
     {
@@ -158,7 +158,7 @@ public readonly unsafe ref struct StreamEditor
         return deleted;
     }
 
-    /// <summary>Sets what the stream remembers.</summary>
+    /// <summary>Sets the stream's metadata.</summary>
     /// <param name="lastId">The last id; entries must not have larger ones.</param>
     /// <param name="entriesAdded">How many entries were ever added, or null to leave it.</param>
     /// <param name="maxDeletedId">The largest id that was deleted, or null to leave it.</param>
@@ -170,10 +170,7 @@ public readonly unsafe ref struct StreamEditor
         Root->MaxDeletedId = maxDeletedId ?? Root->MaxDeletedId;
     }
 
-    /// <summary>
-    /// Adds a whole node behind all others, as a file has it: a listpack that has been checked, and whose live ids are larger than those there are. Afterwards
-    /// <see cref="SetState"/> has to be told what the file remembers.
-    /// </summary>
+    /// <summary>Appends a whole node from a file: a validated listpack whose live ids are above all existing ones. Afterwards call <see cref="SetState"/> with the file's metadata.</summary>
     /// <param name="masterId">The id to which the ids in the node are relative.</param>
     /// <param name="pack">The node.</param>
     /// <param name="count">Entries of it that are not deleted.</param>
@@ -228,7 +225,7 @@ public readonly unsafe ref struct StreamEditor
             if (moved == 0)
                 continue;
 
-            // Somebody wrote the flags longer than they need to be.
+            // The flags were stored in a longer encoding than necessary.
             node = StreamNode.Of(place);
             at = at < 0 ? at : at + moved;
         }
@@ -285,10 +282,7 @@ public readonly unsafe ref struct StreamEditor
             Heap.Walks.BeforeChange(Root->SnapshotLink, new StreamBlock(place.Value));
     }
 
-    /// <summary>
-    /// Keeps the nodes in order before an id is added that is above all live ones. A trim can leave nodes of deleted entries only, and XSETID can set the last id below those.
-    /// No live id is below its node's, so every node from this id on is such a one.
-    /// </summary>
+    /// <summary>Keeps the nodes in order before adding an id above all live ones. A trim can leave nodes with only deleted entries, and XSETID can set the last id below those. No live id is below its node's id, so every node from this id on has only deleted entries.</summary>
     private void RemoveEmptyNodesFrom(StreamId id)
     {
         while (Nodes.Last is { Exists: true } last && last.Id >= id)

@@ -2,7 +2,7 @@ using AkkaKv.Keyspace.Values.Packed;
 
 namespace AkkaKv.Keyspace.Values.Streams;
 
-/// <summary>An entry of a stream, seen in place; valid until the stream's entries change. It can be gone through for its fields.</summary>
+/// <summary>An entry of a stream, viewed without copying; valid until the stream's entries change. It can be gone through for its fields.</summary>
 public readonly ref struct StreamEntry
 {
     private readonly StreamNode _node;
@@ -20,7 +20,7 @@ public readonly ref struct StreamEntry
     /// <summary>Number of fields.</summary>
     public int FieldCount => _entry.FieldCount;
 
-    /// <summary>Goes through the fields in their order.</summary>
+    /// <summary>Enumerates the fields in their order.</summary>
     public Enumerator GetEnumerator() => new(_node, _entry);
 
     /// <summary>The walk through an entry's fields.</summary>
@@ -43,7 +43,7 @@ public readonly ref struct StreamEntry
             _nextValue = entry.BodyAt;
         }
 
-        /// <summary>The field that was found last.</summary>
+        /// <summary>The field at the enumerator's position.</summary>
         public readonly StreamField Current => new(Listpack.Get(_pack, _field), Listpack.Get(_pack, _value));
 
         /// <summary>Finds the next field; false at the end.</summary>
@@ -72,6 +72,6 @@ public readonly ref struct StreamField
     /// <summary>The field.</summary>
     public Element Name { get; }
 
-    /// <summary>Its value.</summary>
+    /// <summary>The field's value.</summary>
     public Element Value { get; }
 }

@@ -2,10 +2,10 @@ using AkkaKv.Keyspace.Table;
 
 namespace AkkaKv.Keyspace.Values.Streams;
 
-/// <summary>A consumer group of a stream, seen in place; valid until the group is destroyed or the stream's key changes. <c>default</c> stands for none.</summary>
+/// <summary>A consumer group of a stream, viewed without copying; valid until the group is destroyed or the stream's key changes. <c>default</c> stands for none.</summary>
 public readonly unsafe struct StreamGroup
 {
-    /// <summary>The number of entries read when nobody knows it.</summary>
+    /// <summary>The value of <see cref="EntriesRead"/> when the count is unknown.</summary>
     public const long UnknownRead = -1;
 
     private readonly EntryBlock _element;
@@ -59,7 +59,7 @@ public readonly unsafe struct StreamGroup
         return [.. consumers];
     }
 
-    /// <summary>The first delivery that was not acknowledged of an entry with at least this id.</summary>
+    /// <summary>The group's first pending entry with at least this id.</summary>
     public PendingEntry SeekPending(StreamId id) => new(new IdTree(&State->Pending, null).Seek(id));
 
     /// <summary>The delivery of an entry, if it was not acknowledged.</summary>
@@ -69,7 +69,7 @@ public readonly unsafe struct StreamGroup
     public PendingEntry LastPending => new(new IdTree(&State->Pending, null).Last);
 }
 
-/// <summary>A consumer of a group, seen in place; valid until it is deleted or the stream's key changes. <c>default</c> stands for none.</summary>
+/// <summary>A consumer of a group, viewed without copying; valid until it is deleted or the stream's key changes. <c>default</c> stands for none.</summary>
 public readonly unsafe struct StreamConsumer
 {
     /// <summary>The <see cref="ActiveAtMs"/> of a consumer that has never got an entry.</summary>
@@ -86,7 +86,7 @@ public readonly unsafe struct StreamConsumer
     /// <summary>The consumer's name.</summary>
     public ReadOnlySpan<byte> Name => Element.Key;
 
-    /// <summary>When it was last heard of, Unix milliseconds.</summary>
+    /// <summary>When it was last seen, Unix milliseconds.</summary>
     public long SeenAtMs => State->SeenAtMs;
 
     /// <summary>When it last got an entry to acknowledge, Unix milliseconds, or <see cref="NeverActive"/>.</summary>
@@ -99,14 +99,14 @@ public readonly unsafe struct StreamConsumer
 
     internal ConsumerState* State => ConsumerState.Of(Element);
 
-    /// <summary>The first delivery to it that was not acknowledged of an entry with at least this id.</summary>
+    /// <summary>The consumer's first pending entry with at least this id.</summary>
     public PendingEntry SeekPending(StreamId id) => new(new IdTree(&State->Pending, null).Seek(id));
 
     /// <summary>Whether both are the same consumer.</summary>
     public bool Is(StreamConsumer other) => Element.Address == other.Element.Address;
 }
 
-/// <summary>A delivery that was not acknowledged, seen in place; valid until another one is added or removed. <c>default</c> stands for none.</summary>
+/// <summary>A delivery that was not acknowledged, viewed without copying; valid until another one is added or removed. <c>default</c> stands for none.</summary>
 public readonly unsafe struct PendingEntry
 {
     private readonly IdPlace _place;
@@ -131,10 +131,10 @@ public readonly unsafe struct PendingEntry
     /// <summary>Whether it was released by XNACK: then it has no consumer, and its time is 0.</summary>
     public bool IsNacked => State->Consumer == null;
 
-    /// <summary>Whom it was last delivered to, unless it is nacked.</summary>
+    /// <summary>The consumer that it was last delivered to, unless it is nacked.</summary>
     public StreamConsumer Consumer => new(new EntryBlock(State->Consumer));
 
-    /// <summary>The next one, of the same consumer or among the nacked ones if this was found there.</summary>
+    /// <summary>The next pending entry in the list where this one was found: the group's, a consumer's or the nacked entries.</summary>
     public PendingEntry Next => new(_place.Next);
 
     internal PendingState* State => (PendingState*)_place.Value;

@@ -4,7 +4,7 @@ using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Keyspace.Values.Streams;
 
-/// <summary>Changes the groups of a stream, their consumers, and what is pending. Groups and consumers that are given must be ones of this stream.</summary>
+/// <summary>Edits a stream's groups, consumers and pending entries. Group and consumer arguments must belong to this stream.</summary>
 public readonly unsafe ref struct StreamGroupEditor
 {
     private readonly ValuePlace _place;
@@ -33,7 +33,7 @@ public readonly unsafe ref struct StreamGroupEditor
         return true;
     }
 
-    /// <summary>Removes a group with all that is pending in it, which is freed a little at a time.</summary>
+    /// <summary>Removes a group. Its pending entries are freed incrementally.</summary>
     public void Destroy(StreamGroup group)
     {
         BeginChange(group);
@@ -55,7 +55,7 @@ public readonly unsafe ref struct StreamGroupEditor
         group.State->EntriesRead = entriesRead;
     }
 
-    /// <summary>Adds a consumer that is not there.</summary>
+    /// <summary>Adds a new consumer.</summary>
     public StreamConsumer CreateConsumer(StreamGroup group, ReadOnlySpan<byte> name, long nowMs)
     {
         BeginChange(group);
@@ -67,7 +67,7 @@ public readonly unsafe ref struct StreamGroupEditor
         return consumer;
     }
 
-    /// <summary>Removes a consumer with all that is pending at it.</summary>
+    /// <summary>Removes a consumer with all its pending entries.</summary>
     public void DeleteConsumer(StreamGroup group, StreamConsumer consumer)
     {
         BeginRemoval(group, consumer);
@@ -87,7 +87,7 @@ public readonly unsafe ref struct StreamGroupEditor
         EndChange(group, before);
     }
 
-    /// <summary>Notes when a consumer was heard of.</summary>
+    /// <summary>Records when a consumer was last seen.</summary>
     public void Saw(StreamGroup group, StreamConsumer consumer, long nowMs)
     {
         BeginChange(group, consumer);
@@ -102,7 +102,7 @@ public readonly unsafe ref struct StreamGroupEditor
         consumer.State->ActiveAtMs = activeAtMs;
     }
 
-    /// <summary>Notes that an entry is pending at a consumer, whoever had it before.</summary>
+    /// <summary>Makes an entry pending for a consumer, taking it from any previous consumer.</summary>
     public void SetPending(StreamGroup group, StreamConsumer consumer, StreamId id, long deliveredAtMs, long deliveries)
     {
         var all = new IdTree(&group.State->Pending, Heap);
@@ -141,10 +141,10 @@ public readonly unsafe ref struct StreamGroupEditor
         EndChange(group, before);
     }
 
-    /// <summary>Makes an entry pending without a consumer, behind the other nacked ones.</summary>
+    /// <summary>Makes an entry pending without a consumer, after the other nacked entries.</summary>
     public void Nack(StreamGroup group, StreamId id, long deliveries) => SetPending(group, default, id, deliveredAtMs: 0, deliveries);
 
-    /// <summary>An entry is not pending any more. False if it was not.</summary>
+    /// <summary>Removes a pending entry. False if it was not pending.</summary>
     public bool RemovePending(StreamGroup group, StreamId id)
     {
         var all = new IdTree(&group.State->Pending, Heap);
@@ -198,7 +198,7 @@ public readonly unsafe ref struct StreamGroupEditor
             new IdTree(&ConsumerState.Of(new EntryBlock(state->Consumer))->Pending, Heap).Remove(state->Id);
     }
 
-    /// <summary>Gives what is about to change to the snapshots that have not seen it: the group's position, or a consumer, or one delivery to it.</summary>
+    /// <summary>Saves the old state for snapshots that have not visited it: the group's position, a consumer, or one delivery.</summary>
     private void BeginChange(StreamGroup group, StreamConsumer consumer = default, StreamId? delivery = null)
     {
         _place.BeginChange();

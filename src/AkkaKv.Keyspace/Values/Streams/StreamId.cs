@@ -28,10 +28,10 @@ public readonly record struct StreamId(ulong Ms, ulong Sequence) : IComparable<S
     /// <inheritdoc/>
     public int CompareTo(StreamId other) => Ms == other.Ms ? Sequence.CompareTo(other.Sequence) : Ms.CompareTo(other.Ms);
 
-    /// <summary>The id behind this one. False if this is the largest.</summary>
+    /// <summary>The id after this one. False if this is the largest.</summary>
     public bool TryNext(out StreamId next)
     {
-        // The result may go where this id comes from.
+        // The out parameter may alias this id.
         var exists = this != Max;
         next = Sequence < ulong.MaxValue ? new StreamId(Ms, Sequence + 1) : new StreamId(Ms + 1, 0);
         return exists;

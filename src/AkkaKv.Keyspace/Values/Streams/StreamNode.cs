@@ -67,7 +67,7 @@ internal readonly ref struct StreamNode
             : new StreamNodeEntry(at, flags, id, (int)IntegerAt(Pack, bodyAt), Listpack.Behind(Pack, bodyAt));
     }
 
-    /// <summary>Where the entry behind one starts, or -1.</summary>
+    /// <summary>Where the entry after one starts, or -1.</summary>
     public int Behind(in StreamNodeEntry entry)
     {
         var elements = entry.HasMasterFields ? entry.FieldCount : entry.FieldCount * 2;
@@ -156,8 +156,8 @@ internal readonly ref struct StreamNode
 }
 
 /// <summary>Where the parts of an entry are in its node.</summary>
-/// <param name="At">Its flags.</param>
-/// <param name="Flags">What these are.</param>
+/// <param name="At">The offset of the entry's flags.</param>
+/// <param name="Flags">The value of the flags.</param>
 /// <param name="Id">The entry's id.</param>
 /// <param name="FieldCount">How many fields it has.</param>
 /// <param name="BodyAt">Its first field, or its first value if it has the fields of the master entry.</param>

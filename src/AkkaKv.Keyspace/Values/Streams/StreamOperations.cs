@@ -10,10 +10,10 @@ internal sealed unsafe class StreamOperations : TypeOperations, IPartOperations,
 {
     private const long WalkedFromNodes = 16;
 
-    // Much may be pending in the groups although few entries are left.
+    // Size also counts, because groups may have many pending entries although few stream entries are left.
     private const long WalkedFromBytes = 64 * 1024;
 
-    // A stream of up to so many bytes is moved as one payload: that is quicker, and holds up nobody for long.
+    // A stream of up to this many bytes is moved as one payload, which is quicker and does not block for long.
     private const long PayloadBytesMax = 8 * 1024 * 1024;
 
     public override DataType Type => DataType.Stream;

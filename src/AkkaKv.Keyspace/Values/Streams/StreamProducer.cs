@@ -1,6 +1,6 @@
 namespace AkkaKv.Keyspace.Values.Streams;
 
-/// <summary>A producer that uses idempotent XADD, seen in place; valid until the stream changes.</summary>
+/// <summary>A producer that uses idempotent XADD, viewed without copying; valid until the stream changes.</summary>
 public readonly unsafe struct StreamProducer
 {
     private readonly EntryBlock _element;
@@ -20,7 +20,7 @@ public readonly unsafe struct StreamProducer
     public IdempotentId Oldest => new(new EntryBlock(ProducerState.Of(_element)->Oldest));
 }
 
-/// <summary>An idempotent id of a producer, seen in place; valid until the stream changes. <c>default</c> stands for none.</summary>
+/// <summary>An idempotent id of a producer, viewed without copying; valid until the stream changes. <c>default</c> stands for none.</summary>
 public readonly unsafe struct IdempotentId
 {
     private readonly EntryBlock _element;

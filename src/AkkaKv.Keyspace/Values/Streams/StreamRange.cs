@@ -1,7 +1,7 @@
 namespace AkkaKv.Keyspace.Values.Streams;
 
 /// <summary>
-/// Goes through the entries between two ids, both included, forwards or backwards, past the deleted ones. Only groups may change meanwhile.
+/// Enumerates the entries between two ids, both included, forwards or backwards, past the deleted ones. Only groups may change meanwhile.
 /// </summary>
 public ref struct StreamRange
 {
@@ -24,13 +24,13 @@ public ref struct StreamRange
         Enter(first > last ? default : place);
     }
 
-    /// <summary>The entry that was found last.</summary>
+    /// <summary>The entry at the enumerator's position.</summary>
     public readonly StreamEntry Current => new(_node, _entry);
 
-    /// <summary>Where the entry that was found last is.</summary>
+    /// <summary>Where the entry at the enumerator's position is.</summary>
     internal readonly (IdPlace Place, StreamNodeEntry Entry) Found => (_place, _entry);
 
-    /// <summary>This, for foreach.</summary>
+    /// <summary>The enumerator itself, for foreach.</summary>
     public readonly StreamRange GetEnumerator() => this;
 
     /// <summary>Finds the next entry; false at the end.</summary>

@@ -3,9 +3,7 @@ using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Keyspace.Values.Streams;
 
-/// <summary>
-/// Writes a stream that is visited in parts as the commands that make it elsewhere, none of which takes long there.
-/// </summary>
+/// <summary>Writes a stream that is visited in parts as short-running commands that recreate it on another server.</summary>
 /// <param name="commands">Where the commands go.</param>
 internal sealed class StreamRewriter(ICommandWriter commands) : IPartRewriter
 {
@@ -78,7 +76,7 @@ internal sealed class StreamRewriter(ICommandWriter commands) : IPartRewriter
         commands.Argument(stream.EntriesAdded);
         commands.Argument("MAXDELETEDID"u8);
 
-        // XSETID can leave the last id below a deleted one, but every server refuses a command that names both so.
+        // XSETID can leave the last id below a deleted one, but every server rejects a command with such arguments.
         WriteId(stream.MaxDeletedId > stream.LastId ? stream.LastId : stream.MaxDeletedId);
     }
 
@@ -104,7 +102,7 @@ internal sealed class StreamRewriter(ICommandWriter commands) : IPartRewriter
                 foreach (var delivery in part.Deliveries)
                     Claim(key, delivery);
 
-                // A claim counts as a sign of life.
+                // A claim updates the consumer's last-seen time, so restore it.
                 output.ConsumerSeen(key, _group, _consumer, _seenAtMs);
                 break;
             case StreamGroupPartKind.Nacked:

@@ -14,7 +14,7 @@ internal unsafe struct StreamRoot
     /// <summary>The consumer groups by name: a <see cref="GroupState"/> each.</summary>
     public TableRoot Groups;
 
-    /// <summary>What idempotent XADD needs; null until it is used.</summary>
+    /// <summary>The state for idempotent XADD; null until first used.</summary>
     public ProducersRoot* Producers;
 
     /// <summary>Nacked entries of all groups.</summary>
@@ -38,7 +38,7 @@ internal unsafe struct StreamRoot
     /// <summary>Bytes of the heap that the stream takes.</summary>
     public long Bytes;
 
-    /// <summary>While snapshots walk the stream: its number among <see cref="Snapshots.ValueWalks"/>; else 0.</summary>
+    /// <summary>The link number in <see cref="Snapshots.ValueWalks"/> while snapshots walk the stream; otherwise 0.</summary>
     public uint SnapshotLink;
 
     /// <summary>See <see cref="Types.IStructureOperations.FreeSome"/>.</summary>
@@ -62,7 +62,7 @@ internal unsafe struct StreamRoot
             root->Producers = null;
         }
 
-        // First what is pending, which may be much; then what is left of groups and consumers at once.
+        // Free the pending entries first, within the budget; then the groups and consumers in one go.
         for (var groups = new TableEnumerator(&root->Groups); groups.MoveNext();)
         {
             if (!GroupState.FreePending(GroupState.Of(groups.Current), heap, ref budget))
@@ -91,7 +91,7 @@ internal unsafe struct StreamRoot
         target->Bytes = heap.UsedBytes - before;
     }
 
-    /// <summary>Takes a group out of a stream and makes it the only thing in another one, which has no key: so it can be freed as a stream that has lost its key.</summary>
+    /// <summary>Moves a group out of its stream into a new keyless stream, so that it can be freed like a removed stream.</summary>
     public static EntryBlock Detach(StreamRoot* stream, EntryBlock group, NativeHeap heap, KeyHasher hasher)
     {
         var entry = EntryBlock.Create(heap, default, sizeof(StreamRoot), sizeof(StreamRoot), expirySpace: false);

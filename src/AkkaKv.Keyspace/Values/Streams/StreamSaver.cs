@@ -28,7 +28,7 @@ internal static class StreamSaver
         EndProducers(output, stream.Idempotency);
     }
 
-    /// <summary>Writes what stands before the producers.</summary>
+    /// <summary>Writes the fields before the producers.</summary>
     public static void BeginProducers(IValueOutput output, in IdempotencyState state)
     {
         output.Number((ulong)(state.HasLimits ? state.DurationSeconds : IdempotencyState.DefaultLimit));
@@ -48,14 +48,14 @@ internal static class StreamSaver
         }
     }
 
-    /// <summary>Writes what stands behind the producers.</summary>
+    /// <summary>Writes the fields after the producers.</summary>
     public static void EndProducers(IValueOutput output, in IdempotencyState state)
     {
         output.Number((ulong)state.Added);
         output.Number((ulong)state.Duplicates);
     }
 
-    /// <summary>Writes a node; their number stands before the first.</summary>
+    /// <summary>Writes a node. The node count must precede the first.</summary>
     public static void WriteNode(IValueOutput output, StreamId masterId, ReadOnlySpan<byte> pack)
     {
         Span<byte> id = stackalloc byte[IdSize];
@@ -64,7 +64,7 @@ internal static class StreamSaver
         output.String(pack);
     }
 
-    /// <summary>Writes what stands behind the nodes; the groups follow.</summary>
+    /// <summary>Writes the stream's metadata, which comes between the nodes and the groups.</summary>
     public static void WriteState(IValueOutput output, StreamView stream)
     {
         output.Number((ulong)stream.Length);

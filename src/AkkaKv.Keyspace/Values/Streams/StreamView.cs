@@ -4,7 +4,7 @@ using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Keyspace.Values.Streams;
 
-/// <summary>A stream to read, where it lies. Valid until the next change to its database, but for changes of groups.</summary>
+/// <summary>A stream for reading without a copy. Valid until the next change to its database, but for changes of groups.</summary>
 public readonly unsafe ref struct StreamView
 {
     private readonly EntryBlock _block;
@@ -41,7 +41,7 @@ public readonly unsafe ref struct StreamView
     /// <summary>The limits and counters of idempotent XADD.</summary>
     public IdempotencyState Idempotency => Root->Producers == null ? default : Root->Producers->State;
 
-    /// <summary>Goes through the groups, in no order that means anything. None may be added or destroyed meanwhile.</summary>
+    /// <summary>Enumerates the groups, in unspecified order. None may be added or destroyed meanwhile.</summary>
     public StreamGroups Groups => new(&Root->Groups, _hasher);
 
     /// <summary>The oldest RDB type that holds the stream's state, so that as many servers as possible can read it.</summary>
@@ -51,7 +51,7 @@ public readonly unsafe ref struct StreamView
 
     private StreamRoot* Root => (StreamRoot*)_block.ValueAddress;
 
-    /// <summary>Goes through the entries between two ids, both included.</summary>
+    /// <summary>Enumerates the entries between two ids, both included.</summary>
     public StreamRange Range(StreamId first, StreamId last, bool backwards = false) => new(new IdTree(&Root->Nodes, null), first, last, backwards);
 
     /// <summary>Whether there is an entry with this id.</summary>
@@ -117,12 +117,10 @@ public readonly unsafe ref struct StreamView
         return [.. producers];
     }
 
-    /// <summary>Goes through the nodes.</summary>
+    /// <summary>Enumerates the nodes.</summary>
     public StreamNodes Nodes => new(new IdTree(&Root->Nodes, null).First);
 
-    /// <summary>
-    /// Whether something was deleted from an id on: then counting on from there does not tell how many entries were ever added.
-    /// </summary>
+    /// <summary>Whether an entry at or after this id was deleted. If so, counting entries from there does not give the number ever added.</summary>
     public bool HasDeletedFrom(StreamId id) => Length > 0 && MaxDeletedId != StreamId.Min && FirstId <= MaxDeletedId && id <= MaxDeletedId;
 
     /// <summary>How many entries were ever added up to an id, where that can be told without counting; otherwise <see cref="StreamGroup.UnknownRead"/>.</summary>
@@ -167,10 +165,10 @@ public ref struct StreamGroups
         _hasher = hasher;
     }
 
-    /// <summary>The group that was found last.</summary>
+    /// <summary>The group at the enumerator's position.</summary>
     public readonly StreamGroup Current => new(_elements.Current, _hasher);
 
-    /// <summary>This, for foreach.</summary>
+    /// <summary>The enumerator itself, for foreach.</summary>
     public readonly StreamGroups GetEnumerator() => this;
 
     /// <summary>Finds the next group; false at the end.</summary>

@@ -9,8 +9,8 @@ internal static class CentroidMerge
     public static int BatchLimit(in TDigestHead head, int count) => Math.Max(1, head.Capacity - 1 - count);
 
     /// <summary>Returns the new number of centroids.</summary>
-    /// <param name="head">The digest's head, which is brought up to date.</param>
-    /// <param name="centroids">The digest's centroids, with room for exactly the batch behind them.</param>
+    /// <param name="head">The digest's header, which is brought up to date.</param>
+    /// <param name="centroids">The digest's centroids, with room for exactly the batch after them.</param>
     /// <param name="batch">Ordered by mean, and not empty.</param>
     public static int Add(ref TDigestHead head, Span<Centroid> centroids, ReadOnlySpan<Centroid> batch)
     {

@@ -3,11 +3,7 @@ using AkkaKv.Keyspace.Values.Sketches;
 namespace AkkaKv.Keyspace.Values.TDigests;
 
 /// <summary>Changes a t-digest.</summary>
-/// <remarks>
-/// Redis buffers new values and compresses them whenever the digest is read or saved, so its content depends on who looked at it, and its files have
-/// no place for the buffer. Here every write ends compressed, as if Redis were read after it. Reads and saves then change nothing and sort nothing,
-/// and a saved digest is the whole state. The price is one pass over the centroids for each command that writes.
-/// </remarks>
+/// <remarks>Redis buffers new values and compresses them on each read or save, so its content depends on reads, and its files cannot hold the buffer. Here every write ends compressed, as if Redis were read after it. Reads and saves then change and sort nothing, and a saved digest is the whole state. The price is one pass over the centroids per write command.</remarks>
 public readonly ref struct TDigestEditor
 {
     private readonly ValuePlace _place;
@@ -17,7 +13,7 @@ public readonly ref struct TDigestEditor
 
     private TDigestView View => new(_place.Entry);
 
-    /// <summary>Adds a key, which must not be there, with an empty digest.</summary>
+    /// <summary>Adds a new key with an empty digest.</summary>
     /// <param name="database">The database.</param>
     /// <param name="key">The key.</param>
     /// <param name="compression">From 1 to <see cref="TDigestView.CompressionMax"/>.</param>

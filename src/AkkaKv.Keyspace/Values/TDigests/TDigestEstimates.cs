@@ -1,9 +1,6 @@
 namespace AkkaKv.Keyspace.Values.TDigests;
 
-/// <summary>
-/// What a t-digest says about its observations; NaN if it has none. As in Redis, ranks and values are interpolated between the means of neighbouring
-/// centroids, except that a centroid of one observation is exact, and so are the least and the greatest observation.
-/// </summary>
+/// <summary>Estimates from a t-digest; NaN if it has no observations. As in Redis, ranks and values are interpolated between the means of neighbouring centroids, except that single-observation centroids, the minimum and the maximum are exact.</summary>
 public static class TDigestEstimates
 {
     /// <summary>The value below which this fraction of the observations lies, from 0 to 1.</summary>

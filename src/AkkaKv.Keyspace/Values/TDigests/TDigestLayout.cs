@@ -25,7 +25,7 @@ internal struct TDigestHead
 
     public int Compression;
 
-    /// <summary>How many centroids and buffered values Redis has room for. Batches are cut by it, so that they are combined as there.</summary>
+    /// <summary>Redis's capacity for centroids and buffered values. Batches are split at this size, so that they combine as in Redis.</summary>
     public readonly int Capacity => (6 * Compression) + 10;
 
     public static TDigestHead Empty(int compression) => new() { Compression = compression, Min = double.MaxValue, Max = double.MinValue };

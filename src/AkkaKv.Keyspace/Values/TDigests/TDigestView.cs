@@ -13,7 +13,7 @@ public readonly ref struct TDigestView
 
     private readonly Span<byte> _bytes;
 
-    /// <summary>The digest of an entry: one of the database, or one that a snapshot hands out.</summary>
+    /// <summary>The digest of an entry from the database or a snapshot.</summary>
     public TDigestView(Entry entry) => _bytes = entry.Block.Value;
 
     /// <summary>The higher it is, the smaller are the centroids.</summary>

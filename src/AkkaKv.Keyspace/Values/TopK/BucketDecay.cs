@@ -2,14 +2,8 @@ using AkkaKv.Keyspace.Values.Sketches;
 
 namespace AkkaKv.Keyspace.Values.TopK;
 
-/// <summary>
-/// What one addition does to buckets that other items hold. Each unit of the increment is a try that lowers the bucket's count by one, with the
-/// probability of the decay to the power of the count.
-/// </summary>
-/// <remarks>
-/// The random numbers follow from the item and from the list's count of additions, which is saved with the value. So the command is its own effect:
-/// a replica draws the same numbers, wherever its snapshot began. That count also moves when no bucket does, so a repeated try gets a new number.
-/// </remarks>
+/// <summary>Decays the buckets held by other items during one addition. Each unit of the increment is a try that lowers the bucket's count by one, with probability decay^count.</summary>
+/// <remarks>The random numbers derive from the item and the list's addition counter, which is saved with the value. So the command can be replicated as it is: a replica draws the same numbers, wherever its snapshot began. The counter advances even when no bucket changes, so a repeated try gets a new number.</remarks>
 internal struct BucketDecay(double decay, uint additions, uint fingerprint)
 {
     // Further decrements take their expected number of tries, which bounds the time of a large increment. The spread of a long sum is small.

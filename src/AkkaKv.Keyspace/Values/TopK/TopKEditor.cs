@@ -17,7 +17,7 @@ public readonly ref struct TopKEditor
 
     private TopKView View => new(_place.Entry);
 
-    /// <summary>Adds a key, which must not be there, with an empty list of dimensions that <see cref="TopKView.Allows"/>.</summary>
+    /// <summary>Adds a new key with an empty list of dimensions that <see cref="TopKView.Allows"/>.</summary>
     public static TopKView Create(Database database, ReadOnlySpan<byte> key, int k, int width, int depth, double decay, int textBytes = 0)
     {
         var list = new TopKView(FlatValue.Create(database, key, DataType.TopK, TopKView.SizeOf(k, width, depth) + textBytes).Entry);
@@ -33,7 +33,7 @@ public readonly ref struct TopKEditor
     {
         _place.BeginChange();
 
-        // First, so that nothing has changed if there is no memory.
+        // Allocate first, so that nothing has changed if memory runs out.
         MakeRoom(item.Length);
         var list = View;
         var leaders = list.Leaders;
@@ -100,7 +100,7 @@ public readonly ref struct TopKEditor
         heap[place] = moving;
     }
 
-    /// <summary>When the text is full, drops the expelled items from it. The spare room that is left then pays for the next pass over the leaders.</summary>
+    /// <summary>When the text buffer is full, drops the expelled items from it. The spare room left amortises the next pass over the leaders.</summary>
     private void MakeRoom(int bytes)
     {
         var list = View;

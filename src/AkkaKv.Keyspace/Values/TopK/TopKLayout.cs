@@ -23,13 +23,13 @@ internal struct TopKHead
     public int ItemBytes;
 }
 
-/// <summary>Counts the one item that holds it at present. Files have the same layout.</summary>
+/// <summary>A HeavyKeeper bucket: the fingerprint and count of the item that holds it. Files use the same layout.</summary>
 internal record struct TopKBucket(uint Fingerprint, uint Count)
 {
     public const int Size = 8;
 }
 
-/// <summary>One of the k places of the list. They form a heap with the least count first.</summary>
+/// <summary>One of the k listed items. They form a min-heap by count.</summary>
 internal record struct TopKLeader(uint Fingerprint, uint Count, int TextStart, int Length)
 {
     public const int Size = 16;

@@ -6,7 +6,7 @@ namespace AkkaKv.Keyspace.Values.TopK;
 
 /// <summary>
 /// The operations of top-k lists. Files hold k, the width, the depth, the decay, the buckets as one string, the leaders as another, and then each
-/// leader's item with a zero byte behind it.
+/// leader's item with a zero byte after it.
 /// </summary>
 internal sealed class TopKOperations() : ModuleOperations("TopK-TYPE", version: 0)
 {
@@ -35,7 +35,7 @@ internal sealed class TopKOperations() : ModuleOperations("TopK-TYPE", version: 
 
     internal override void Digest(Entry entry, ref ValueDigest digest)
     {
-        // Where the items lie in the text is no part of the content.
+        // The items' offsets in the text buffer are not part of the digest.
         var list = new TopKView(entry);
         var head = list.Head with { TextEnd = 0 };
         digest.Mix(MemoryMarshal.AsBytes(new ReadOnlySpan<TopKHead>(in head)));
@@ -86,7 +86,7 @@ internal sealed class TopKOperations() : ModuleOperations("TopK-TYPE", version: 
         }
     }
 
-    /// <summary>Returns the items one behind the other, and fills in their lengths.</summary>
+    /// <summary>Returns the concatenated items, and fills in their lengths.</summary>
     private static ReadOnlySpan<byte> TakeItems(ModuleFields fields, int[] lengths)
     {
         var text = new List<byte>();

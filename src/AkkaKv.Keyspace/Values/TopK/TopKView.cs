@@ -6,7 +6,7 @@ namespace AkkaKv.Keyspace.Values.TopK;
 /// <summary>Reads a top-k list: HeavyKeeper's buckets (Gong et al., USENIX ATC 2018), and the k items with the highest counts.</summary>
 public readonly ref struct TopKView
 {
-    /// <summary>Most bytes of buckets and places, as files have them. With <see cref="ItemBytesMax"/> the list's DUMP fits one argument.</summary>
+    /// <summary>The maximum bytes of buckets and leaders in their saved form. Together with <see cref="ItemBytesMax"/>, this keeps the list's DUMP within one argument.</summary>
     public const int TableBytesMax = 320 * 1024 * 1024;
 
     /// <summary>Most bytes of all listed items together.</summary>
@@ -19,10 +19,10 @@ public readonly ref struct TopKView
 
     private readonly Span<byte> _bytes;
 
-    /// <summary>The list of an entry: one of the database, or one that a snapshot hands out.</summary>
+    /// <summary>The list of an entry from the database or a snapshot.</summary>
     public TopKView(Entry entry) => _bytes = entry.Block.Value;
 
-    /// <summary>Number of places.</summary>
+    /// <summary>The maximum number of listed items.</summary>
     public int K => Head.K;
 
     /// <summary>Buckets in a row.</summary>
@@ -75,14 +75,14 @@ public readonly ref struct TopKView
         return highest > 0 && highest < Leaders[0].Count && Find(item, fingerprint) >= 0 ? 0 : highest;
     }
 
-    /// <summary>The item at a place.</summary>
+    /// <summary>The item at a heap index.</summary>
     public ReadOnlySpan<byte> ItemAt(int place) => Text.Slice(Leaders[place].TextStart, Leaders[place].Length);
 
-    /// <summary>The count of the item at a place, as it was when the item was last added.</summary>
+    /// <summary>The count of the item at a heap index, as of its last addition.</summary>
     public uint CountAt(int place) => Leaders[place].Count;
 
-    /// <summary>The places whose count is not zero, the highest count first; equal counts keep the order of the heap.</summary>
-    /// <param name="room">Room for <see cref="K"/> places.</param>
+    /// <summary>The heap indexes with a non-zero count, highest count first; equal counts keep their heap order.</summary>
+    /// <param name="room">A buffer for <see cref="K"/> indexes.</param>
     public ReadOnlySpan<long> Rank(Span<long> room)
     {
         var leaders = Leaders;
@@ -104,7 +104,7 @@ public readonly ref struct TopKView
 
     internal ref TopKBucket BucketOf(ReadOnlySpan<byte> item, int row) => ref Buckets[(row * Width) + (int)(MurmurHash.Of32(item, (uint)row) % (uint)Width)];
 
-    /// <summary>The place of an item, or -1.</summary>
+    /// <summary>The heap index of an item, or -1.</summary>
     internal int Find(ReadOnlySpan<byte> item, uint fingerprint)
     {
         var leaders = Leaders;
@@ -117,7 +117,7 @@ public readonly ref struct TopKView
         return -1;
     }
 
-    /// <summary>Puts an item at a place, without restoring the order of the heap. The text must have room for it.</summary>
+    /// <summary>Stores an item at a heap index, without restoring heap order. The text buffer must have room for it.</summary>
     internal void Put(int place, ReadOnlySpan<byte> item, uint fingerprint, uint count)
     {
         item.CopyTo(Text[Head.TextEnd..]);

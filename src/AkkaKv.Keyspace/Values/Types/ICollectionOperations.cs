@@ -1,9 +1,9 @@
 namespace AkkaKv.Keyspace.Values.Types;
 
-/// <summary>What the reader of RDB files needs to build a value of one of Redis's own collection types, in whichever encoding it comes.</summary>
+/// <summary>The operations that the RDB reader needs to build a value of one of Redis's own collection types, from any encoding.</summary>
 internal interface ICollectionOperations
 {
-    /// <summary>Adds a key, which must not be there, with an empty value.</summary>
+    /// <summary>Adds a new key with an empty value.</summary>
     ValuePlace CreateEmpty(Database database, ReadOnlySpan<byte> key);
 
     /// <summary>Prepares an empty value for the elements that will come.</summary>

@@ -28,7 +28,7 @@ internal interface ICommandOutput
 /// <summary>Writes commands an argument at a time.</summary>
 internal interface ICommandWriter
 {
-    /// <summary>Begins a command of so many arguments, its name included.</summary>
+    /// <summary>Begins a command of this many arguments, its name included.</summary>
     void Begin(int argumentCount);
 
     /// <summary>The next argument.</summary>

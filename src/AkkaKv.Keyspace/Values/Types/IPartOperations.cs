@@ -15,7 +15,7 @@ internal unsafe interface IPartOperations : IStructureOperations
     /// <summary>Whether copying or visiting the structure in one piece would take long: then snapshots walk it.</summary>
     bool IsWorthWalking(EntryBlock entry);
 
-    /// <summary>Where the structure keeps its number among <see cref="ValueWalks"/>.</summary>
+    /// <summary>The address of the structure's link number in <see cref="ValueWalks"/>.</summary>
     uint* SnapshotLinkOf(EntryBlock entry);
 
     /// <summary>Sets one snapshot's bit in the marks of everything in the structure.</summary>

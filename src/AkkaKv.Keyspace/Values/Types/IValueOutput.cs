@@ -24,6 +24,6 @@ internal interface IValueOutput
     /// <summary>An element as a string.</summary>
     void String(Element element);
 
-    /// <summary>A string that is a listpack of these entries, which lack its head and end.</summary>
+    /// <summary>A string that is a listpack of these entries, which lack its header and terminator.</summary>
     void Listpack(ReadOnlySpan<byte> entries, int count);
 }

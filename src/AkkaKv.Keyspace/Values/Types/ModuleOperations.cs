@@ -19,13 +19,13 @@ internal abstract class ModuleOperations(string moduleName, int version) : TypeO
     /// <summary>TYPE answers the name in files.</summary>
     public override ReadOnlySpan<byte> Name => _name;
 
-    /// <summary>A module must provide for COPY itself, and most do not.</summary>
+    /// <summary>False: a Redis module must implement COPY itself, and most do not.</summary>
     public override bool IsCopiedByRedis => false;
 
     /// <summary>OBJ_MODULE.</summary>
     internal sealed override uint RedisNumber => 5;
 
-    /// <summary>Adds a key, which is not there, with the value of these fields. It must take all of them.</summary>
+    /// <summary>Adds a new key with the value of these fields. It must take all of them.</summary>
     /// <exception cref="InvalidDataException">The fields are not a value of this type.</exception>
     public abstract void Load(Database database, ReadOnlySpan<byte> key, ModuleFields fields);
 
@@ -35,7 +35,7 @@ internal abstract class ModuleOperations(string moduleName, int version) : TypeO
 
     public override bool CountsAsLazyFree(Database database, Entry entry) => false;
 
-    /// <summary>Digests what is equal on a Redis master and on a replica that has executed its stream. A type whose commands Redis replicates inexactly leaves the rest out.</summary>
+    /// <summary>Digests only the state that is equal on a Redis master and its replica. A type whose commands Redis replicates inexactly omits the rest.</summary>
     internal virtual void DigestReplicated(Entry entry, ref ValueDigest digest) => Digest(entry, ref digest);
 
     internal override bool IsExpanded(Entry entry) => false;

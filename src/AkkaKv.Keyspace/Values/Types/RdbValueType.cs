@@ -29,13 +29,13 @@ internal static class RdbValueType
     public const byte HashMetadata = 24;
     public const byte HashListpackExpiry = 25;
 
-    /// <summary>Redis 8.6: with the ids by which producers recognise what they have sent before.</summary>
+    /// <summary>Redis 8.6: a stream with the producer ids of idempotent XADD.</summary>
     public const byte StreamListpacks4 = 26;
 
-    /// <summary>Redis 8.8: with entries that consumers have given back.</summary>
+    /// <summary>Redis 8.8: a stream with nacked entries.</summary>
     public const byte StreamListpacks5 = 27;
 
-    /// <summary>A hash of Valkey 9 with fields that expire. It stands in files as 22, which is <see cref="HashMetadataOld"/> in Redis's; no file has this number.</summary>
+    /// <summary>A Valkey 9 hash with expiring fields. Valkey's files use type 22, which is <see cref="HashMetadataOld"/> in Redis's; this number is internal only.</summary>
     public const byte ValkeyHash = 240;
 
     private static readonly string[] Names =

@@ -4,10 +4,10 @@ using AkkaKv.Keyspace.Table;
 
 namespace AkkaKv.Keyspace.Values.Types;
 
-/// <summary>What hashes, sets and sorted sets have in common: a large value is a hash table of elements, and snapshots walk that table.</summary>
+/// <summary>The base of hashes, sets and sorted sets: a large value is a hash table of elements, and snapshots walk that table.</summary>
 internal abstract unsafe class TableOperations : TypeOperations, IPartOperations, IPartRewriter
 {
-    // A smaller table is copied or visited too quickly to hold anybody up.
+    // A smaller table is copied or visited whole, which is too quick to delay requests.
     private const long WalkedFromElements = 512;
 
     /// <summary>The command that adds elements.</summary>

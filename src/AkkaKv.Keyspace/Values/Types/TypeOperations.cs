@@ -41,7 +41,7 @@ public abstract class TypeOperations
     /// <summary>Whether the value has left its compact encoding; it does not return to that when it shrinks.</summary>
     internal abstract bool IsExpanded(Entry entry);
 
-    /// <summary>Makes a moved value leave its compact encoding, because the original had. Does nothing if clients cannot tell the difference.</summary>
+    /// <summary>Converts a moved value out of its compact encoding to match the original. Does nothing if clients cannot tell the difference.</summary>
     internal abstract void Expand(Database database, Entry entry);
 
     /// <summary>Adds the content of the value to a digest, as Redis does (debug.c).</summary>

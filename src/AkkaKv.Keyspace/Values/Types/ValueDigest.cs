@@ -9,13 +9,13 @@ internal struct ValueDigest
 {
     private const int Size = 20;
 
-    /// <summary>Creating one takes longer than hashing an element with it.</summary>
+    /// <summary>Cached, because creating a hasher takes longer than hashing an element.</summary>
     [ThreadStatic]
     private static IncrementalHash? _sha1;
 
     private byte _first;
 
-    /// <summary>Adds data so that the order of what is added does not count.</summary>
+    /// <summary>Adds data to the digest, independent of order.</summary>
     public void Xor(ReadOnlySpan<byte> data)
     {
         Span<byte> hash = stackalloc byte[Size];
@@ -24,7 +24,7 @@ internal struct ValueDigest
             this[index] ^= hash[index];
     }
 
-    /// <summary>Adds data so that the order of what is added counts.</summary>
+    /// <summary>Adds data to the digest, dependent on order.</summary>
     public void Mix(ReadOnlySpan<byte> data)
     {
         Xor(data);

@@ -4,7 +4,7 @@ using AkkaKv.Keyspace.Vectors;
 namespace AkkaKv.Keyspace.Values.VectorSets;
 
 /// <summary>
-/// One element of a set that is too large for RESTORE, as VLOAD carries it: a head, the stored vector, and a layer and an id for each link.
+/// One element of a set that is too large for RESTORE, as VLOAD carries it: a header, the stored vector, and a layer and an id for each link.
 /// Elements come in the order of their ids and name only links to earlier ones, so the graph is valid after each and need not be built again.
 /// </summary>
 internal readonly unsafe ref struct ElementRecord(ReadOnlySpan<byte> bytes)
@@ -13,7 +13,7 @@ internal readonly unsafe ref struct ElementRecord(ReadOnlySpan<byte> bytes)
 
     private readonly ReadOnlySpan<byte> _bytes = bytes;
 
-    /// <summary>The shape of the set; not a valid one if the record has no head.</summary>
+    /// <summary>The shape of the set; not a valid one if the record has no header.</summary>
     public VectorSetShape Shape => _bytes.Length >= sizeof(RecordHead) && Head is { Version: Version } head
         ? new VectorSetShape(head.Dimensions, head.Quantization, head.M, head.ProjectedFrom)
         : default;

@@ -3,7 +3,7 @@ using System.Runtime.CompilerServices;
 
 namespace AkkaKv.Keyspace.Values.VectorSets;
 
-/// <summary>What REDUCE multiplies vectors with: the first rows of a Hadamard matrix, scaled as in Redis. It follows from its size, so no set stores it.</summary>
+/// <summary>The projection matrix of REDUCE: the first rows of a Hadamard matrix, scaled as in Redis. Its size determines it, so no set stores it.</summary>
 public static class Projection
 {
     /// <summary>Projects a vector to the length of <paramref name="output"/>, which must not overlap it.</summary>

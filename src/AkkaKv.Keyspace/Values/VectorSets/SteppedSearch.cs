@@ -2,7 +2,7 @@ using AkkaKv.Keyspace.Vectors;
 
 namespace AkkaKv.Keyspace.Values.VectorSets;
 
-/// <summary>How far a search of a vector set goes.</summary>
+/// <summary>The limits of a vector set search.</summary>
 /// <param name="Count">How many elements are wanted.</param>
 /// <param name="Ef">How many the search of the graph keeps; at least <paramref name="Count"/>.</param>
 /// <param name="Effort">The most elements whose links it follows.</param>
@@ -19,9 +19,7 @@ public interface IMatchCollector
     void Add(VectorElement element, float distance, long rank);
 }
 
-/// <summary>
-/// A search of a vector set in parts, between which the set may change and move. It holds no address. An exact search meets every element that stays as it is.
-/// </summary>
+/// <summary>An incremental search of a vector set. It holds no addresses, so the set may change or move between steps. An exact search visits every element that stays unchanged.</summary>
 public sealed unsafe class SteppedSearch : INodeLabels
 {
     // The query in the form of a node.
@@ -47,7 +45,7 @@ public sealed unsafe class SteppedSearch : INodeLabels
         _walk.Begin(set.Graph->Entry, layer: 0, limits.Ef, effort: limits.Effort);
     }
 
-    /// <summary>Compares about so many more elements of the set in which the search began. True when it has ended.</summary>
+    /// <summary>Compares about this many more elements of the set in which the search began. True when the search has ended.</summary>
     public bool Advance(VectorSetView set, int comparisons)
     {
         var graph = set.Graph;

@@ -49,7 +49,7 @@ public readonly unsafe ref struct VectorElement
     private LinkList LinksIn(int layer) => (uint)layer <= Node->Level ? Node->Links(layer) : throw new ArgumentOutOfRangeException(nameof(layer));
 }
 
-/// <summary>What a search has found, the nearest first. Valid until the thread's next search or change of any vector set.</summary>
+/// <summary>The results of a search, nearest first. Valid until the thread's next search or change of any vector set.</summary>
 public readonly unsafe ref struct VectorMatches
 {
     private readonly GraphRoot* _graph;

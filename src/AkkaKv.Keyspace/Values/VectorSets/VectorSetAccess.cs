@@ -2,10 +2,10 @@ using System.Diagnostics;
 
 namespace AkkaKv.Keyspace.Values.VectorSets;
 
-/// <summary>The ways to a vector set in a database.</summary>
+/// <summary>Reads, edits and creates a vector set in a database.</summary>
 public static unsafe class VectorSetAccess
 {
-    /// <summary>Reads the set of an entry: one of the database, or one that a snapshot hands out.</summary>
+    /// <summary>Reads the set of an entry from the database or a snapshot.</summary>
     public static VectorSetView ReadVectorSet(this Entry entry)
     {
         Debug.Assert(entry.Type == DataType.VectorSet);
@@ -15,7 +15,7 @@ public static unsafe class VectorSetAccess
     /// <summary>Changes the set of an entry of the database.</summary>
     public static VectorSetEditor EditVectorSet(this Database database, Entry entry) => new(database.PlaceOf(entry));
 
-    /// <summary>Adds a key, which must not be there, with an empty set of a valid shape. The caller fills or removes it.</summary>
+    /// <summary>Adds a new key with an empty set of a valid shape. The caller fills or removes it.</summary>
     public static VectorSetEditor CreateVectorSet(this Database database, ReadOnlySpan<byte> key, VectorSetShape shape)
     {
         var root = shape.IsValid ? VectorSetRoot.Empty(shape) : throw new ArgumentOutOfRangeException(nameof(shape));

@@ -16,7 +16,7 @@ public readonly unsafe struct VectorSetEditor
 
     private VectorSetBlocks Blocks => new(Root, _place.Heap);
 
-    /// <summary>Adds an element, or gives one that is there another vector. Returns whether it was added.</summary>
+    /// <summary>Adds an element, or replaces the vector of an existing one. Returns whether it was added.</summary>
     /// <param name="name">The element's name.</param>
     /// <param name="vector"><see cref="VectorSetShape.Dimensions"/> components: the caller applies the <see cref="Projection"/>.</param>
     /// <param name="ef">Among how many near elements its neighbours are chosen.</param>
@@ -59,7 +59,7 @@ public readonly unsafe struct VectorSetEditor
         return true;
     }
 
-    /// <summary>Adds an element that is not there with the links it had, from a record that <see cref="ElementRecord.Fits"/> the set.</summary>
+    /// <summary>Adds a new element with the links it had, from a record that <see cref="ElementRecord.Fits"/> the set.</summary>
     internal void Append(ReadOnlySpan<byte> name, ReadOnlySpan<byte> attributes, ElementRecord record)
     {
         using var change = new Change(_place);
@@ -89,7 +89,7 @@ public readonly unsafe struct VectorSetEditor
         Blocks.Graph.Remove(old);
     }
 
-    /// <summary>Lets snapshots have the set as it was, and counts what the change takes from the heap, even if it fails.</summary>
+    /// <summary>Saves the set for running snapshots, and accounts for the memory that the change uses, even if it fails.</summary>
     private readonly ref struct Change
     {
         private readonly ValuePlace _place;

@@ -40,7 +40,7 @@ internal unsafe struct VectorSetRoot
     };
 }
 
-/// <summary>What belongs to the name of an element.</summary>
+/// <summary>The data stored under an element's name.</summary>
 [StructLayout(LayoutKind.Sequential, Pack = 1)]
 internal unsafe struct ElementParts
 {

@@ -20,10 +20,10 @@ internal enum SavedParts : ulong
 /// </summary>
 internal static unsafe class VectorSetSaver
 {
-    /// <summary>M lies above the quantization's byte.</summary>
+    /// <summary>M is stored in the bits above the quantization's byte.</summary>
     public const int MShift = 8;
 
-    /// <summary>The version of a node lies above its level. Version 0 lacks the longest links.</summary>
+    /// <summary>A node's version is stored in the bits above its level. Version 0 lacks the longest links.</summary>
     public const int NodeVersionShift = 24;
 
     public const int NodeVersion = 1;

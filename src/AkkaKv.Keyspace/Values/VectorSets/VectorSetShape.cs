@@ -2,7 +2,7 @@ using AkkaKv.Keyspace.Vectors;
 
 namespace AkkaKv.Keyspace.Values.VectorSets;
 
-/// <summary>What is fixed when a vector set is created.</summary>
+/// <summary>The parameters that are fixed when a vector set is created.</summary>
 /// <param name="Dimensions">Components of a stored vector.</param>
 /// <param name="Quantization">How they are stored.</param>
 /// <param name="M">The graph's M: links of an element in a layer, and half of those in layer 0.</param>

@@ -19,7 +19,7 @@ public readonly unsafe ref struct VectorSetView
 
     internal VectorSetView(VectorSetRoot* root) => _root = root;
 
-    /// <summary>What was fixed when the set was created.</summary>
+    /// <summary>The parameters that were fixed when the set was created.</summary>
     public VectorSetShape Shape => _root->Shape;
 
     /// <summary>Number of elements.</summary>
@@ -59,7 +59,7 @@ public readonly unsafe ref struct VectorSetView
     /// <summary>How many names sort before one, as bytes; if <paramref name="inclusive"/>, the name itself counts too.</summary>
     public int CountBefore(ReadOnlySpan<byte> name, bool inclusive) => (int)Names.Rank(new MemberBound(name, behind: inclusive));
 
-    /// <summary>The element with so many names before its own, in O(log n).</summary>
+    /// <summary>The element at a rank in name order, in O(log n).</summary>
     public VectorElement ElementAt(int rank) => (uint)rank < (uint)Count ? ElementOf(Names.At(rank)) : throw new ArgumentOutOfRangeException(nameof(rank));
 
     /// <summary>About the <paramref name="ef"/> nearest elements, by the graph.</summary>

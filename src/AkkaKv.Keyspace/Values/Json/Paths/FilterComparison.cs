@@ -63,7 +63,7 @@ internal readonly ref struct FilterOperand
 /// <summary>The comparisons of filters. Numbers compare by value, strings by their bytes, containers only for equality, and values of different types not at all.</summary>
 internal sealed class FilterComparison(PathBudget budget)
 {
-    /// <summary>So many bytes of a string or a name count as one step.</summary>
+    /// <summary>This many bytes of a string or a name count as one step.</summary>
     public const int BytesPerStep = 32;
 
     private readonly PatternCache _patterns = new(budget);
@@ -80,7 +80,7 @@ internal sealed class FilterComparison(PathBudget budget)
         _ => left.Kind == JsonKind.String && right.Kind == JsonKind.String && _patterns.IsMatch(left.Text, right.Text),
     };
 
-    /// <summary>Null: they have no order.</summary>
+    /// <summary>Compares two operands; null if they are not comparable.</summary>
     private int? Order(in FilterOperand left, in FilterOperand right) => (left.Kind, right.Kind) switch
     {
         (JsonKind.Integer, JsonKind.Integer) or (JsonKind.Boolean, JsonKind.Boolean) => left.Integer.CompareTo(right.Integer),
@@ -101,7 +101,7 @@ internal sealed class FilterComparison(PathBudget budget)
         JsonChildren others = right.GetEnumerator();
         foreach (JsonChild child in left)
         {
-            // Elements have empty names, and members mostly stand in the same order.
+            // Array elements have empty names, and object members are usually in the same order.
             others.MoveNext();
             JsonValue other = others.Current.Value;
             bool isFound = budget.TrySpend(child.Name.Length / BytesPerStep)

@@ -7,7 +7,7 @@ internal static class FilterParser
 {
     private const string ExpectedTerm = "expected one of the following: '@', '$', '<number>', <string>, true, false, null";
 
-    // Those of two characters first, so that ">=" is not taken for ">".
+    // Two-character operators come first, so that ">=" is not read as ">".
     private static readonly (byte[] Token, PathNodeKind Kind)[] Comparisons =
     [
         ([.. "=="u8], PathNodeKind.Equal),

@@ -1,6 +1,6 @@
 namespace AkkaKv.Keyspace.Values.Json.Paths;
 
-/// <summary>What a path has selected, in the path's order. A value that it selects twice is there twice. The values are valid until the document is edited.</summary>
+/// <summary>The values that a path selected, in the path's order, including duplicates. They are valid until the document is edited.</summary>
 public sealed class JsonMatches
 {
     private const int KeptLength = 1024;
@@ -23,7 +23,7 @@ public sealed class JsonMatches
     /// <summary>How many there are.</summary>
     public int Count { get; private set; }
 
-    /// <summary>The room that they take; see <see cref="JsonPathLimits.CellsBase"/>.</summary>
+    /// <summary>The size of the matches in cells; see <see cref="JsonPathLimits.CellsBase"/>.</summary>
     internal long Cells => ((long)Count * JsonPathLimits.MatchCells) + _positionCount;
 
     /// <summary>The value of a match.</summary>
@@ -84,7 +84,7 @@ public sealed class JsonMatches
         return order;
     }
 
-    /// <summary>Removes all matches, and gives back buffers that many have made large.</summary>
+    /// <summary>Removes all matches and releases oversized buffers.</summary>
     public void Trim()
     {
         Clear();

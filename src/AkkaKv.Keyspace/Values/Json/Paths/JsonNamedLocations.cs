@@ -36,7 +36,7 @@ public sealed class JsonNamedLocations
     /// <param name="index">Which one.</param>
     /// <param name="document">The root.</param>
     /// <param name="location">Gets the positions; it has room for <see cref="JsonLimits.DepthMax"/>.</param>
-    /// <param name="depth">How many they are.</param>
+    /// <param name="depth">The number of positions written.</param>
     public bool TryFind(int index, JsonValue document, Span<int> location, out int depth)
     {
         depth = 0;
@@ -60,7 +60,7 @@ public sealed class JsonNamedLocations
         return true;
     }
 
-    /// <summary>Removes all, and gives back buffers that many have made large.</summary>
+    /// <summary>Removes all locations and releases oversized buffers.</summary>
     public void Clear()
     {
         _steps.Clear();

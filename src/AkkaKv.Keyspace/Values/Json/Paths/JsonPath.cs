@@ -16,7 +16,7 @@ public sealed class JsonPath
     private const int KeptNodes = 256;
     private const int KeptTextLength = 4096;
 
-    // An error repeats so much of the path on each side of the position.
+    // How many bytes of the path an error message quotes on each side of the position.
     private const int ShownMax = 128;
 
     private PathNode[] _nodes = new PathNode[16];
@@ -38,7 +38,7 @@ public sealed class JsonPath
 
     internal PathNode[] Nodes => _nodes;
 
-    /// <summary>Compiles <paramref name="text"/> in the place of the path before. After a failure, <see cref="DescribeError"/> says why, and the path must not be evaluated.</summary>
+    /// <summary>Compiles <paramref name="text"/>, replacing the previous path. After a failure, <see cref="DescribeError"/> says why, and the path must not be evaluated.</summary>
     public bool TryParse(ReadOnlySpan<byte> text)
     {
         IsLegacy = IsLegacyText(text);
@@ -88,7 +88,7 @@ public sealed class JsonPath
         return endsWithName;
     }
 
-    /// <summary>Forgets the path, and gives back buffers that a long one has made large.</summary>
+    /// <summary>Clears the path and releases oversized buffers.</summary>
     public void Trim()
     {
         (FirstStep, _nodeCount) = (PathNode.None, 0);

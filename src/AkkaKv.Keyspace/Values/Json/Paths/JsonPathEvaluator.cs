@@ -23,16 +23,16 @@ public sealed class JsonPathEvaluator
     /// <summary>An evaluator without a document.</summary>
     public JsonPathEvaluator() => _comparison = new FilterComparison(_budget);
 
-    /// <summary>What the last path has selected.</summary>
+    /// <summary>The values that the last path selected.</summary>
     public JsonMatches Matches { get; } = new();
 
-    /// <summary>Why the last path was given up.</summary>
+    /// <summary>Why the last evaluation was aborted.</summary>
     public JsonPathFailure Failure => _budget.Failure;
 
     /// <inheritdoc cref="PathBudget.StepsSpent"/>
     internal long StepsSpent => _budget.StepsSpent;
 
-    /// <summary>Turns to the first document of a command. All paths that follow share one budget of steps.</summary>
+    /// <summary>Switches to the first document of a command. All paths that follow share one budget of steps.</summary>
     /// <param name="document">Its root.</param>
     /// <param name="isLimited">False for paths that another server has accepted, and which must therefore be evaluated whatever they cost.</param>
     public void Begin(JsonValue document, bool isLimited = true)
@@ -42,7 +42,7 @@ public sealed class JsonPathEvaluator
         _comparison.Begin();
     }
 
-    /// <summary>Turns to a further document of the same command, which adds only its size to the budget.</summary>
+    /// <summary>Switches to a further document of the same command, which adds only its size to the budget.</summary>
     public void Continue(JsonValue document)
     {
         _document = document;
@@ -65,13 +65,13 @@ public sealed class JsonPathEvaluator
         return !_budget.HasFailed;
     }
 
-    /// <summary>Puts the value that holds what a definite path names into <see cref="Matches"/>, if there is one, with its location.</summary>
+    /// <summary>Selects the parent of a definite path's target into <see cref="Matches"/>, with its location, if it exists.</summary>
     public void SelectParent(JsonPath path) => SelectDefinite(path, withLocations: true, isParent: true);
 
     /// <summary>Charges work that a command does for its matches. False: see <see cref="Failure"/>.</summary>
     public bool TrySpend(long steps) => _budget.TrySpend(steps);
 
-    /// <summary>Gives back buffers that a large result has made large.</summary>
+    /// <summary>Releases oversized buffers.</summary>
     public void Trim()
     {
         Matches.Trim();

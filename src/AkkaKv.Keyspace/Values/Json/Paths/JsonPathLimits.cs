@@ -1,6 +1,6 @@
 namespace AkkaKv.Keyspace.Values.Json.Paths;
 
-/// <summary>The limits of paths. They count what a path and a document say, never time or bytes of memory, so every server decides alike.</summary>
+/// <summary>The limits of path evaluation. They depend only on the path and the document, never on time or memory use, so every server reaches the same result.</summary>
 public static class JsonPathLimits
 {
     /// <summary>The length of a path in bytes.</summary>

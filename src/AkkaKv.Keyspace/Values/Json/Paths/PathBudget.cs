@@ -1,22 +1,22 @@
 namespace AkkaKv.Keyspace.Values.Json.Paths;
 
-/// <summary>Why the evaluation of a path was given up.</summary>
+/// <summary>Why the evaluation of a path was aborted.</summary>
 public enum JsonPathFailure
 {
-    /// <summary>It was not.</summary>
+    /// <summary>The evaluation did not fail.</summary>
     None,
 
-    /// <summary>It took more steps than the document's size allows.</summary>
+    /// <summary>The path took more steps than the document's size allows.</summary>
     TooManySteps,
 
-    /// <summary>It had more matches than the document's size allows.</summary>
+    /// <summary>The path had more matches than the document's size allows.</summary>
     TooManyMatches,
 
     /// <summary>A regular expression exceeds <see cref="JsonPathLimits.PatternLengthMax"/> or <see cref="JsonPathLimits.PatternStatesMax"/>.</summary>
     PatternTooLarge,
 }
 
-/// <summary>What is left of the work that paths may do in one document. The document is measured only when the part that every document has is used up.</summary>
+/// <summary>The remaining work that paths may do in one document. The document's size is measured only after the base allowance is used up.</summary>
 internal sealed class PathBudget
 {
     private JsonValue _document;
@@ -39,13 +39,10 @@ internal sealed class PathBudget
         _stepsLeft = isLimited ? JsonPathLimits.StepsBase : long.MaxValue;
     }
 
-    /// <summary>Turns to another document with the steps that are left.</summary>
+    /// <summary>Switches to another document with the steps that are left.</summary>
     public void Continue(JsonValue document) => (_document, _isMeasured, _textSize) = (document, HasFailed, 0);
 
-    /// <summary>
-    /// Takes the steps for finding a child among <paramref name="count"/>. So few children may be packed and must then be scanned. They are charged as if they
-    /// were, because the same document may be packed on one server and not on another.
-    /// </summary>
+    /// <summary>Charges the steps for finding a child among <paramref name="count"/>. A small container may be packed and need a scan. It is always charged as if it were, because a document may be packed on one server and not on another.</summary>
     public bool TrySpendOnSearch(int count) => TrySpend(1 + (count <= JsonTag.PackedMax ? count / 4 : 0));
 
     /// <summary>Takes <paramref name="steps"/>. False: there are not as many, or the evaluation has failed before.</summary>

@@ -42,10 +42,10 @@ internal enum PathNodeKind : byte
     GreaterOrEqual,
     Like,
 
-    /// <summary>What the steps from node First on select in the value that is tested.</summary>
+    /// <summary>The values that the steps from node First select in the tested value.</summary>
     FromCurrent,
 
-    /// <summary>What the steps from node First on select in the document.</summary>
+    /// <summary>The values that the steps from node First select in the document.</summary>
     FromRoot,
 
     /// <summary>A string, kept as the name of a <see cref="Member"/> is.</summary>

@@ -3,10 +3,7 @@ using System.Text.Unicode;
 
 namespace AkkaKv.Keyspace.Values.Json.Paths;
 
-/// <summary>
-/// Reads the steps of a path into its nodes; <see cref="FilterParser"/> reads the conditions. Blanks may stand between tokens. Quoted names lose their
-/// escapes where they lie in the text.
-/// </summary>
+/// <summary>Parses the steps of a path into nodes; <see cref="FilterParser"/> parses the conditions. Blanks are allowed between tokens. Quoted names are unescaped in place.</summary>
 internal ref struct PathParser(JsonPath path, Span<byte> text)
 {
     private const string ExpectedStep = "expected one of the following: <string>, '*'";
@@ -34,7 +31,7 @@ internal ref struct PathParser(JsonPath path, Span<byte> text)
 
     public bool TryReadPath(out int first) => TryReadSteps(out first) && (Position == _text.Length || Fail("expected one of the following: '.', '..', '['"));
 
-    /// <summary>Reads the steps behind <c>$</c> or <c>@</c> up to the first thing that is none. The first may lack its dot.</summary>
+    /// <summary>Reads the steps after <c>$</c> or <c>@</c>, up to the first token that is not a step. The first step may lack its dot.</summary>
     public bool TryReadSteps(out int first)
     {
         first = PathNode.None;
@@ -81,7 +78,7 @@ internal ref struct PathParser(JsonPath path, Span<byte> text)
         last = node;
     }
 
-    /// <summary>Skips blanks and returns the byte behind them.</summary>
+    /// <summary>Skips blanks and returns the byte after them.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public byte Peek()
     {
@@ -111,7 +108,7 @@ internal ref struct PathParser(JsonPath path, Span<byte> text)
 
     public readonly bool Fail(string reason) => Path.Fail(Position, reason);
 
-    /// <summary>Reads the string at whose quote the parser stands. As in RedisJSON, only that quote and the backslash have escapes.</summary>
+    /// <summary>Reads the quoted string at the current position. As in RedisJSON, only its quote and the backslash can be escaped.</summary>
     public bool TryReadString(PathNodeKind kind, out int node)
     {
         node = PathNode.None;
@@ -144,7 +141,7 @@ internal ref struct PathParser(JsonPath path, Span<byte> text)
         return Fail("expected the closing quote");
     }
 
-    /// <summary>Reads an integer without leading zeros, if one comes next. One beyond 32 bits lies outside of every array, as the nearest within does.</summary>
+    /// <summary>Reads an integer without leading zeros, if one comes next. It is clamped to 32 bits, which is still outside every array.</summary>
     public bool AcceptInteger(out int value)
     {
         int start = Position;

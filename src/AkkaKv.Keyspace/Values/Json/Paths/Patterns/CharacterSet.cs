@@ -19,8 +19,8 @@ internal sealed class CharacterSet
     private readonly Predicate<Rune> _contains;
     private readonly UInt128 _ascii;
 
-    /// <param name="contains">Its definition.</param>
-    /// <param name="steps">What asking that costs at most.</param>
+    /// <param name="contains">Tests whether a code point is in the set.</param>
+    /// <param name="steps">The maximum cost of one test, in steps.</param>
     public CharacterSet(Predicate<Rune> contains, int steps)
     {
         (_contains, Steps) = (contains, steps);
@@ -30,7 +30,7 @@ internal sealed class CharacterSet
         }
     }
 
-    /// <summary>What a test of a character beyond ASCII costs.</summary>
+    /// <summary>The cost in steps of testing a non-ASCII character.</summary>
     public int Steps { get; }
 
     public static bool IsWord(Rune rune) => Rune.GetUnicodeCategory(rune)

@@ -12,7 +12,7 @@ internal sealed class PatternCache(PathBudget budget)
     private const int Capacity = 16;
     private const int CompilationStepsPerByte = 256;
 
-    /// <summary>For patterns that another server has accepted. RedisJSON treats one that is about as large as invalid.</summary>
+    /// <summary>The state limit for patterns that another server has accepted. RedisJSON rejects patterns of about this size.</summary>
     private const int ForeignStatesMax = 1 << 19;
 
     // The most recently used one first.

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace AkkaKv.Keyspace.Values.Json.Paths.Patterns;
 
-/// <summary>What a state of a pattern's automaton does. The kinds from TextStart on lead to the next state where they hold.</summary>
+/// <summary>The kinds of states in a pattern's automaton. The kinds from TextStart on are assertions, which lead to the next state if they hold.</summary>
 internal enum StateKind : byte
 {
     /// <summary>Takes a character of its set.</summary>
@@ -43,7 +43,7 @@ internal sealed class PatternCompiler(string pattern, int statesMax)
     /// <summary>Whether the pattern was given up because it has more states than allowed.</summary>
     public bool IsTooLarge { get; private set; }
 
-    /// <summary>How many states were written, also in vain.</summary>
+    /// <summary>How many states were written, including discarded ones.</summary>
     public long Size => _states.Count + _removed;
 
     /// <summary>Null if the pattern is invalid or too large.</summary>
@@ -154,7 +154,7 @@ internal sealed class PatternCompiler(string pattern, int statesMax)
         }
     }
 
-    /// <summary>Returns whether the group has a content behind its flags.</summary>
+    /// <summary>Returns whether the group has a content after its flags.</summary>
     private bool ReadFlags()
     {
         for (bool isOn = true; ;)

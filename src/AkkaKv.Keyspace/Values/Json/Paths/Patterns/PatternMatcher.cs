@@ -15,7 +15,7 @@ internal sealed class PatternMatcher(PathBudget budget)
     private int[] _pending = [];
     private int[] _waiting = [];
 
-    // For each state, the number of the last place in any text at which it was reached.
+    // For each state, the serial number of the text position at which it was last reached. The numbers continue across texts.
     private long[] _reachedAt = [];
     private long _place;
     private int _pendingCount;

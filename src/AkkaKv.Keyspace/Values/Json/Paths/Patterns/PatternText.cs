@@ -3,7 +3,7 @@ using System.Text;
 
 namespace AkkaKv.Keyspace.Values.Json.Paths.Patterns;
 
-/// <summary>A pattern that is being read, and the reading of its characters, escapes and classes. After a fault it is at its end.</summary>
+/// <summary>Reads the characters, escapes and classes of a pattern. After an error the position is at the end.</summary>
 internal sealed class PatternText(string text)
 {
     /// <summary>How deep groups and classes nest, as in RedisJSON.</summary>
@@ -29,7 +29,7 @@ internal sealed class PatternText(string text)
     /// <summary>Reads up to <paramref name="end"/> and passes it.</summary>
     public string ReadUntil(string end) => Take(Rest.IndexOf(end), end.Length);
 
-    /// <summary>Reads so many characters, and passes <paramref name="skipped"/> more.</summary>
+    /// <summary>Reads this many characters, and passes <paramref name="skipped"/> more.</summary>
     public string Take(int length, int skipped = 0)
     {
         if ((uint)length > (uint)Rest.Length)
@@ -109,7 +109,7 @@ internal sealed class PatternText(string text)
         List<Predicate<Rune>> members = [];
         do
         {
-            // Intersections and differences of classes are not served, and must not pass for their characters.
+            // Class intersections and differences are not supported, and must not be read as literal characters.
             if (depth > NestingMax || Rest is ['&', '&', ..] or ['-', '-', ..] or ['~', '~', ..])
             {
                 Fail();
