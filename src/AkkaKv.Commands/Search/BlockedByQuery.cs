@@ -4,15 +4,15 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Search;
 
-/// <summary>Until a query that runs in slices has its reply.</summary>
+/// <summary>The state of a client that waits for a query running in slices.</summary>
 internal sealed record BlockedByQuery(RunningQuery Query, CommandRow Row, OwnedArguments Request) : BlockedState
 {
     /// <inheritdoc/>
     public override bool CanBeUnblocked => false;
 
-    /// <summary>How long its slices have run, together.</summary>
+    /// <summary>The total run time of the query's slices.</summary>
     public long Nanoseconds { get; set; }
 
-    /// <summary>Its place in the scheduler's round.</summary>
+    /// <summary>The query's node in the scheduler's round-robin list.</summary>
     public LinkedListNode<ClientSession>? Turn { get; set; }
 }

@@ -26,7 +26,7 @@ public sealed class CatalogEntry
     /// <summary>The index. FT.ALTER, SWAPDB and a load of other data replace it.</summary>
     public SearchIndex Index { get; private set; }
 
-    /// <summary>What is indexed.</summary>
+    /// <summary>The index's definition.</summary>
     public IndexDefinition Definition => Index.Definition;
 
     /// <summary>Whether the index has all its keys.</summary>
@@ -47,7 +47,7 @@ public sealed class CatalogEntry
     /// <summary>Whether it has left the catalog.</summary>
     internal bool IsDropped { get; private set; }
 
-    /// <summary>Has the next steps look at every key. The database is not read yet, so its contents may still be exchanged.</summary>
+    /// <summary>Starts a scan of all keys. The database is not read yet, so its contents may still be replaced.</summary>
     internal void BeginScan()
     {
         _found.Clear();

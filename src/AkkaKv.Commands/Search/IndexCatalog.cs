@@ -38,14 +38,14 @@ public sealed class IndexCatalog : IDisposable
     /// <summary>The index with this name or alias, or null.</summary>
     public CatalogEntry? Find(string nameOrAlias) => _byName.GetValueOrDefault(nameOrAlias) ?? _byAlias.GetValueOrDefault(nameOrAlias);
 
-    /// <summary>The FT.CREATE and FT.ALIASADD requests that define all indexes. They are without SKIPINITIALSCAN, since whoever gets them has to index every key.</summary>
+    /// <summary>The FT.CREATE and FT.ALIASADD requests that define all indexes. They omit SKIPINITIALSCAN, because the receiver must index every key.</summary>
     public IReadOnlyList<byte[][]> GetDefinitionRequests() =>
     [
         .. _byName.Values.Select(entry => DefinitionWriter.ToArguments(entry.Definition with { SkipsInitialScan = false })),
         .. _byAlias.Select(alias => new[] { "FT.ALIASADD", alias.Key, alias.Value.Definition.Name }.Select(Encoding.Latin1.GetBytes).ToArray()),
     ];
 
-    /// <summary>Makes the indexes those of <see cref="GetDefinitionRequests"/> of another server or a file. One whose definition stays the same is kept as it is.</summary>
+    /// <summary>Replaces the indexes with those from <see cref="GetDefinitionRequests"/> of another server or a file. An index whose definition is unchanged is kept.</summary>
     /// <returns>For each request that was left out, the index's name and why.</returns>
     public IReadOnlyList<string> ReplaceDefinitions(IReadOnlyList<byte[][]> requests)
     {
@@ -129,7 +129,7 @@ public sealed class IndexCatalog : IDisposable
         return entry;
     }
 
-    /// <summary>Builds an index anew, with a definition that has the same prefixes and at least the same fields. Its running queries start again.</summary>
+    /// <summary>Rebuilds an index with a definition that has the same prefixes and at least the same fields. Its running queries restart.</summary>
     internal void Rebuild(CatalogEntry entry, IndexDefinition definition)
     {
         _engine.Queries.Restart(entry);
@@ -186,7 +186,7 @@ public sealed class IndexCatalog : IDisposable
 
     internal bool RemoveAlias(string alias) => _byAlias.Remove(alias);
 
-    /// <summary>Several times a second: closes idle cursors, and takes up work that had to rest.</summary>
+    /// <summary>Called several times a second: closes idle cursors and resumes paused background work.</summary>
     internal void Cron(long nowMs)
     {
         if (_byName.Count == 0)

@@ -8,7 +8,7 @@ using AkkaKv.Search.Schema;
 
 namespace AkkaKv.Commands.Search;
 
-/// <summary>An immutable set of index definitions and aliases, outside of any server: what a file holds, or a replication stream has made of it.</summary>
+/// <summary>An immutable set of index definitions and aliases, independent of any server, as read from a file or updated by a replication stream.</summary>
 public sealed class IndexSet
 {
     private const int LossesMax = 100;
@@ -26,7 +26,7 @@ public sealed class IndexSet
     /// <summary>The number of indexes.</summary>
     public int Count => _indexes.Count;
 
-    /// <summary>A sentence for each thing of another server that could not be taken over, up to a hundred.</summary>
+    /// <summary>A message for each definition or command from another server that could not be applied, up to a hundred.</summary>
     public ImmutableList<string> Losses { get; }
 
     /// <summary>As <see cref="IndexCatalog.GetDefinitionRequests"/>. Equal sets have equal requests.</summary>
@@ -34,8 +34,8 @@ public sealed class IndexSet
 
     internal IEnumerable<IndexDefinition> Definitions => _indexes.Values;
 
-    /// <summary>What an RDB holds. A definition of Redis that is not served becomes one of the <see cref="Losses"/>.</summary>
-    /// <exception cref="NotSupportedException">A definition of ours is not served, so a later release has written it. Leaving it out would lose an acknowledged write.</exception>
+    /// <summary>The indexes of an RDB file. An unsupported Redis definition becomes one of the <see cref="Losses"/>.</summary>
+    /// <exception cref="NotSupportedException">A definition of ours is not supported, so a later release has written it. Leaving it out would lose an acknowledged write.</exception>
     public static IndexSet Of(SavedIndexes saved)
     {
         IndexSet set = saved.Losses.Aggregate(Empty, (all, loss) => all.WithLoss(loss));
@@ -50,10 +50,10 @@ public sealed class IndexSet
     }
 
     /// <summary>The set that <see cref="Requests"/> make.</summary>
-    /// <exception cref="SearchException">One of them is refused.</exception>
+    /// <exception cref="SearchException">A request is rejected.</exception>
     public static IndexSet Of(IEnumerable<byte[][]> requests) => requests.Aggregate(Empty, (all, request) => all.Apply(new OwnedArguments(request).View));
 
-    /// <summary>The set after a search command that a master has executed. One that is not served becomes one of the <see cref="Losses"/>.</summary>
+    /// <summary>The set after a search command that a master has executed. One that is not supported becomes one of the <see cref="Losses"/>.</summary>
     public IndexSet After(in Arguments command)
     {
         try
@@ -74,7 +74,7 @@ public sealed class IndexSet
         return other.Losses.Aggregate(new IndexSet(indexes, _aliases.AddRange(aliases), Losses), (all, loss) => all.WithLoss(loss));
     }
 
-    /// <summary>The requests that make this set out of another. They leave alone what is the same in both.</summary>
+    /// <summary>The requests that turn another set into this one. Indexes that are equal in both are untouched.</summary>
     public List<byte[][]> ChangesFrom(IndexSet before)
     {
         HashSet<string> kept = [.. Definitions.Where(before.HasEqual).Select(index => index.Name)];

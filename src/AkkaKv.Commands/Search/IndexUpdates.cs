@@ -54,7 +54,7 @@ internal sealed class IndexUpdates(CommandEngine engine)
         IsWatching = _byPrefix.Count > 0;
     }
 
-    /// <summary>A key of database 0 has changed. A handler may say so before it is done with the value, so the key is read later.</summary>
+    /// <summary>Records that a key of database 0 has changed. A handler may call this before it has finished the value, so the key is read later.</summary>
     public void Note(ReadOnlySpan<byte> key)
     {
         _changed.Add(key);
@@ -88,7 +88,7 @@ internal sealed class IndexUpdates(CommandEngine engine)
         HasChanges = false;
     }
 
-    /// <summary>The index may have something to do in the background.</summary>
+    /// <summary>Schedules an index that may have background work.</summary>
     public void Schedule(CatalogEntry entry)
     {
         if (!entry.IsQueued)
@@ -97,7 +97,7 @@ internal sealed class IndexUpdates(CommandEngine engine)
             _withWork.Enqueue(entry);
         }
 
-        // Only these two must keep pace with the requests. The rest can wait for the cron.
+        // Only the initial build and graph linking must keep pace with requests. Other work can wait for the cron.
         if (!entry.IsBuilt || entry.HasGraph)
         {
             engine.Upkeep.Wake();
@@ -123,7 +123,7 @@ internal sealed class IndexUpdates(CommandEngine engine)
 
     private static IEnumerable<byte[]> PrefixesOf(CatalogEntry entry) => entry.Definition.Prefixes.Distinct().Select(Encoding.Latin1.GetBytes);
 
-    /// <summary>Whether more is to be done now. Without memory the work rests until the cron schedules it again.</summary>
+    /// <summary>Does one step and returns whether more is due. If memory runs out, the work pauses until the cron schedules it again.</summary>
     private static bool TryWork(CatalogEntry entry, long nowMs)
     {
         try

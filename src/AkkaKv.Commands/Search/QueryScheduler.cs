@@ -8,7 +8,7 @@ namespace AkkaKv.Commands.Search;
 /// <summary>Runs queries. One that is not done after its first slice leaves its session waiting, and takes turns with the others as a job of <see cref="Execution.Upkeep"/>.</summary>
 internal sealed class QueryScheduler(CommandEngine engine)
 {
-    /// <summary>So many queries run in turns. More of them wait without having started, so that their memory does not add up.</summary>
+    /// <summary>The maximum of queries that run interleaved. Further ones wait unstarted, so that their memory does not add up.</summary>
     public const int RunningMax = 32;
 
     private const long FirstSliceNanoseconds = 500_000;
@@ -47,7 +47,7 @@ internal sealed class QueryScheduler(CommandEngine engine)
             }
         }
 
-        // A short query has had its chance, so long ones cannot keep it waiting.
+        // Every query gets its first slice before this check, so long queries cannot delay a short one.
         if (isFull)
         {
             query.Reset();
@@ -76,7 +76,7 @@ internal sealed class QueryScheduler(CommandEngine engine)
         return true;
     }
 
-    /// <summary>Ends the queries whose time is over before they have started.</summary>
+    /// <summary>Fails the queries that timed out before they started.</summary>
     public void Cron(long nowMs)
     {
         for (LinkedListNode<ClientSession>? turn = _queued.First, next; turn is not null; turn = next)
@@ -97,7 +97,7 @@ internal sealed class QueryScheduler(CommandEngine engine)
         return hasFinished;
     }
 
-    /// <summary>An index is about to be freed. Its queries let go of it, and start again on what takes its place.</summary>
+    /// <summary>Call before an index is freed. Its queries release it and restart on its replacement.</summary>
     public void Restart(CatalogEntry entry)
     {
         foreach (RunningQuery query in _running.Select(QueryOf).Where(query => query.Entry == entry))
@@ -106,7 +106,7 @@ internal sealed class QueryScheduler(CommandEngine engine)
         }
     }
 
-    /// <summary>The session waits no longer, with or without a reply.</summary>
+    /// <summary>Removes the query of a session that is no longer waiting, with or without a reply.</summary>
     public void Forget(BlockedByQuery blocked)
     {
         blocked.Query.Reset();
@@ -146,7 +146,7 @@ internal sealed class QueryScheduler(CommandEngine engine)
         }
         catch (Exception e)
         {
-            // A defect in one query must not cost the client in whose turn it runs.
+            // A bug in one query must not affect the client in whose turn it runs.
             engine.Server.Log(3, $"A query failed inside the server; its client is disconnected: {e}");
             engine.Closing.Abort(session, "a defect inside the server");
             engine.Waiting.Remove(session);

@@ -1,4 +1,4 @@
 namespace AkkaKv.Commands.Search;
 
-/// <summary>What a query reads has gone while other requests ran. Its request is executed anew, through all the checks that a new one passes.</summary>
+/// <summary>Thrown when the data that a query reads was removed or replaced while other requests ran. The request is executed again, with all the checks of a new one.</summary>
 internal sealed class RepeatRequestException : Exception;

@@ -5,12 +5,12 @@ using AkkaKv.Search.Execution;
 
 namespace AkkaKv.Commands.Search;
 
-/// <summary>The steps of a query. They are asked for when its index is complete, and again if the index is replaced meanwhile.</summary>
+/// <summary>Creates the steps of a query. Called when its index is complete, and again if the index is replaced meanwhile.</summary>
 /// <param name="reply">Where the reply goes; it is empty at each start.</param>
 /// <param name="nowMs">Unix milliseconds.</param>
 internal delegate IEnumerable<Step> QuerySteps(ReplyWriter reply, long nowMs);
 
-/// <summary>One query on its way: it waits for its index, takes its steps, and keeps its reply until it is complete.</summary>
+/// <summary>A query in progress: it waits for its index, runs its steps, and buffers its reply until that is complete.</summary>
 /// <param name="entry">The index that it reads; null if it reads none.</param>
 /// <param name="steps">Its work.</param>
 /// <param name="client">The client's reply.</param>
@@ -23,7 +23,7 @@ internal sealed class RunningQuery(CatalogEntry? entry, QuerySteps steps, ReplyW
 
     public CatalogEntry? Entry => entry;
 
-    /// <summary>When it fails, by the monotonic clock.</summary>
+    /// <summary>When the query times out, by the monotonic clock.</summary>
     public required long DeadlineNanoseconds { get; init; }
 
     /// <summary>Takes one step. True if the client has its reply now, which may be an error.</summary>

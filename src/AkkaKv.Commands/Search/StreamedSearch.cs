@@ -6,15 +6,12 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Search;
 
-/// <summary>
-/// The search commands of a master's stream or an append-only file that the table lacks. Redis 8 writes all of them with an underscore in front. One that is not served is named in the log
-/// and passed over, because an unknown command would discard the other writes of its transaction.
-/// </summary>
+/// <summary>Handles search commands in a replication stream or AOF that are not in the command table. Redis 8 writes all of them with a leading underscore. An unsupported one is logged and skipped, because an unknown command would discard the other writes of its transaction.</summary>
 public sealed class StreamedSearch
 {
     internal const string NotServed = "The command is not served";
 
-    /// <summary>FT.SUGADD may come for any number of keys.</summary>
+    /// <summary>Limits the log lines, because FT.SUGADD may come for any number of keys.</summary>
     private const int LinesMax = 1_000;
 
     private readonly CommandEngine _engine;

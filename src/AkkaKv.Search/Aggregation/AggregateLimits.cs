@@ -3,10 +3,10 @@ namespace AkkaKv.Search.Aggregation;
 /// <summary>The limits of FT.AGGREGATE beside those of its expressions.</summary>
 internal static class AggregateLimits
 {
-    /// <summary>What one query holds of rows, groups and reducers; also the size of its reply, or of one shard's part.</summary>
+    /// <summary>The most memory for one query's rows, groups and reducers; also the limit of its reply or of one shard's part.</summary>
     public const long QueryBytesMax = 256 * 1024 * 1024;
 
-    /// <summary>One row, which is copied in one step.</summary>
+    /// <summary>The maximum size of one row, which is copied in one step.</summary>
     public const int RowBytesMax = 64 * 1024 * 1024;
 
     /// <summary>The words of all LOAD, APPLY, FILTER, GROUPBY, REDUCE, SORTBY and LIMIT clauses.</summary>

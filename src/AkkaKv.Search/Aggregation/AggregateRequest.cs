@@ -48,10 +48,10 @@ public sealed class AggregateRequest : IQueryRequest
     /// <summary>Reads a whole request, from the command's name on. The result keeps nothing of <paramref name="arguments"/>.</summary>
     /// <param name="arguments">The request.</param>
     /// <param name="definition">Its index.</param>
-    /// <param name="defaultDialect">Counts without DIALECT.</param>
+    /// <param name="defaultDialect">The dialect to use without DIALECT.</param>
     /// <param name="cursors">Gets the cursor of WITHCURSOR. The slot in its id is one of <see cref="QueryScope.Slots"/>.</param>
     /// <param name="user">The client's user, who alone can read that cursor.</param>
-    /// <exception cref="SearchException">The request is wrong, or has an option that is not served.</exception>
+    /// <exception cref="SearchException">The request is wrong, or has an option that is not supported.</exception>
     public static AggregateRequest Parse(in Arguments arguments, IndexDefinition definition, int defaultDialect, CursorTable cursors, string user)
     {
         if (arguments.Count <= AggregateParser.QueryPosition)

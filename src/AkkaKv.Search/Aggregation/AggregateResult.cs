@@ -8,7 +8,7 @@ using AkkaKv.Search.Expressions;
 namespace AkkaKv.Search.Aggregation;
 
 /// <summary>The finished rows of an aggregation, and how they are written: all at once, or in the batches of a cursor.</summary>
-/// <param name="pipeline">What has made them.</param>
+/// <param name="pipeline">The pipeline that produced the rows.</param>
 /// <param name="rows">The rows.</param>
 /// <param name="total">The number of results before any LIMIT.</param>
 /// <param name="isCounted">
@@ -86,7 +86,7 @@ internal sealed class AggregateResult(Pipeline pipeline, RowSorter rows, long to
         }
     }
 
-    /// <summary>Of a list this writes only the header.</summary>
+    /// <summary>For a list, this writes only the header.</summary>
     private static void WriteValue(ReplyWriter reply, in Value value, StepMeter meter)
     {
         meter.Add(ValueUnits);

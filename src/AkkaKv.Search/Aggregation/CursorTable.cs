@@ -13,10 +13,10 @@ namespace AkkaKv.Search.Aggregation;
 /// <param name="randomSeed">Must differ between nodes and between starts.</param>
 public sealed class CursorTable(ulong randomSeed)
 {
-    /// <summary>The open cursors of a server.</summary>
+    /// <summary>The maximum number of open cursors on a server.</summary>
     public const int CountMax = 4096;
 
-    /// <summary>The rows of all open cursors.</summary>
+    /// <summary>The maximum bytes of rows in all open cursors.</summary>
     public const long BytesMax = 512 * 1024 * 1024;
 
     /// <summary>The default of MAXIDLE, and the most that it can be, as in Redis.</summary>
@@ -203,5 +203,5 @@ public sealed class CursorTable(ulong randomSeed)
     }
 }
 
-/// <summary>WITHCURSOR, and whose cursor it is.</summary>
+/// <summary>The options of WITHCURSOR, with the cursor's index and owner.</summary>
 internal sealed record CursorOptions(string IndexName, string User, int BatchSize, int IdleMaxMs);

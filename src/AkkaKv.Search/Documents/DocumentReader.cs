@@ -22,7 +22,7 @@ internal sealed class DocumentReader(Database database, IndexDefinition definiti
     /// </summary>
     public const int DocumentBytesMax = 64 * 1024 * 1024;
 
-    // What a value takes beside its bytes, so that the limit also bounds the number of fields.
+    // The overhead counted for each value, so that the limit also bounds the number of fields.
     private const int ValueOverheadBytes = 64;
     private const int LookupUnits = 8;
 
@@ -40,7 +40,7 @@ internal sealed class DocumentReader(Database database, IndexDefinition definiti
     /// <summary>Dialect 3: a reply has all matches of a JSON path as an array, and not only the first.</summary>
     public bool PrintsAllMatches { get; init; }
 
-    /// <summary>Turns to a key. False if it is missing, has expired, or is not of the index's type.</summary>
+    /// <summary>Switches to a key. False if it is missing, has expired, or is not of the index's type.</summary>
     public bool TryOpen(ReadOnlySpan<byte> key)
     {
         meter?.Add(LookupUnits);

@@ -9,7 +9,7 @@ internal static class NumberText
     /// <summary>Bytes that suffice for <see cref="Format"/>.</summary>
     public const int LengthMax = 32;
 
-    // Redis reads no longer text as a number.
+    // Redis does not parse longer texts as numbers.
     private const int InputLengthMax = 5 * 1024;
     private const double TwoToThe63 = 9223372036854775808.0;
 
@@ -36,7 +36,7 @@ internal static class NumberText
         return length;
     }
 
-    /// <summary>What <see cref="Format"/> writes.</summary>
+    /// <summary>The output of <see cref="Format"/> as an array.</summary>
     public static byte[] ToBytes(double value)
     {
         Span<byte> text = stackalloc byte[LengthMax];

@@ -33,7 +33,7 @@ internal sealed class PartReader(ReadOnlyMemory<byte> part)
 
     public double ReadDouble() => BinaryPrimitives.ReadDoubleLittleEndian(Take(sizeof(double)).Span);
 
-    /// <summary>Bytes where they lie in the part.</summary>
+    /// <summary>Reads bytes without copying them.</summary>
     public ReadOnlyMemory<byte> ReadBytes() => Take(ReadCount());
 
     public void ExpectEnd() => Expect(_rest.IsEmpty);

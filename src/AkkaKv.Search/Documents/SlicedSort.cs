@@ -29,7 +29,7 @@ internal static class SlicedSort
                     }
                 }
 
-                // When the first run is used up, the rest of the second is in its place already.
+                // When the first run is used up, the rest of the second is already in position.
                 for (int left = 0, right = middle, target = (int)start; left < firstRun.Count; target++)
                 {
                     items[target] = right < end && compare(items[right], firstRun[left]) < 0 ? items[right++] : firstRun[left++];

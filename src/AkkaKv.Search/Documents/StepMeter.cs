@@ -1,6 +1,6 @@
 namespace AkkaKv.Search.Documents;
 
-/// <summary>Counts work in the place of a clock, and says when an iterator has done enough for one step.</summary>
+/// <summary>Counts work instead of a clock, and says when an iterator has done enough for one step.</summary>
 internal sealed class StepMeter
 {
     // A unit is about one comparison: some tens of nanoseconds.

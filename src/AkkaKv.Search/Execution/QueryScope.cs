@@ -5,7 +5,7 @@ namespace AkkaKv.Search.Execution;
 /// <summary>Decides which indexed keys a query may see. Keys of slots that the shard does not own are indexed, but hidden.</summary>
 public delegate bool SlotFilter(int slot);
 
-/// <summary>What a query needs to know of the server that runs it.</summary>
+/// <summary>The server state that a query needs.</summary>
 public sealed class QueryScope
 {
     /// <summary>Unix milliseconds at the start of the query. Keys that have expired by then are left out.</summary>

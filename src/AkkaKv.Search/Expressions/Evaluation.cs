@@ -1,9 +1,6 @@
 namespace AkkaKv.Search.Expressions;
 
-/// <summary>
-/// What the expressions of one row share. A failure is recorded and not thrown, because an index's filter meets documents without a field all the time,
-/// and must not allocate for them. Results after a failure mean nothing.
-/// </summary>
+/// <summary>State shared by the expressions of one row. A failure is recorded instead of thrown, because an index's filter often meets documents without a field and must not allocate for them. Results after a failure are meaningless.</summary>
 internal sealed class Evaluation
 {
     /// <summary>The bytes that all expressions may read and build for one row. A row is computed in one step, and this bounds that step.</summary>
@@ -23,10 +20,10 @@ internal sealed class Evaluation
     /// <summary>The first error of the row, or null.</summary>
     public string? Failure { get; private set; }
 
-    /// <summary>What has been spent on the row.</summary>
+    /// <summary>The work spent on the row, in bytes.</summary>
     public long WorkBytes { get; private set; }
 
-    /// <summary>Turns to the next row. The texts of the last one are overwritten.</summary>
+    /// <summary>Switches to the next row. The texts of the last one are overwritten.</summary>
     public void Begin(Value[] row)
     {
         (Row, Failure, WorkBytes) = (row, null, 0);

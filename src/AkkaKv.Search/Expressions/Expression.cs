@@ -27,7 +27,7 @@ internal sealed class Property(string name, int column) : Expression
         : evaluation.Fail(_missing ??= $"Could not find the value for a parameter name, consider using EXISTS if applicable for {name}");
 }
 
-/// <summary><c>exists(operand)</c>, the only place where a property may be missing.</summary>
+/// <summary><c>exists(operand)</c>, the only expression in which a property may be missing.</summary>
 internal sealed class Existence(Expression operand) : Expression
 {
     public override Value Evaluate(Evaluation evaluation) =>

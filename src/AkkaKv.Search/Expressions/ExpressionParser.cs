@@ -17,7 +17,7 @@ internal sealed class ExpressionParser
 
     private const int QuotedLengthMax = 32;
 
-    // Within a level, a sign stands before any other that it starts with.
+    // Within a precedence level, an operator comes before any shorter one that it starts with.
     private static readonly (string Sign, Operator Operator)[][] Levels =
     [
         [("||", Operator.Or)],
@@ -52,7 +52,7 @@ internal sealed class ExpressionParser
     }
 
     /// <param name="text">One character for each byte.</param>
-    /// <param name="columnOf">Gives the place of a property in the row, or throws.</param>
+    /// <param name="columnOf">Returns the column of a property in the row, or throws.</param>
     /// <param name="parameters">The values of <c>$name</c>.</param>
     public static Expression Parse(string text, Func<string, int> columnOf, IReadOnlyDictionary<string, byte[]>? parameters = null)
     {

@@ -19,7 +19,7 @@ internal enum Operator
     Power,
 }
 
-/// <summary>What the operators compute, with Redis's coercions.</summary>
+/// <summary>Evaluates the operators, with Redis's coercions.</summary>
 internal static class Operators
 {
     public static Value Apply(Operator sign, in Value left, in Value right, Evaluation evaluation)

@@ -61,7 +61,7 @@ internal static class TextFunctions
         int size = arguments[0].Length;
         long start = (int)offset < 0 ? (long)size + (int)offset : (int)offset;
 
-        // In Redis, an offset before the start is the same as one behind the end.
+        // In Redis, an offset before the start is the same as one after the end.
         int left = start < 0 || start > size ? 0 : size - (int)start;
         return arguments[0].Slice(size - left, Math.Clamp((int)count < 0 ? left + (int)count : (int)count, 0, left));
     }
@@ -80,7 +80,7 @@ internal static class TextFunctions
         return evaluation.Texts.Finish();
     }
 
-    /// <summary>Knows <c>%s</c> and <c>%%</c>.</summary>
+    /// <summary>Supports <c>%s</c> and <c>%%</c>.</summary>
     public static Value Format(ReadOnlySpan<Value> arguments, Evaluation evaluation)
     {
         if (!AreTexts("format", arguments[..1], evaluation))

@@ -2,7 +2,7 @@ using System.Text;
 
 namespace AkkaKv.Search.Expressions;
 
-/// <summary><c>parsetime</c>: C's strptime. As in Redis, text behind the format is ignored, and so is a time zone.</summary>
+/// <summary><c>parsetime</c>: C's strptime. As in Redis, text after the format is ignored, and so is a time zone.</summary>
 internal ref struct TimeParser
 {
     private static readonly string[] HalvesOfDay = ["AM", "PM"];

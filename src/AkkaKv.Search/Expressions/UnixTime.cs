@@ -1,6 +1,6 @@
 namespace AkkaKv.Search.Expressions;
 
-/// <summary>What the time functions share. Times are seconds since 1970 in UTC, in the years 1 to 9999, and names are those of the C locale.</summary>
+/// <summary>Helpers for the time functions. Times are seconds since 1970 in UTC, in the years 1 to 9999, and names are those of the C locale.</summary>
 internal static class UnixTime
 {
     public static readonly string[] DayNames = ["Sunday", "Monday", "Tuesday", "Wednesday", "Thursday", "Friday", "Saturday"];

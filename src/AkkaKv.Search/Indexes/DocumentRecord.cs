@@ -4,7 +4,7 @@ using AkkaKv.Keyspace.Memory;
 
 namespace AkkaKv.Search.Indexes;
 
-/// <summary>What a record keeps of a field besides its terms, in the order in which it is written.</summary>
+/// <summary>The kinds of data that a record keeps for a field besides its terms, in stored order.</summary>
 internal enum FieldPart
 {
     /// <summary>When the hash field expires.</summary>
@@ -13,17 +13,17 @@ internal enum FieldPart
     /// <summary>Doubles, in the document's order.</summary>
     Numbers,
 
-    /// <summary>What a SORTABLE field is sorted by.</summary>
+    /// <summary>The sort text of a SORTABLE field.</summary>
     SortText,
 }
 
-/// <summary>Where the data of a part end; they start at the end of the previous part.</summary>
+/// <summary>The end offset of one part's data, which starts at the end of the previous part.</summary>
 internal readonly record struct PartPlace(int Key, int End)
 {
     public static int KeyOf(int field, FieldPart part) => (field * 3) + (int)part;
 }
 
-/// <summary>What a record knows of its terms as a whole.</summary>
+/// <summary>Summary figures of all terms in a record.</summary>
 /// <param name="Hash">A keyed hash of the texts and tags, which tells whether they have changed.</param>
 /// <param name="Length">The number of words, each counted with its field's weight.</param>
 /// <param name="FrequencyMax">The same for the most frequent word or stem.</param>
@@ -33,7 +33,7 @@ internal readonly record struct TermSummary(ulong Hash, int Length, int Frequenc
 /// The forward index of one document: all that was indexed, in one block that never changes. It says which postings to remove after the key has changed,
 /// and a query tests a candidate against it alone.
 /// </summary>
-/// <remarks>The head is followed by the sorted occurrences of terms, the places of the parts, and the data of the parts. <c>default</c> has nothing.</remarks>
+/// <remarks>The header is followed by the sorted term occurrences, the end offsets of the parts, and the parts' data. <c>default</c> is an empty record.</remarks>
 internal readonly unsafe struct DocumentRecord
 {
     private readonly Head* _head;

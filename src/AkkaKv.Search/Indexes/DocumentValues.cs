@@ -26,7 +26,7 @@ internal sealed unsafe class DocumentValues(IndexDefinition definition)
 
     public ReadOnlySpan<byte> Data => new(_data.Start, _data.Length);
 
-    /// <summary>All that terms are made from; <see cref="TakeText"/> reads it.</summary>
+    /// <summary>The texts from which terms are made; <see cref="TakeText"/> reads them.</summary>
     public ReadOnlySpan<byte> Texts => new(_texts.Start, _texts.Length);
 
     /// <summary>Takes the first value from <paramref name="texts"/>. False if it only says that the field may be missing.</summary>
@@ -61,7 +61,7 @@ internal sealed unsafe class DocumentValues(IndexDefinition definition)
         EndPart(field, FieldPart.Numbers);
     }
 
-    /// <summary>After the field's other values.</summary>
+    /// <summary>Call after adding the field's other values.</summary>
     public void AddSortText(FieldDefinition field, ReadOnlySpan<byte> text)
     {
         if (field.IsUnnormalized || field is TagField { IsCaseSensitive: true })

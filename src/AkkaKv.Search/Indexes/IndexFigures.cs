@@ -18,13 +18,13 @@ public sealed record IndexFigures
     /// <summary>All native memory of the index.</summary>
     public long TotalBytes { get; init; }
 
-    /// <summary>The part of it that leads from values to documents.</summary>
+    /// <summary>Bytes of the inverted index.</summary>
     public long InvertedBytes { get; init; }
 
-    /// <summary>The part that has the documents' keys and indexed values.</summary>
+    /// <summary>Bytes of the documents' keys and indexed values.</summary>
     public long DocumentBytes { get; init; }
 
-    /// <summary>The part that has vectors and their graphs.</summary>
+    /// <summary>Bytes of vectors and their graphs.</summary>
     public long VectorBytes { get; init; }
 
     /// <summary>How often a key could not be indexed.</summary>

@@ -5,7 +5,7 @@ using AkkaKv.Search.Schema;
 
 namespace AkkaKv.Search.Indexes;
 
-/// <summary>Leads from terms, numbers and points to documents. It follows the documents' records.</summary>
+/// <summary>Maps terms, numbers and points to documents. It is kept in sync with the documents' records.</summary>
 internal sealed class InvertedIndex(IndexDefinition definition, NativeHeap heap, KeyHasher hasher)
 {
     private readonly OrderedTree<NumberEntry>?[] _numbers =
@@ -18,10 +18,7 @@ internal sealed class InvertedIndex(IndexDefinition definition, NativeHeap heap,
     /// <summary>Null for a field with NOINDEX.</summary>
     public OrderedTree<NumberEntry>? NumbersOf(FieldDefinition field) => _numbers[field.Number];
 
-    /// <summary>
-    /// Changes the entries in which two records differ; either may be <c>default</c>. To remove a record takes no memory, and is right also if only some of
-    /// its entries are there.
-    /// </summary>
+    /// <summary>Updates the entries in which two records differ; either may be <c>default</c>. Removing a record allocates nothing, and works even if only some of its entries exist.</summary>
     public void Replace(int document, DocumentRecord before, DocumentRecord after)
     {
         ReplaceTerms(document, before.Occurrences, after.Occurrences);

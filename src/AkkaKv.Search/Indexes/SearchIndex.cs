@@ -8,7 +8,7 @@ using AkkaKv.Search.Vectors;
 
 namespace AkkaKv.Search.Indexes;
 
-/// <summary>The index of the keys of database 0 that a definition covers. All that grows with them is in one heap, which is freed as a whole.</summary>
+/// <summary>The index of the keys in database 0 that a definition covers. All its growing data is in one heap, which is freed as a whole.</summary>
 public sealed class SearchIndex : IDisposable
 {
     // A write retires one id at most, so freeing two keeps up without background work.
@@ -56,7 +56,7 @@ public sealed class SearchIndex : IDisposable
         _collector = new TermCollector(definition, TextFields, Inverted.Terms);
     }
 
-    /// <summary>What is indexed.</summary>
+    /// <summary>The index's definition.</summary>
     public IndexDefinition Definition { get; }
 
     /// <summary>The database that has the keys.</summary>

@@ -93,7 +93,7 @@ internal sealed unsafe class TermCollector(IndexDefinition definition, TextField
 
     private void Add(TermKind kind, int field, ReadOnlySpan<byte> text, int position = 0, int textField = 0)
     {
-        // The room comes first, so that no new term is left without a note of it.
+        // Reserve first, so that running out of memory leaves no new term unrecorded.
         byte* room = _occurrences.Reserve(sizeof(ulong));
         Unsafe.WriteUnaligned(room, Occurrence.Of(terms.Intern(TermName.Write(kind, field, text, _name)), position, textField));
         _occurrences.Length += sizeof(ulong);

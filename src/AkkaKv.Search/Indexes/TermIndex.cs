@@ -19,7 +19,7 @@ internal sealed unsafe class TermIndex(NativeHeap heap, KeyHasher hasher)
 
     public OrderedTree<ulong> Postings { get; } = new(heap);
 
-    /// <summary>Changes whenever a term comes or goes. Until then, what <see cref="Find"/> has said holds.</summary>
+    /// <summary>Changes whenever a term is added or removed. Results of <see cref="Find"/> are valid until then.</summary>
     public long Version { get; private set; }
 
     /// <summary>Number of words and stems.</summary>

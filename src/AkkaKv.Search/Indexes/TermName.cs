@@ -3,7 +3,7 @@ using AkkaKv.Search.Text;
 
 namespace AkkaKv.Search.Indexes;
 
-/// <summary>What a term stands for.</summary>
+/// <summary>The kinds of terms in the inverted index.</summary>
 internal enum TermKind : byte
 {
     /// <summary>A word of any text field.</summary>

@@ -9,10 +9,7 @@ namespace AkkaKv.Search.Indexes;
 /// <summary>Checks the single values of hashes and JSON documents alike, and puts them into <see cref="Values"/>. After a false, <see cref="Reason"/> says why.</summary>
 internal sealed class ValueChecker(DocumentValues values)
 {
-    /// <summary>
-    /// The most that one document may give an index, because a write indexes it at once. A string counts <see cref="TermCollector.ValueGap"/> more than its
-    /// length, which keeps positions below <see cref="Occurrence.PositionMax"/>.
-    /// </summary>
+    /// <summary>The most bytes that one document may contribute to an index, because a write indexes it synchronously. A string counts <see cref="TermCollector.ValueGap"/> more than its length, which keeps positions below <see cref="Occurrence.PositionMax"/>.</summary>
     public const int BytesMax = 32_000_000;
 
     private const int PointLengthMax = 128;
@@ -74,7 +71,7 @@ internal sealed class ValueChecker(DocumentValues values)
 
     public bool TryCharge(long bytes) => (_bytes += bytes) <= BytesMax || Fail("The indexed values are larger than 32 MB"u8);
 
-    /// <summary>Always false.</summary>
+    /// <summary>Records the reason and returns false.</summary>
     public bool Fail(ReadOnlySpan<byte> reason)
     {
         reason.CopyTo(_reason);
@@ -82,7 +79,7 @@ internal sealed class ValueChecker(DocumentValues values)
         return false;
     }
 
-    /// <summary>Always false.</summary>
+    /// <summary>Records a wrong vector length as the reason and returns false.</summary>
     public bool FailForVectorLength(VectorField field, int count)
     {
         Utf8.TryWrite(_reason, $"Invalid vector length. Expected {field.Dimensions}, got {count}", out _reasonLength);

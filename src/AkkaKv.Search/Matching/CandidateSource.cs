@@ -5,10 +5,7 @@ using AkkaKv.Search.Indexes.Structures;
 
 namespace AkkaKv.Search.Matching;
 
-/// <summary>
-/// Documents among which are all that match a condition. Each is tested before it counts, so a source may name too many, name one twice, or be out of date.
-/// It must only not miss a document that stays as it is.
-/// </summary>
+/// <summary>A superset of the documents that match a condition. Each candidate is tested, so a source may include extra, duplicate or stale ids. It only must not miss a document that stays unchanged.</summary>
 /// <param name="Count">About how many there are.</param>
 /// <param name="Documents">Ids, with a <see cref="Pause"/> where the source has worked for a step without finding one.</param>
 /// <param name="IsDistinct">Whether no id comes twice.</param>
@@ -18,7 +15,7 @@ internal sealed record CandidateSource(long Count, IEnumerable<int> Documents, b
 
     private const int BatchLengthMax = 128;
 
-    // A descent into a tree, in the units of a step.
+    // The cost of one tree descent, in step units.
     private const int SeekUnits = 16;
 
     public static CandidateSource Nothing { get; } = new(0, [], IsDistinct: true);

@@ -3,7 +3,7 @@ using AkkaKv.Search.Indexes;
 
 namespace AkkaKv.Search.Matching;
 
-/// <summary>What the conditions of one query share, and the document that they are testing.</summary>
+/// <summary>State shared by the conditions of one query, including the document under test.</summary>
 internal sealed class MatchContext
 {
     /// <summary>A document is tested within one step, so that it cannot change meanwhile. This bounds that step to some tens of milliseconds.</summary>

@@ -85,7 +85,7 @@ public sealed class QueryMatcher : IDisposable
     /// <summary>Counts the caller's work for a match, so that the step ends sooner.</summary>
     public void Charge(int microseconds) => Meter.Add((long)microseconds * UnitsPerMicrosecond);
 
-    /// <summary>Whether a document, as it is now, is visible and matches the filter. Its score and distances are computed anew. <see cref="Run"/> comes first.</summary>
+    /// <summary>Whether a document, as it is now, is visible and matches the filter. Its score and distances are recomputed. <see cref="Run"/> comes first.</summary>
     public bool Recheck(int document, out Match match)
     {
         match = default;
@@ -184,7 +184,7 @@ public sealed class QueryMatcher : IDisposable
         }
     }
 
-    /// <summary>A hit that has stopped matching by the time of its turn is made up for by another search.</summary>
+    /// <summary>If a hit no longer matches when it is reached, another search finds a replacement.</summary>
     private IEnumerable<Step> RunNearest(NearestClause clause, CandidateSource candidates, Func<Match, bool> accept)
     {
         var delivered = new DocumentSet();

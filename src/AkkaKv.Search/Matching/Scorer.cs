@@ -3,7 +3,7 @@ namespace AkkaKv.Search.Matching;
 /// <summary>SCORER: how the relevance of a document is computed.</summary>
 public enum Scorer
 {
-    /// <summary>Not at all, because nothing reads it.</summary>
+    /// <summary>No score is computed, because the reply does not use it.</summary>
     None,
 
     /// <summary>BM25STD: Okapi BM25, the default.</summary>

@@ -26,7 +26,7 @@ internal sealed class Scoring(Scorer scorer, TextStatistics statistics)
         return IsOkapi ? Math.Log(1f + ((all - count + 0.5f) / (count + 0.5f))) : Math.ILogB(1 + ((all + 1.0) / count));
     }
 
-    /// <summary>What a term adds that occurs <paramref name="frequency"/> times. <c>*</c> counts as a term with a rarity and a frequency of 1.</summary>
+    /// <summary>The score of a term that occurs <paramref name="frequency"/> times. <c>*</c> counts as a term with a rarity and a frequency of 1.</summary>
     public double OfTerm(double weight, double rarity, double frequency, DocumentRecord record)
     {
         double average = statistics.AverageLength;
@@ -42,7 +42,7 @@ internal sealed class Scoring(Scorer scorer, TextStatistics statistics)
         };
     }
 
-    /// <summary>What a condition on a number, a point or a vector adds.</summary>
+    /// <summary>The score of a condition on a number, a point or a vector.</summary>
     public double OfValue(double weight, DocumentRecord record) => IsOkapi ? 0 : OfTerm(weight, 1, 1, record);
 
     /// <summary>Adds an alternative that matches to the others.</summary>
@@ -62,7 +62,7 @@ internal sealed class Scoring(Scorer scorer, TextStatistics statistics)
             _ => record.Score,
         };
 
-        // Weights can overflow, and an infinite one times 0 would have no place in an order.
+        // Weights can overflow, and infinity times 0 is NaN, which cannot be sorted.
         return double.IsNaN(score) ? 0 : score;
     }
 }

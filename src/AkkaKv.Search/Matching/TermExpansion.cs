@@ -30,7 +30,7 @@ internal sealed class TermExpansion
 
     public bool Selects(ReadOnlySpan<byte> name) => name.StartsWith(_prefix) && TermMatcher.Matches(_pattern, name[TermName.HeadLength..]);
 
-    /// <summary>What <see cref="Selects"/> costs, in the units of a step.</summary>
+    /// <summary>The cost of <see cref="Selects"/>, in step units.</summary>
     public int UnitsOf(ReadOnlySpan<byte> name) => _pattern.Kind switch
     {
         PatternKind.Fuzzy => 2 + (Math.Min(name.Length, _pattern.Text.Length) / 2),
@@ -51,7 +51,7 @@ internal sealed class TermExpansion
         }
     }
 
-    /// <summary>Returns the name to go on with, because ids do not last beyond a step; null at the end.</summary>
+    /// <summary>Returns the name to continue with, because ids do not last beyond a step; null at the end.</summary>
     private byte[]? VisitSome(TermIndex terms, byte[] from, StepMeter meter, Func<int, bool, bool> visit, out bool endsStep)
     {
         Span<int> batch = stackalloc int[BatchLength];

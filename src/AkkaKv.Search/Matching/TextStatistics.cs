@@ -8,14 +8,11 @@ using AkkaKv.Search.Queries;
 
 namespace AkkaKv.Search.Matching;
 
-/// <summary>
-/// What scores depend on besides the document: how many documents there are, how long they are, and how many have each term of the query. A query keeps the
-/// first count that it sees of a term, so that equal documents score alike while the index changes.
-/// </summary>
+/// <summary>The index-wide inputs of scores: the number of documents, their length, and how many contain each query term. A query keeps the first count that it sees for a term, so that equal documents score alike while the index changes.</summary>
 /// <remarks>A shard's statistics are two 64-bit sums, and then for each term its documents (32 bits), the length of its name (16 bits) and the name.</remarks>
 public sealed class TextStatistics
 {
-    /// <summary>How many terms a query may score across shards. Only patterns can select so many.</summary>
+    /// <summary>How many terms a query may score across shards. Only patterns can select this many.</summary>
     public const int TermsMax = 50_000;
 
     private const int HeadLength = 2 * sizeof(long);
@@ -66,7 +63,7 @@ public sealed class TextStatistics
         });
     }
 
-    /// <summary>Puts the sums of all shards in the place of this index's figures, if there are any.</summary>
+    /// <summary>Replaces this index's figures with the sums over all shards, if any are given.</summary>
     internal IEnumerable<Step> Read(IReadOnlyList<ReadOnlyMemory<byte>> shards, StepMeter meter)
     {
         if (shards.Count > 0)

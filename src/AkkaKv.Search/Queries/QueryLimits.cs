@@ -12,7 +12,7 @@ internal static class QueryLimits
     /// <summary>Parentheses, negations, optional parts and field names inside each other. Redis's parser ends at about the same depth.</summary>
     public const int DepthMax = 256;
 
-    /// <summary>Words, tags, ranges, attributes and what combines them.</summary>
+    /// <summary>The maximum number of words, tags, ranges, attributes and operators.</summary>
     public const int PartsMax = 16_384;
 
     /// <summary>VECTOR_RANGE clauses. Each is a search of its own.</summary>

@@ -11,7 +11,7 @@ internal sealed class QueryOptionsReader(int defaultDialect)
 
     private bool _hasParameters;
 
-    /// <summary>What the parser needs.</summary>
+    /// <summary>The options for the query parser.</summary>
     public QueryOptions Options { get; private set; } = new() { Dialect = defaultDialect };
 
     /// <summary>TIMEOUT; null if it is not given, and 0 for none.</summary>

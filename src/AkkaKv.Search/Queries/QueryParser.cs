@@ -41,7 +41,7 @@ public sealed class QueryParser
         return query;
     }
 
-    // A star stands only for the whole filter, in any number of parentheses.
+    // A star is valid only as the whole filter, in any number of parentheses.
     private bool AcceptStar()
     {
         QueryLexer ahead = _reader.Ahead;

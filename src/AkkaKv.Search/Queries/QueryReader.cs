@@ -4,7 +4,7 @@ using AkkaKv.Search.Schema;
 
 namespace AkkaKv.Search.Queries;
 
-/// <summary>The place in a query that is being parsed. It fills in parameters, looks up fields, keeps the limits and words the errors.</summary>
+/// <summary>The parser's position in a query. It substitutes parameters, looks up fields, enforces the limits and builds error messages.</summary>
 internal sealed class QueryReader
 {
     private QueryLexer _lexer;

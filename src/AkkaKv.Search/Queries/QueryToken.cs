@@ -28,7 +28,7 @@ internal enum TokenKind
 }
 
 /// <summary>A piece of a query.</summary>
-/// <param name="Kind">What it is.</param>
+/// <param name="Kind">The kind of token.</param>
 /// <param name="Offset">Where it starts in the query.</param>
 /// <param name="Text">Its text with escapes, but without quotes, stars and the sign of a field or a parameter.</param>
 internal readonly record struct QueryToken(TokenKind Kind, int Offset, ReadOnlyMemory<byte> Text)

@@ -19,7 +19,7 @@ internal sealed class ArgumentCursor(Arguments arguments, int position)
     /// <summary>The error for a bad value of <paramref name="option"/>.</summary>
     public static SearchException Bad(string option, string reason) => new($"Bad arguments for {option}: {reason}");
 
-    /// <summary>Whether the next argument, or the one so far <paramref name="ahead"/> of it, is <paramref name="word"/> in any case.</summary>
+    /// <summary>Whether the next argument, or the one <paramref name="ahead"/> positions after it, is <paramref name="word"/> in any case.</summary>
     public bool Is(string word, int ahead = 0) => ahead < Remaining && Ascii.EqualsIgnoreCase(arguments[Position + ahead], word);
 
     /// <summary>Passes over the next argument if it is <paramref name="word"/>.</summary>
@@ -79,7 +79,7 @@ internal sealed class ArgumentCursor(Arguments arguments, int position)
         return count <= Remaining ? count : throw Bad(option, "Expected an argument, but none provided");
     }
 
-    /// <summary>A count and so many texts.</summary>
+    /// <summary>Reads a count and that many texts.</summary>
     public string[] ReadTexts(string option, int max) => [.. Enumerable.Range(0, ReadCount(option, max)).Select(_ => ReadText(option))];
 
     /// <summary>The value of LANGUAGE, which must be English.</summary>

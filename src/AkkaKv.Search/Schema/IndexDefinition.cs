@@ -10,7 +10,7 @@ public enum DocumentType
     Json,
 }
 
-/// <summary>What FT.CREATE and FT.ALTER have said about an index. In all its strings, a character is one byte.</summary>
+/// <summary>An index as defined by FT.CREATE and FT.ALTER. In all its strings, a character is one byte.</summary>
 public sealed record IndexDefinition
 {
     /// <summary>The name of the index.</summary>

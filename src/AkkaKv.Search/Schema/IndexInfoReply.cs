@@ -5,7 +5,7 @@ using AkkaKv.Search.Indexes;
 
 namespace AkkaKv.Search.Schema;
 
-/// <summary>What FT.INFO says about the queries of an index.</summary>
+/// <summary>The query and cursor counts of an index, for FT.INFO.</summary>
 /// <param name="Queries">How many have been run.</param>
 /// <param name="Cursors">The open cursors of the index.</param>
 /// <param name="CursorsMax">How many it may have.</param>

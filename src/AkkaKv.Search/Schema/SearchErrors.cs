@@ -2,14 +2,14 @@ using System.Text;
 
 namespace AkkaKv.Search.Schema;
 
-/// <summary>What the errors about definitions and queries have in common.</summary>
+/// <summary>Helpers for errors about definitions and queries.</summary>
 internal static class SearchErrors
 {
     private const int ShownLengthMax = 128;
 
-    /// <summary>As much of a client's bytes as an error repeats.</summary>
+    /// <summary>A client's bytes, truncated for quoting in an error.</summary>
     public static string Show(ReadOnlySpan<byte> text) => Encoding.Latin1.GetString(text[..Math.Min(text.Length, ShownLengthMax)]);
 
-    /// <summary>The refusal of something that Redis has.</summary>
+    /// <summary>The error for a Redis feature that is not supported.</summary>
     public static SearchException NotSupported(string what) => new($"{what} is not supported");
 }

@@ -1,6 +1,6 @@
 namespace AkkaKv.Search.Schema;
 
-/// <summary>Reads what follows VECTOR in a schema: the algorithm, a count, and so many names and values.</summary>
+/// <summary>Reads the arguments after VECTOR in a schema: the algorithm, a count, and that many names and values.</summary>
 internal static class VectorFieldParser
 {
     private static readonly string[] Mandatory = ["TYPE", "DIM", "DISTANCE_METRIC"];
@@ -50,7 +50,7 @@ internal static class VectorFieldParser
     {
         if (option is "INITIAL_CAP" or "BLOCK_SIZE")
         {
-            // Memory is taken as vectors arrive, whatever these say.
+            // These size hints are ignored: memory is allocated as vectors arrive.
             cursor.ReadInteger(subject, 0, long.MaxValue);
             return field;
         }

@@ -15,7 +15,7 @@ internal sealed class PageSearch
     /// <summary>Candidates that are kept beyond the end of the page.</summary>
     public const int Spares = 16;
 
-    /// <summary>After so many searches a page is returned although it is short.</summary>
+    /// <summary>After this many searches a page is returned although it is short.</summary>
     public const int AttemptsMax = 3;
 
     private const int StepMicroseconds = 100;

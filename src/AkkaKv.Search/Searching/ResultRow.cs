@@ -2,7 +2,7 @@ using AkkaKv.Search.Documents;
 
 namespace AkkaKv.Search.Searching;
 
-/// <summary>What a document is sorted by, seen in place, so that a match which does not reach the page costs no copy.</summary>
+/// <summary>A view of a document's sort values, so that a match that does not reach the page costs no copy.</summary>
 internal readonly ref struct Rank
 {
     public required ReadOnlySpan<byte> Key { get; init; }
@@ -23,7 +23,7 @@ internal readonly ref struct Rank
 /// <summary>One document of a result.</summary>
 internal sealed class ResultRow
 {
-    // What a row takes beside its key, sort value and fields, in a reply or a part.
+    // The overhead of a row beyond its key, sort value and fields, in a reply or a part.
     private const int OverheadBytes = 48;
 
     public required ReadOnlyMemory<byte> Key { get; init; }

@@ -39,7 +39,7 @@ internal sealed class SearchFilters(IndexDefinition definition)
             : Mistake($"{(field is null ? "Unknown Field" : "Field is not a geo field")}, field: {name}"));
     }
 
-    /// <summary>Reads a count and so many keys.</summary>
+    /// <summary>Reads a count and that many keys.</summary>
     public void ReadKeys(ArgumentCursor cursor)
     {
         byte[][] keys = new byte[cursor.ReadCount("INKEYS", SearchLimits.KeysMax)][];

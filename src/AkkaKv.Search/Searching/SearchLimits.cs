@@ -12,13 +12,13 @@ internal static class SearchLimits
     /// <summary>The arguments of RETURN.</summary>
     public const int ReturnedArgumentsMax = 4096;
 
-    /// <summary>Their bytes. All paths are compiled in one step.</summary>
+    /// <summary>The maximum bytes of RETURN's arguments. All paths are compiled in one step.</summary>
     public const int ReturnedBytesMax = 256 * 1024;
 
     /// <summary>The keys after INKEYS.</summary>
     public const int KeysMax = 100_000;
 
-    /// <summary>Their bytes.</summary>
+    /// <summary>The maximum bytes of the keys after INKEYS.</summary>
     public const int KeyBytesMax = 8 * 1024 * 1024;
 
     /// <summary>FILTER and GEOFILTER clauses together.</summary>

@@ -11,7 +11,7 @@ namespace AkkaKv.Search.Searching;
 /// <param name="Distance">The position in <see cref="Match.Distances"/>; -1 for a field.</param>
 internal sealed record Column(byte[] Name, FieldSource? Source, int Distance = -1);
 
-/// <summary>What an FT.SEARCH asks for, with all names looked up.</summary>
+/// <summary>A parsed FT.SEARCH with all names resolved.</summary>
 internal sealed record SearchPlan
 {
     public required IndexDefinition Definition { get; init; }
@@ -49,10 +49,7 @@ internal sealed record SearchPlan
     /// <summary>Dialect 3: a JSON path gives all its matches.</summary>
     public required bool PrintsAllMatches { get; init; }
 
-    /// <summary>
-    /// How many of its best rows a shard must send. Which of its k nearest are among the k nearest of all shards, only the merge can tell. So it sends them
-    /// all, unless the result is in the order of distance too.
-    /// </summary>
+    /// <summary>How many of its best rows a shard must send. Only the merge can tell which of a shard's k nearest are among the global k nearest, so it sends them all unless the result is sorted by distance too.</summary>
     public int RowsOfPart => Count > 0 && Query.Nearest is { } nearest && !IsSortedByNearness ? nearest.Count : Offset + Count;
 
     private bool IsSortedByNearness => SortBy is null ? Scorer == Scorer.None : SortBy.Distance == 0 && !IsDescending;

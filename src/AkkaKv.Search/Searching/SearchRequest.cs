@@ -25,7 +25,7 @@ public sealed class SearchRequest : IQueryRequest
     public long? TimeoutMs => _plan.TimeoutMs;
 
     /// <summary>Reads a whole request, from the command's name on. The result keeps nothing of <paramref name="arguments"/>.</summary>
-    /// <exception cref="SearchException">The request is wrong, or has an option that is not served.</exception>
+    /// <exception cref="SearchException">The request is wrong, or has an option that is not supported.</exception>
     public static IQueryRequest Parse(in Arguments arguments, IndexDefinition definition, int defaultDialect) =>
         new SearchRequest(new SearchParser(definition, defaultDialect).Parse(arguments));
 

@@ -77,7 +77,7 @@ internal sealed unsafe class GraphMaintenance
     {
         while (true)
         {
-            // From the bottom, so that a search that comes down at the node finds links there.
+            // Bottom layer first, so that a search that descends through the node finds links below.
             for (_layer = 0; !_isRemoval && _layer <= TopLayer; _layer++)
             {
                 for (BeginSearch(); !Search();)
@@ -86,7 +86,7 @@ internal sealed unsafe class GraphMaintenance
                     yield return default;
             }
 
-            // From the top, for the same reason.
+            // Top layer first, so that no search descends through the node into a layer without links.
             for (_layer = TopLayer; _isRemoval && _layer >= 0; _layer--)
             {
                 Detach();

@@ -35,7 +35,7 @@ internal sealed class NearestHits(int countMax, int expected, Comparison<int> ti
         _hits[position] = hit;
     }
 
-    /// <summary>One round of heapsort: moves the farthest hit behind the others, and counts it no more.</summary>
+    /// <summary>One round of heapsort: moves the farthest hit after the others, and counts it no more.</summary>
     public void SortOne()
     {
         var farthest = _hits[0];

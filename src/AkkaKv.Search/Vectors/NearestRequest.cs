@@ -3,7 +3,7 @@ namespace AkkaKv.Search.Vectors;
 /// <summary>A document with its distance from a query.</summary>
 internal readonly record struct VectorHit(int Document, double Distance);
 
-/// <summary>What a KNN search looks for.</summary>
+/// <summary>The parameters of a KNN search.</summary>
 /// <param name="Count">k.</param>
 /// <param name="TieOrder">Orders documents of the same distance. It is also asked about documents that were removed during the search.</param>
 /// <param name="EfRuntime">Replaces the field's value.</param>

@@ -3,10 +3,10 @@ using AkkaKv.Search.Execution;
 
 namespace AkkaKv.Search.Vectors;
 
-/// <summary>One KNN search. It names what it has found by documents, which keep their ids while nodes come and go.</summary>
+/// <summary>One KNN search. It records hits by document id, because those stay stable while graph nodes are added and removed.</summary>
 internal sealed class NearestSearch(VectorQuery query, NearestRequest request, Func<int, bool>? filter, IReadOnlyList<int>? candidates) : INodeLabels
 {
-    // What a hit that enters or leaves the heap costs, in calls of the caller.
+    // The cost of adding a hit to the heap or removing one, measured in callback calls.
     private const int CallsPerHeapChange = 4;
 
     private readonly VectorIndex _index = query.Index;

@@ -1,6 +1,6 @@
 namespace AkkaKv.Search.Vectors;
 
-/// <summary>Tells a search that goes through documents when a step is over.</summary>
+/// <summary>Counts the work of a vector search and signals the end of each step.</summary>
 internal struct StepBudget(VectorIndex index)
 {
     private const int UnitsPerStep = 16_384;

@@ -17,11 +17,11 @@ internal sealed unsafe class VectorIndex
     private readonly NativeHeap _heap;
     private readonly NodeTable _byDocument;
 
-    // A node in it has its position as its id.
+    // The vectors not linked yet. Each node's id is its position here.
     private readonly NodeTable _backlog;
     private GraphMaintenance? _maintenance;
 
-    // The nodes of the graph that have lost their documents. In place of its owner each has the complement of the next one's address.
+    // A linked list of graph nodes whose documents were removed. Each node's owner field holds the complement of the next node's address.
     private GraphNode* _removed;
 
     public VectorIndex(VectorField field, NativeHeap heap)
@@ -143,9 +143,7 @@ internal sealed unsafe class VectorIndex
         return true;
     }
 
-    /// <summary>
-    /// Whether comparing with so many documents that pass a filter is cheaper than a search of the graph, which must visit more nodes the fewer pass.
-    /// </summary>
+    /// <summary>Whether comparing with this many filtered documents is cheaper than a graph search, which must visit more nodes the fewer pass the filter.</summary>
     public bool PrefersCandidates(long candidates, NearestRequest request)
     {
         const double comparisonsPerKeptNode = 16;

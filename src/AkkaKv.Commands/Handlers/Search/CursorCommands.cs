@@ -6,7 +6,7 @@ namespace AkkaKv.Commands.Handlers.Search;
 /// <summary>FT.CURSOR.</summary>
 internal static class CursorCommands
 {
-    /// <summary>It has no timeout, because a batch that is given up closes the cursor.</summary>
+    /// <summary>FT.CURSOR READ has no timeout, because an abandoned batch closes the cursor.</summary>
     public static void Read(CommandContext context)
     {
         (IndexCatalog indexes, string index, string user) = (context.Engine.Indexes, IndexName(context), OwnerOf(context));
@@ -20,7 +20,7 @@ internal static class CursorCommands
         context.Reply.Ok();
     }
 
-    /// <summary>The user to whom the client's cursors belong.</summary>
+    /// <summary>The name of the user that owns the client's cursors.</summary>
     public static string OwnerOf(CommandContext context) => context.Session.Account?.Name ?? "";
 
     private static string IndexName(CommandContext context) => context.FindIndex(2, SearchCommand.UnknownIndex).Definition.Name;

@@ -99,7 +99,7 @@ internal static class DefinitionCommands
         context.Reply.Ok();
     }
 
-    /// <summary>With few keys the index is complete when the client has its reply.</summary>
+    /// <summary>Builds one slice at once, so that an index over few keys is complete before the reply.</summary>
     private static void BuildFirstSlice(CommandContext context, CatalogEntry entry)
     {
         long until = context.Engine.Server.TimestampNanoseconds + FirstSliceNanoseconds;

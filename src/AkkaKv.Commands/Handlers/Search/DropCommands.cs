@@ -8,14 +8,14 @@ using AkkaKv.Search.Queries;
 
 namespace AkkaKv.Commands.Handlers.Search;
 
-/// <summary>FT.DROPINDEX, and the older FT.DROP, which deletes the documents unless it is told to keep them.</summary>
+/// <summary>FT.DROPINDEX, and the older FT.DROP, which deletes the documents by default.</summary>
 internal static class DropCommands
 {
     public static void DropIndex(CommandContext context) => Drop(context, deletesDocuments: HasOption(context, "DD"u8));
 
     public static void Drop(CommandContext context) => Drop(context, deletesDocuments: !HasOption(context, "KEEPDOCS"u8));
 
-    /// <summary>Only a master sends this. It deletes the documents by commands of their own.</summary>
+    /// <summary>Only a master sends this command, and it propagates the document deletions separately.</summary>
     public static void DropIfThere(CommandContext context)
     {
         if (context.Engine.Indexes.Find(context.Name(1)) is null)
@@ -29,7 +29,7 @@ internal static class DropCommands
 
     private static bool HasOption(CommandContext context, ReadOnlySpan<byte> option)
     {
-        // Some clients send an empty argument in the place of the option.
+        // Some clients send an empty argument instead of the option.
         if (context.Args.Count == 2 || (context.Args.Count == 3 && context.Args[2].IsEmpty))
         {
             return false;
@@ -50,7 +50,7 @@ internal static class DropCommands
 
         context.Engine.Indexes.Drop(entry);
 
-        // A replica's index may still be building, so it is told which keys go.
+        // A replica's index may still be building, so the deleted keys are propagated explicitly.
         context.PropagateInstead("FT.DROPINDEX"u8, System.Text.Encoding.Latin1.GetBytes(entry.Definition.Name));
         Keyspace.Database database = context.Store[0];
         foreach (byte[] key in keys)
@@ -66,7 +66,7 @@ internal static class DropCommands
         context.Changed();
     }
 
-    /// <summary>The keys of this shard that the index has when it is complete. The command is atomic, so this is not done in slices.</summary>
+    /// <summary>The keys of this shard that the complete index would contain. The command is atomic, so this is not done in slices.</summary>
     private static List<byte[]> FindKeys(CommandContext context, CatalogEntry entry)
     {
         while (!entry.IsBuilt)

@@ -6,10 +6,7 @@ using AkkaKv.Search.Schema;
 
 namespace AkkaKv.Commands.Handlers.Search;
 
-/// <summary>
-/// FT._RESTORE payload FLUSH|REPLACE, by which a restore, a copy and the source of a slot move bring all definitions at once. With REPLACE the server keeps indexes of other names. The sender
-/// need not know what the server has, and may repeat it.
-/// </summary>
+/// <summary>FT._RESTORE payload FLUSH|REPLACE, which a restore, a copy or the source of a slot move uses to send all index definitions at once. REPLACE keeps indexes with other names. It is idempotent, and the sender need not know the server's indexes.</summary>
 internal static class IndexRestore
 {
     public static void Run(CommandContext context)
@@ -33,7 +30,7 @@ internal static class IndexRestore
             throw new SearchException($"Maximum number of indexes or aliases ({IndexCatalog.CountMax}) reached");
         }
 
-        // A shard with slots gets every change from its clients. The source of a move may not have had the latest yet, and would undo it.
+        // A shard with slots gets every definition change from clients. The source of a move may lag behind and would undo the latest one.
         if (context.Session.Import is null || !HasSlots(context))
         {
             Replace(context, present, wanted);
@@ -42,7 +39,7 @@ internal static class IndexRestore
         context.Reply.Ok();
     }
 
-    /// <summary>An import begins. A shard without slots has missed the changes of definitions, and a source without indexes sends none.</summary>
+    /// <summary>Drops stale indexes when an import begins. A shard without slots has missed definition changes, and a source without indexes sends none.</summary>
     public static void DropStale(CommandContext context)
     {
         if (!HasSlots(context))

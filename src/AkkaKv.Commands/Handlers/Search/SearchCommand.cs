@@ -6,13 +6,13 @@ using AkkaKv.Search;
 
 namespace AkkaKv.Commands.Handlers.Search;
 
-/// <summary>What all FT.* handlers share.</summary>
+/// <summary>Helpers shared by all FT.* handlers.</summary>
 internal static class SearchCommand
 {
     /// <summary>Clients compare these texts, and Redis spells them differently from command to command.</summary>
     public const string UnknownIndex = "Unknown index name";
 
-    /// <summary>A handler whose <see cref="SearchException"/> is its reply. It must throw before it has written or changed anything.</summary>
+    /// <summary>Wraps a handler so that a <see cref="SearchException"/> becomes its error reply. It must throw before it writes or changes anything.</summary>
     public static CommandHandler Of(CommandHandler handler) => context =>
     {
         try
@@ -36,14 +36,14 @@ internal static class SearchCommand
         return entry;
     }
 
-    /// <summary>A definition has changed, or was as the command wants it. Either way replicas and files get the command as it came.</summary>
+    /// <summary>Propagates a definition command unchanged to replicas and the AOF, even if the definition was already as requested.</summary>
     public static void Changed(this CommandContext context)
     {
         context.SignalChanged();
         context.Reply.Ok();
     }
 
-    /// <summary>After an error a replica counts as different from its master, until the next snapshot. A snapshot of Redis would bring the same definition, so the log is all that is due there.</summary>
+    /// <summary>After an error a replica counts as diverged from its master until the next snapshot. A Redis master's snapshot would bring the same definition again, so in that case the error is only logged.</summary>
     private static void Refuse(CommandContext context, string error)
     {
         if (context.IsFromMaster)

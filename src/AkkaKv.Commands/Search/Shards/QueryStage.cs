@@ -8,7 +8,7 @@ namespace AkkaKv.Commands.Search.Shards;
 
 /// <summary>A router's request for one stage of a query; see <see cref="ShardQueryWords"/>.</summary>
 /// <param name="Name">The stage.</param>
-/// <param name="Fingerprint">Of the definition by which the inputs were made.</param>
+/// <param name="Fingerprint">The fingerprint of the index definition that produced the inputs.</param>
 /// <param name="Inputs">The statistics or parts of all shards.</param>
 internal sealed record QueryStage(string Name, string Fingerprint, ReadOnlyMemory<byte>[] Inputs)
 {
@@ -21,7 +21,7 @@ internal sealed record QueryStage(string Name, string Fingerprint, ReadOnlyMemor
     public int RequestAt => ShardQueryWords.HeadCount + Inputs.Length;
 
     /// <summary>Null if the running command is a whole query.</summary>
-    /// <exception cref="SearchException">No router sends this.</exception>
+    /// <exception cref="SearchException">The request is not in the form that a router sends.</exception>
     public static QueryStage? Read(CommandContext context)
     {
         Arguments args = context.Args;

@@ -1,6 +1,6 @@
 namespace AkkaKv.Commands.Search.Shards;
 
-/// <summary>Tells the requests that a router sends to all shards from those that reach only this one.</summary>
+/// <summary>Distinguishes requests that a router sends to all shards from those that reach only this one.</summary>
 internal static class RouterRequests
 {
     /// <summary>A router does not know the names of <c>rename-command</c>, and sends such a command to any one shard.</summary>

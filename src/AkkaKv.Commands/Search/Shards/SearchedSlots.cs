@@ -39,10 +39,10 @@ internal sealed class SearchedSlots
     /// <summary>For <see cref="QueryScope.Slots"/>.</summary>
     public SlotFilter? Filter { get; }
 
-    /// <summary>Slots as routers read them.</summary>
+    /// <summary>Formats slots for a router.</summary>
     public static string Describe(IEnumerable<SlotSpan> spans) => string.Join(' ', SlotRange.Join(spans.Select(span => span.Range)));
 
-    /// <summary>The same steps, which fail as soon as one of the slots has left: its keys are being removed.</summary>
+    /// <summary>Wraps the steps so that they fail as soon as one of the slots has moved away, because its keys are then being removed.</summary>
     public IEnumerable<Step> Guard(IEnumerable<Step> steps)
     {
         Check();
@@ -55,7 +55,7 @@ internal sealed class SearchedSlots
 
     public override string ToString() => Describe(_spans);
 
-    /// <summary>A span names the version of the map with which it came, so one that has left and returned is another.</summary>
+    /// <summary>A span includes the slot map version that assigned it, so a span that left and returned compares as different.</summary>
     private void Check()
     {
         SlotMap map = _cluster.NewestMap!;

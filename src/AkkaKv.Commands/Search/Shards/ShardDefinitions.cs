@@ -39,22 +39,22 @@ internal static class ShardDefinitions
         };
     }
 
-    /// <summary>FT.CREATE.</summary>
+    /// <summary>Whether FT.CREATE is already in effect.</summary>
     public static bool HasIndex(CommandContext context) =>
         context.Engine.Indexes.Find(context.Name(1)) is { } entry && IndexCatalog.AreEqual(entry.Definition, DefinitionParser.Parse(context.Args));
 
-    /// <summary>FT.ALTER.</summary>
+    /// <summary>Whether FT.ALTER is already in effect.</summary>
     public static bool HasFields(CommandContext context) => context.Engine.Indexes.Find(context.Name(1))?.Definition is { } index
         && DefinitionParser.Alter(index with { Fields = [] }, context.Args).Fields
             .All(added => index.FindField(added.Name) is { } present && IndexCatalog.AreEqual(index with { Fields = [present] }, index with { Fields = [added] }));
 
-    /// <summary>FT.DROPINDEX.</summary>
+    /// <summary>Whether FT.DROPINDEX is already in effect.</summary>
     public static bool LacksIndex(CommandContext context) => context.Engine.Indexes.Find(context.Name(1)) is null;
 
-    /// <summary>FT.ALIASADD.</summary>
+    /// <summary>Whether FT.ALIASADD is already in effect.</summary>
     public static bool HasAlias(CommandContext context) => !LacksAlias(context) && context.Engine.Indexes.Find(context.Name(1))!.Definition.Name == context.Name(2);
 
-    /// <summary>FT.ALIASDEL.</summary>
+    /// <summary>Whether FT.ALIASDEL is already in effect.</summary>
     public static bool LacksAlias(CommandContext context) => !context.Engine.Indexes.HasAlias(context.Name(1));
 
     /// <summary>A replication stream or a file, a slot move, or a restore, which visits every shard itself.</summary>

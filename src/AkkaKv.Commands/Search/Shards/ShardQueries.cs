@@ -49,7 +49,7 @@ internal static class ShardQueries
         }
         catch (SearchException e)
         {
-            // The fingerprints tell the router whether the query is wrong or this shard's definition.
+            // The router compares fingerprints to tell a bad query from a differing definition on this shard.
             WriteHead(context.Reply, fingerprint, nextStage: "", slots);
             context.Reply.Error(e.Message);
             return;

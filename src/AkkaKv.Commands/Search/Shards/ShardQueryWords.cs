@@ -11,7 +11,7 @@ namespace AkkaKv.Commands.Search.Shards;
 /// </remarks>
 public static class ShardQueryWords
 {
-    /// <summary>Stands in the place of the query. It is no valid query in any dialect.</summary>
+    /// <summary>Sent instead of the query. It is not a valid query in any dialect.</summary>
     public const string Marker = "@@shard";
 
     /// <summary>The first stage, without inputs. A query that uses scores gives text statistics, any other its part.</summary>

@@ -24,7 +24,7 @@ internal sealed record GroupClause(string[] Properties, List<ReduceClause> Reduc
 /// <summary>REDUCE.</summary>
 internal sealed record ReduceClause(string Function, string[] Arguments, string Name);
 
-/// <summary>As in Redis, SORTBY and LIMIT without a GROUPBY between them are one clause, in the place of the first of them.</summary>
+/// <summary>As in Redis, SORTBY and LIMIT without a GROUPBY between them form one clause, at the position of the first.</summary>
 internal sealed record SortClause : Clause
 {
     /// <summary>Null without SORTBY.</summary>

@@ -5,21 +5,15 @@ using AkkaKv.Search.Expressions;
 
 namespace AkkaKv.Search.Aggregation.Planning;
 
-/// <summary>
-/// What FT.AGGREGATE does with its matches. A row is an array of values, in which each property has a column. Rows pass through the steps of a stage one
-/// by one, and are collected at its end. Only the first stage reads documents, so it is the one that runs at each shard.
-/// </summary>
+/// <summary>The processing plan of FT.AGGREGATE. A row is an array of values with a column for each property. Rows pass through the steps of a stage one by one, and are collected at its end. Only the first stage reads documents, so it is the one that runs at each shard.</summary>
 /// <param name="Stages">The last one ends by sorting.</param>
-/// <param name="LateLoads">What the first stage loads only for the rows that its end keeps.</param>
+/// <param name="LateLoads">The fields that the first stage loads only for the rows that it keeps.</param>
 /// <param name="Outputs">The properties in the reply.</param>
 /// <param name="Distances">The number of distances, which follow the key's column.</param>
 /// <param name="HasScore">Whether the score follows the distances.</param>
 internal sealed record Pipeline(Stage[] Stages, Load[] LateLoads, Output[] Outputs, int Distances, bool HasScore)
 {
-    /// <summary>
-    /// With <see cref="KeyColumn"/> it puts all rows in one order, whichever shard or index found them first. It is the distance of KNN, the place that an
-    /// earlier stage has sorted the row to, or zero.
-    /// </summary>
+    /// <summary>With <see cref="KeyColumn"/> it gives all rows a total order, whichever shard or index found them first. It holds the KNN distance, the row's position after an earlier stage's sort, or zero.</summary>
     public const int RankColumn = 0;
 
     /// <summary>The document's key, or the encoded values of a group.</summary>
@@ -35,7 +29,7 @@ internal sealed record Output(byte[]? Name, int Column);
 /// <summary>Steps for each row of <paramref name="Width"/> columns, and what collects the rows.</summary>
 internal sealed record Stage(RowStep[] Steps, StageEnd End, int Width);
 
-/// <summary>Something that is done with one row.</summary>
+/// <summary>An operation on one row.</summary>
 internal abstract record RowStep;
 
 /// <summary>APPLY.</summary>
@@ -56,13 +50,13 @@ internal sealed record LoadField(int Column, FieldSource Source, bool IsSortValu
 /// <summary><c>LOAD *</c>, without the fields whose names other properties of the reply have.</summary>
 internal sealed record LoadAll(int Column, HashSet<string> Excluded) : Load(Column);
 
-/// <summary>What collects the rows of a stage.</summary>
+/// <summary>The final operation of a stage, which collects its rows.</summary>
 internal abstract record StageEnd;
 
 /// <summary>SORTBY and LIMIT.</summary>
-/// <param name="Keys">What decides before rank and key.</param>
+/// <param name="Keys">The sort keys, which take precedence over rank and key.</param>
 /// <param name="Offset">The rows that are skipped.</param>
-/// <param name="Count">The rows that are kept behind those; null for all.</param>
+/// <param name="Count">The rows that are kept after those; null for all.</param>
 /// <param name="IsNearest">Whether this is KNN's choice among the nearest of all shards, outside of which no row counts as a match.</param>
 internal sealed record Sorting(SortColumn[] Keys, int Offset, int? Count, bool IsNearest = false) : StageEnd;
 

@@ -136,7 +136,7 @@ internal sealed class PipelineBuilder(IndexDefinition definition, IReadOnlyDicti
         return column;
     }
 
-    /// <summary>A name that is defined again gets a new column, and keeps its place in the reply.</summary>
+    /// <summary>A redefined name gets a new column, and keeps its position in the reply.</summary>
     private int Define(string name) =>
         _columns[name] = _width < ColumnsMax ? _width++ : throw new SearchException($"A row has more than {ColumnsMax} properties");
 
@@ -178,7 +178,7 @@ internal sealed class PipelineBuilder(IndexDefinition definition, IReadOnlyDicti
         int beforeAll = 0;
         foreach ((int position, (string name, int column)) in _columns.Index())
         {
-            // A whole hash has such a field already, and as it is stored.
+            // A hash that is loaded whole already includes this field in its stored form.
             if (!HasWholeHash || _implicitLoads.GetValueOrDefault(column) is not { } load || (load.Source.Field?.Identifier ?? name) != name)
             {
                 outputs.Add(new Output(Encoding.Latin1.GetBytes(name), column));

@@ -3,7 +3,7 @@ using AkkaKv.Search.Expressions;
 
 namespace AkkaKv.Search.Aggregation.Reducers;
 
-/// <summary>A piece of what a reducer knows of a group, as one shard sends it. Each reducer says what the values mean.</summary>
+/// <summary>Part of a reducer's state for a group, as sent by one shard. Each reducer defines the meaning of the values.</summary>
 internal readonly record struct State(int Group, Value First, Value Second = default, Value Third = default, Value Fourth = default);
 
 /// <summary>
@@ -12,7 +12,7 @@ internal readonly record struct State(int Group, Value First, Value Second = def
 /// <param name="column">The property that it reduces.</param>
 internal abstract class Reducer(int column)
 {
-    /// <summary>What taking one value costs beside its bytes.</summary>
+    /// <summary>The fixed cost of processing one value, in addition to its bytes.</summary>
     private const int ValueBytes = 128;
 
     /// <summary>Whether a list counts as its items.</summary>

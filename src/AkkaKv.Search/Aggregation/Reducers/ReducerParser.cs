@@ -9,7 +9,7 @@ internal sealed class ReducerParser(string function, string[] arguments, Func<st
 {
     private int _position;
 
-    /// <summary>Returns what makes the reducer for a run.</summary>
+    /// <summary>Returns a factory that creates the reducer for a run.</summary>
     public static Func<QueryBudget, Reducer> Parse(string function, string[] arguments, Func<string, int> columnOf)
     {
         var parser = new ReducerParser(function, arguments, columnOf);

@@ -17,7 +17,7 @@ internal sealed class DocumentLoader(Pipeline pipeline, SearchIndex index, long 
     private int _document;
     private bool? _isOpen;
 
-    /// <summary>Turns to a match, and sets the columns that it has by itself.</summary>
+    /// <summary>Switches to a match, and sets the columns that it has by itself.</summary>
     public void Begin(in Match match, Evaluation evaluation)
     {
         (_document, _isOpen) = (match.Document, null);

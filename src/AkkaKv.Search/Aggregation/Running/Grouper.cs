@@ -8,7 +8,7 @@ namespace AkkaKv.Search.Aggregation.Running;
 /// <summary>GROUPBY. Groups are numbered, and each reducer keeps its states by those numbers. A part has the groups' keys first, and then the states.</summary>
 internal sealed class Grouper(Grouping grouping, QueryBudget budget) : RowCollector
 {
-    // What finding a group costs beside the bytes of its key.
+    // The fixed cost of a group lookup, in addition to its key's bytes.
     private const int LookupBytes = 256;
 
     private readonly KeyNumbers _groups = new(budget);
@@ -17,7 +17,7 @@ internal sealed class Grouper(Grouping grouping, QueryBudget budget) : RowCollec
     private readonly Value[] _values = new Value[grouping.Columns.Length];
     private readonly ValueReader[] _itemsLeft = new ValueReader[grouping.Columns.Length];
 
-    // The number here of each group of the part that is being read.
+    // Maps the group numbers of the part being read to local ones.
     private readonly ChunkList<int> _groupsOfPart = new(budget);
     private int _groupsOfPartCount;
 

@@ -3,10 +3,7 @@ using AkkaKv.Search.Expressions;
 
 namespace AkkaKv.Search.Aggregation.Running;
 
-/// <summary>
-/// Numbers different byte strings from 0, in the order in which they come. It is a linear hash table: each new key splits one bucket, so there is no
-/// resize that a step would have to wait for. Keys lie together in blocks, which spares the garbage collector an object for each.
-/// </summary>
+/// <summary>Assigns consecutive numbers from 0 to distinct byte strings. It uses linear hashing: each new key splits one bucket, so no step waits for a resize. Keys are packed into blocks, which avoids a managed object for each.</summary>
 internal sealed class KeyNumbers(QueryBudget budget)
 {
     private const int None = -1;

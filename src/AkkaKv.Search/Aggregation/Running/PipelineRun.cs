@@ -80,7 +80,7 @@ internal sealed class PipelineRun
     public IEnumerable<Step> Import(ReadOnlyMemory<byte> part) =>
         RecordImport.Read(part, ShapeOf(_pipeline), _collector, _pipeline.Stages[0].Width, _budget.Meter);
 
-    /// <summary>Runs the stages behind the first.</summary>
+    /// <summary>Runs the stages after the first.</summary>
     public IEnumerable<Step> Finish()
     {
         for (int next = 1; ; next++)

@@ -5,7 +5,7 @@ namespace AkkaKv.Search.Aggregation.Running;
 /// <summary>Counts the memory that one aggregation holds, and the work since its last yield.</summary>
 internal sealed class QueryBudget(long bytesMax)
 {
-    /// <summary>What an array takes beside its content, with the references to it.</summary>
+    /// <summary>The overhead of an array beyond its content, including references to it.</summary>
     public const int ArrayOverheadBytes = 48;
 
     public StepMeter Meter { get; } = new();

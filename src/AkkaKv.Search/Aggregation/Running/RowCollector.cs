@@ -3,7 +3,7 @@ using AkkaKv.Search.Expressions;
 
 namespace AkkaKv.Search.Aggregation.Running;
 
-/// <summary>The end of a stage at work. It takes rows, or what the same stage has collected at each shard, and then gives rows to the next stage.</summary>
+/// <summary>The runtime form of a stage's end. It collects rows, or the same stage's results from each shard, and then feeds rows to the next stage.</summary>
 internal abstract class RowCollector
 {
     /// <summary>The number of results before any LIMIT.</summary>

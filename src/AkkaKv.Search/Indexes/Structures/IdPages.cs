@@ -2,7 +2,7 @@ using AkkaKv.Keyspace.Memory;
 
 namespace AkkaKv.Search.Indexes.Structures;
 
-/// <summary>Gives out the lowest free id, and keeps an address for each. So ids stay dense under churn, and a page without ids is freed.</summary>
+/// <summary>Allocates the lowest free id and stores an address for each. Ids stay dense under churn, and a page without ids is freed.</summary>
 internal sealed unsafe class IdPages(NativeHeap heap)
 {
     private const int PageShift = 9;

@@ -35,7 +35,7 @@ internal sealed unsafe class NameTable<TValue>
     /// <summary>The id of a name, or -1.</summary>
     public int Find(ReadOnlySpan<byte> name) => _table.Find(name, _table.Hash(name)) is { Exists: true } slot ? IdOf(slot.Entry) : -1;
 
-    /// <summary>Adds a name that is not there, with a value of zeros. If memory runs out, nothing is added.</summary>
+    /// <summary>Adds a new name, with a value of zeros. If memory runs out, nothing is added.</summary>
     public int Add(ReadOnlySpan<byte> name)
     {
         _table.Step();

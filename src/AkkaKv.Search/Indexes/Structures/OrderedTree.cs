@@ -4,7 +4,7 @@ namespace AkkaKv.Search.Indexes.Structures;
 
 /// <summary>
 /// A set in native memory: a B+tree that counts its entries, so the size of any range is known in logarithmic time. It has no cursors. A reader copies
-/// some entries and later asks for those behind the last one, so writes in between do no harm.
+/// some entries and later asks for those after the last one, so writes in between do no harm.
 /// </summary>
 /// <remarks>
 /// The order comes from a probe, which compares what is sought with an entry. A branch has a copy of its first entry, never of a removed one, so an entry may

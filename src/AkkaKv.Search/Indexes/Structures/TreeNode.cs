@@ -3,7 +3,7 @@ using AkkaKv.Keyspace.Memory;
 
 namespace AkkaKv.Search.Indexes.Structures;
 
-/// <summary>The head of a node of an <see cref="OrderedTree{TEntry}"/>. Its items follow: entries in a leaf, branches otherwise.</summary>
+/// <summary>The header of a node of an <see cref="OrderedTree{TEntry}"/>. Its items follow: entries in a leaf, branches otherwise.</summary>
 [StructLayout(LayoutKind.Sequential, Size = 8)]
 internal unsafe struct TreeNode
 {

@@ -12,10 +12,7 @@ internal enum Effort
     Vector,
 }
 
-/// <summary>
-/// A node of a query, ready to run. It names its candidates, and tests any one document against that document's record. What is asked after
-/// <see cref="Test"/> is about the same document, and only if it has matched.
-/// </summary>
+/// <summary>An executable node of a query. It provides its candidates and tests a document against that document's record. Calls after <see cref="Test"/> refer to the same document, and are allowed only if it matched.</summary>
 internal abstract class Condition(MatchContext context, double weight)
 {
     /// <summary>Set by <see cref="Plan"/>; null if all documents must be tested, or more than the limit.</summary>

@@ -95,7 +95,7 @@ internal abstract class PatternCondition(MatchContext context, double weight, Te
     /// <summary>If a pattern selects more terms, all documents are tested.</summary>
     public const int TermsMax = 1 << 18;
 
-    // Testing a candidate costs about as much as looking at so many terms.
+    // Testing a candidate costs about as much as looking at this many terms.
     private const int TermsPerCandidate = 8;
 
     public override Effort Effort => Effort.Pattern;
@@ -209,7 +209,7 @@ internal sealed class WordPatternCondition(MatchContext context, WordNode node)
     }
 }
 
-/// <summary>Scores as <c>*</c> does. Tags are often unique, and shards would have to exchange all that it selects to score each by its rarity.</summary>
+/// <summary>Scores like <c>*</c>. Tags are often unique, and scoring each by its rarity would make shards exchange every selected tag.</summary>
 internal sealed class TagPatternCondition(MatchContext context, TagField field, TermPattern pattern)
     : PatternCondition(context, weight: 1, new TermExpansion(TermKind.Tag, field.Number, pattern))
 {

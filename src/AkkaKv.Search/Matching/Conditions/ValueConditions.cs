@@ -72,7 +72,7 @@ internal sealed class VectorRangeCondition(MatchContext context, VectorRangeNode
 
     public override Effort Effort => Effort.Vector;
 
-    /// <summary>What one distance costs, in the units of a step.</summary>
+    /// <summary>The cost of computing one distance, in step units.</summary>
     public static int UnitsOf(VectorField field) => 2 + (field.VectorBytes / 256);
 
     public override IEnumerable<Step> Plan(long limit)
