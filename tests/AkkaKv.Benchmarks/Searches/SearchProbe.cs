@@ -46,6 +46,7 @@ internal static class SearchProbe
         // Code is compiled when it first runs, which would count as a stall.
         index.Call("HSET warm:0 tag a number 1 text word1");
         index.Call("FT.CREATE warm PREFIX 1 warm: SCHEMA tag TAG number NUMERIC text TEXT");
+        index.Call("FT.INFO warm");
         foreach (var (_, request) in LongQueries)
             index.Call(request.Replace(" docs ", " warm ", StringComparison.Ordinal));
 
