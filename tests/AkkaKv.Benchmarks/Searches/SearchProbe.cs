@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using AkkaKv.Benchmarks.Rates;
 using AkkaKv.Benchmarks.Replication;
 using AkkaKv.Benchmarks.Report;
 using AkkaKv.Benchmarks.SideBySide;
@@ -24,12 +23,10 @@ internal static class SearchProbe
 
     public static int Execute(SearchOptions options)
     {
-        var processors = new ProcessorSplit();
-        processors.MoveToServers();
+        // The servers may use all processors. On a single one, a PING would wait for the thread that optimizes code.
         using var small = Start(options, options.Count);
         using var large = Start(options, 10 * options.Count);
         using var plain = Start(options, options.Count);
-        processors.MoveToGenerator();
         small.Build();
         MeasureStalls(large);
         MeasureQueries(small, large, options.Rounds);
