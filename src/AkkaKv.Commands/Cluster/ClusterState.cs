@@ -49,6 +49,9 @@ public sealed class ClusterState(string shardName, ShardNode self, long leaseMax
     /// <summary>The map by which <see cref="Owns"/> answers; null: none is known.</summary>
     internal SlotMap? NewestMap => _rights.Map;
 
+    /// <summary>Whether this node knows the cluster, and its shard owns a slot.</summary>
+    internal bool HasSlots => IsKnown && NewestMap?.SpansOf(ShardName).Count > 0;
+
     /// <summary>Whether a shard that has slots has no master that the sentinels hear.</summary>
     public bool HasGap { get; private set; }
 

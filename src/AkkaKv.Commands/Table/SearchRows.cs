@@ -10,7 +10,7 @@ internal static class SearchRows
 {
     public static readonly CommandRow[] Rows =
     [
-        new("ft._list", 1, "2.0.0", ReadOnly, SearchCommand.Of(IndexCommands.List))
+        new("ft._list", 1, "2.0.0", ReadOnly, RouterRequests.OfOwners(IndexCommands.List))
         {
             Categories = AclCategories.Search,
             Routing = Route.Owners(MergeBy.CommonElements),
@@ -113,7 +113,7 @@ internal static class SearchRows
             Syntax = "index [dd!DD]",
             Complexity = "O(1), or O(N) with DD",
         },
-        new("ft.info", 2, "1.0.0", ReadOnly, SearchCommand.Of(IndexCommands.Info))
+        new("ft.info", 2, "1.0.0", ReadOnly, RouterRequests.OfOwners(IndexCommands.Info))
         {
             Categories = AclCategories.Search,
             Routing = Route.Owners(MergeBy.IndexInfo),

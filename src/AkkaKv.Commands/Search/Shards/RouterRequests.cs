@@ -1,3 +1,7 @@
+using AkkaKv.Commands.Handlers.Search;
+using AkkaKv.Commands.Table;
+using AkkaKv.Search;
+
 namespace AkkaKv.Commands.Search.Shards;
 
 /// <summary>Tells the requests that a router sends to all shards from those that reach only this one.</summary>
@@ -6,6 +10,17 @@ internal static class RouterRequests
     /// <summary>A router does not know the names of <c>rename-command</c>, and sends such a command to any one shard.</summary>
     public static bool IsFromRouter(CommandContext context) =>
         context is { Session.IsRouted: true, IsInTransaction: false, IsInScript: false } && context.IsWord(0, context.Row.NameBytes.Span);
+
+    /// <summary>A handler that describes indexes. A shard without slots misses changes of them, so it makes a router wait for its next slot map instead.</summary>
+    public static CommandHandler OfOwners(CommandHandler handler) => SearchCommand.Of(context =>
+    {
+        if (context is { Session.IsRouted: true, Engine.Cluster.HasSlots: false })
+        {
+            throw new SearchException("TRYAGAIN This node has not heard of any slots of its own; nothing was executed");
+        }
+
+        handler(context);
+    });
 
     /// <summary>The error for a command that concerns all shards.</summary>
     public static string Refusal(CommandContext context) =>

@@ -21,11 +21,7 @@ internal sealed class SearchedSlots
     /// <exception cref="SearchException">Another master may serve some of the slots.</exception>
     public SearchedSlots(ClusterState cluster, long monotonicMs)
     {
-        if (!cluster.IsKnown || cluster.NewestMap is not { } map)
-        {
-            throw new SearchException("TRYAGAIN This node has not heard yet which keys it has; nothing was executed");
-        }
-
+        SlotMap map = RequireAny(cluster);
         (_cluster, _checkedMap, _spans) = (cluster, map, map.SpansOf(cluster.ShardName));
         if (cluster.IsHolding || cluster.MovesLeftBehind.Any() || _spans.Any(span => cluster.IsAwaited(span.Range.First, monotonicMs)))
         {
@@ -33,11 +29,15 @@ internal sealed class SearchedSlots
         }
 
         int shard = map.IndexOf(cluster.ShardName);
-        Filter = cluster.OwnsAll ? null : slot => shard >= 0 && map.IndexOfOwner(slot) == shard;
+        Filter = cluster.OwnsAll ? null : slot => map.IndexOfOwner(slot) == shard;
     }
 
     /// <summary>For <see cref="QueryScope.Slots"/>.</summary>
     public SlotFilter? Filter { get; }
+
+    /// <summary>The map, if it gives this shard slots. A router may still ask a node that has lost its slots or its disk, and that node's definitions do not count.</summary>
+    public static SlotMap RequireAny(ClusterState cluster) =>
+        cluster.HasSlots ? cluster.NewestMap! : throw new SearchException("TRYAGAIN A shard's master does not have its slots; no partial result is given");
 
     /// <summary>Slots as routers read them.</summary>
     public static string Describe(IEnumerable<SlotSpan> spans) => string.Join(' ', SlotRange.Join(spans.Select(span => span.Range)));

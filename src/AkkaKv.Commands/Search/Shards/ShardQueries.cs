@@ -114,11 +114,7 @@ internal static class ShardQueries
     /// <summary>A cursor's id names a slot of this shard, by which routers find it.</summary>
     private static void Merge(CommandContext context, ClusterState cluster, QueryStage stage, IQueryRequest request)
     {
-        if (cluster.NewestMap?.RangesOf(cluster.ShardName) is not { Count: > 0 })
-        {
-            throw new SearchException("TRYAGAIN This shard has no slots any more");
-        }
-
+        SearchedSlots.RequireAny(cluster);
         context.Engine.Queries.Run(context, entry: null, request.TimeoutMs, (reply, nowMs) => request.Merge(stage.Inputs, new QueryScope { NowMs = nowMs, Reply = reply, Slots = cluster.Owns }));
     }
 

@@ -1,3 +1,5 @@
+using AkkaKv.Commands.Cluster;
+
 namespace AkkaKv.Tests.Search.Shards;
 
 /// <summary>Searches while the slot of hello moves from the first shard to the second, or a master fails.</summary>
@@ -101,6 +103,19 @@ public sealed class SearchDuringChangesTests : ShardedSearchTest
         });
 
         Assert.Equal($"{AllFound}|PONG", Client.Read());
+    }
+
+    [Theory]
+    [InlineData(Search)]
+    [InlineData("FT._LIST")]
+    [InlineData("FT.INFO idx")]
+    public void A_master_that_has_come_back_without_its_shard_does_not_make_the_index_look_incomplete(string request)
+    {
+        Replay(World[1], "FT.DROPINDEX idx");
+        World[1].Node.Engine.Cluster = new ClusterState("", World[1].Address);
+        World.Tell(1);
+
+        Assert.StartsWith("TRYAGAIN", TextAfter(2 * ParkedTooLongMs, request));
     }
 
     [Fact]
