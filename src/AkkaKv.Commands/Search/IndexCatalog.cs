@@ -13,6 +13,9 @@ public sealed class IndexCatalog : IDisposable
     /// <summary>The most indexes of a server, and the most aliases.</summary>
     public const int CountMax = 10_000;
 
+    // The managed objects and buffers of an index, measured with one TEXT field.
+    private const long IndexOverheadBytes = 40 * 1024;
+
     private readonly CommandEngine _engine;
     private readonly SortedDictionary<string, CatalogEntry> _byName = new(StringComparer.Ordinal);
     private readonly SortedDictionary<string, CatalogEntry> _byAlias = new(StringComparer.Ordinal);
@@ -29,6 +32,9 @@ public sealed class IndexCatalog : IDisposable
 
     /// <summary>For an engine that only replays a file: its indexes stay empty, because the engine that adopts the data builds its own.</summary>
     public bool KeepsOnlyDefinitions { get; set; }
+
+    /// <summary>What indexes and cursors hold outside of the store's memory.</summary>
+    internal long ManagedBytes => (_byName.Count * IndexOverheadBytes) + Cursors.BytesHeld;
 
     internal IndexUpdates Updates { get; }
 

@@ -2,6 +2,7 @@ using AkkaKv.Commands.Parameters;
 using AkkaKv.Commands.Sessions;
 using AkkaKv.Commands.Statistics;
 using AkkaKv.Protocol;
+using AkkaKv.Search.Execution;
 
 namespace AkkaKv.Commands.Search;
 
@@ -11,12 +12,20 @@ internal sealed class QueryScheduler(CommandEngine engine)
     /// <summary>So many queries run in turns. More of them wait without having started, so that their memory does not add up.</summary>
     public const int RunningMax = 32;
 
+    // Running queries may hold a quarter of maxmemory, within these bounds, and so may cursors.
+    private const long MemoryBytesMin = 16 * 1024 * 1024;
+    private const long MemoryBytesMax = 512 * 1024 * 1024;
+
+    private const long HungUpNanoseconds = 1_000_000_000;
     private const long FirstSliceNanoseconds = 500_000;
     private const long NanosecondsPerMs = 1_000_000;
 
     private readonly LinkedList<ClientSession> _running = [];
     private readonly LinkedList<ClientSession> _queued = [];
     private bool _hasFinished;
+
+    /// <summary>The rows and groups of all running queries. They are outside of maxmemory, so that a query evicts no keys.</summary>
+    public QueryMemory Memory { get; } = new();
 
     /// <summary>Answers the running command by a query's steps, now or later. In a transaction or a script nothing else may run, so there it takes all steps at once.</summary>
     /// <param name="context">The command.</param>
@@ -26,6 +35,8 @@ internal sealed class QueryScheduler(CommandEngine engine)
     public void Run(CommandContext context, CatalogEntry? entry, long? timeoutMs, QuerySteps steps)
     {
         engine.Indexes.Updates.Apply(context.NowMs);
+        long maxMemory = engine.Settings.MaxMemory;
+        Memory.BytesMax = engine.Indexes.Cursors.BytesLimit = maxMemory == 0 ? MemoryBytesMax : Math.Clamp(maxMemory / 4, MemoryBytesMin, MemoryBytesMax);
         long now = engine.Server.TimestampNanoseconds;
         long limitMs = timeoutMs ?? engine.Settings.Get(Setting.SearchTimeoutMs);
         var query = new RunningQuery(entry, steps, context.Reply)
@@ -61,6 +72,9 @@ internal sealed class QueryScheduler(CommandEngine engine)
         engine.Upkeep.Wake();
         engine.Housekeeping.RequestTurn();
     }
+
+    /// <summary>The scope of a query that searches all slots.</summary>
+    public QueryScope ScopeOf(ReplyWriter reply, long nowMs) => new() { NowMs = nowMs, Reply = reply, Memory = Memory };
 
     /// <summary>One step of one query; false if there is none.</summary>
     public bool RunSome(long nowMs)
@@ -105,6 +119,10 @@ internal sealed class QueryScheduler(CommandEngine engine)
             query.Reset();
         }
     }
+
+    /// <summary>The client sends no more. It may still read, as <c>nc</c> does, or it may be gone, so its query gets one more second.</summary>
+    public void HangUp(BlockedByQuery blocked) =>
+        blocked.Query.DeadlineNanoseconds = Math.Min(blocked.Query.DeadlineNanoseconds, engine.Server.TimestampNanoseconds + HungUpNanoseconds);
 
     /// <summary>The session waits no longer, with or without a reply.</summary>
     public void Forget(BlockedByQuery blocked)

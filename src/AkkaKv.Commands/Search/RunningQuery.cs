@@ -24,7 +24,7 @@ internal sealed class RunningQuery(CatalogEntry? entry, QuerySteps steps, ReplyW
     public CatalogEntry? Entry => entry;
 
     /// <summary>When it fails, by the monotonic clock.</summary>
-    public required long DeadlineNanoseconds { get; init; }
+    public required long DeadlineNanoseconds { get; set; }
 
     /// <summary>Takes one step. True if the client has its reply now, which may be an error.</summary>
     public bool Advance(long nowMs)

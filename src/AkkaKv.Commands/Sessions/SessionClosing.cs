@@ -6,7 +6,11 @@ public sealed class SessionClosing(CommandEngine engine)
     /// <summary>The client of <paramref name="session"/> sends no more. If its command waits for others, that ends with the connection, as in Redis; else it may still read its replies.</summary>
     public void HangUp(ClientSession session)
     {
-        if (session.Blocked is not (null or Search.BlockedByQuery))
+        if (session.Blocked is Search.BlockedByQuery query)
+        {
+            engine.Queries.HangUp(query);
+        }
+        else if (session.Blocked is not null)
         {
             Abort(session, "its client has hung up");
         }

@@ -72,19 +72,20 @@ public sealed class AggregateRequest : IQueryRequest
 
     /// <inheritdoc/>
     public IEnumerable<Step> Answer(SearchIndex index, QueryScope scope) =>
-        Run(run => run.Collect(index, Query, scope, _scorer), run => run.Finish(), run => Write(run, scope));
+        Run(scope, run => run.Collect(index, Query, scope, _scorer), run => run.Finish(), run => Write(run, scope));
 
     /// <inheritdoc/>
     public IEnumerable<Step> AnswerPart(SearchIndex index, QueryScope scope, IBufferWriter<byte> part) =>
-        Run(run => run.Collect(index, Query, scope, _scorer), run => run.Export(part));
+        Run(scope, run => run.Collect(index, Query, scope, _scorer), run => run.Export(part));
 
     /// <inheritdoc/>
     public IEnumerable<Step> Merge(IReadOnlyList<ReadOnlyMemory<byte>> parts, QueryScope scope) =>
-        Run(run => parts.SelectMany(run.Import), run => run.Finish(), run => Write(run, scope));
+        Run(scope, run => parts.SelectMany(run.Import), run => run.Finish(), run => Write(run, scope));
 
-    private IEnumerable<Step> Run(params Func<PipelineRun, IEnumerable<Step>>[] phases)
+    private IEnumerable<Step> Run(QueryScope scope, params Func<PipelineRun, IEnumerable<Step>>[] phases)
     {
-        var run = new PipelineRun(Pipeline, BytesMax);
+        using var memory = new QueryMemory.Share(scope.Memory);
+        var run = new PipelineRun(Pipeline, new QueryBudget(BytesMax, memory));
         foreach (Step step in phases.SelectMany(phase => phase(run)))
         {
             yield return step;

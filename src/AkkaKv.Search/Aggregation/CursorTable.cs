@@ -35,7 +35,7 @@ public sealed class CursorTable(ulong randomSeed)
     public long BytesHeld { get; private set; }
 
     /// <summary>Lowers <see cref="BytesMax"/>.</summary>
-    internal long BytesLimit { get; init; } = BytesMax;
+    public long BytesLimit { get; set; } = BytesMax;
 
     /// <summary>The number of an index's open cursors.</summary>
     public int CountOf(string indexName) => _open.Values.Count(cursor => cursor.Options.IndexName == indexName);

@@ -8,8 +8,11 @@ namespace AkkaKv.Search.Searching;
 internal readonly record struct Candidate(ResultRow Row, Match Match, uint Version);
 
 /// <summary>Keeps the first <paramref name="capacity"/> matches of an order, in a heap that has the last of them on top.</summary>
-internal sealed class BestMatches(int capacity, ResultOrder order)
+internal sealed class BestMatches(int capacity, ResultOrder order, QueryMemory.Share memory)
 {
+    // A row and its entry in the heap, without the key and the text to sort by.
+    private const int RowOverheadBytes = 200;
+
     private readonly PriorityQueue<(Match Match, uint Version), ResultRow> _heap =
         new(Comparer<ResultRow>.Create((left, right) => order.Compare(right, left)));
 
@@ -25,10 +28,12 @@ internal sealed class BestMatches(int capacity, ResultOrder order)
         if (_heap.Count == capacity && _heap.TryDequeue(out _, out ResultRow? last))
         {
             _bytes -= last.Key.Length + last.Text.Length;
+            memory.Add(-(RowOverheadBytes + last.Key.Length + last.Text.Length));
         }
 
         _bytes += (long)rank.Key.Length + rank.Text.Length;
         SearchLimits.CheckResultBytes(_bytes);
+        memory.Add((long)RowOverheadBytes + rank.Key.Length + rank.Text.Length);
         _heap.Enqueue((match, version), ResultRow.CopyOf(rank));
     }
 

@@ -24,12 +24,13 @@ internal sealed class PageSearch
     private readonly SearchPlan _plan;
     private readonly SearchIndex _index;
     private readonly QueryScope _scope;
+    private readonly QueryMemory.Share _memory;
     private readonly ResultOrder _order;
     private readonly RowLoader _loader;
 
-    public PageSearch(SearchPlan plan, SearchIndex index, QueryScope scope)
+    public PageSearch(SearchPlan plan, SearchIndex index, QueryScope scope, QueryMemory.Share memory)
     {
-        (_plan, _index, _scope) = (plan, index, scope);
+        (_plan, _index, _scope, _memory) = (plan, index, scope, memory);
         _order = new ResultOrder(plan, _meter);
         _loader = new RowLoader(plan, index, scope.NowMs, _meter);
     }
@@ -46,6 +47,7 @@ internal sealed class PageSearch
         {
             Total = 0;
             Rows.Clear();
+            _memory.Clear();
             using var matcher = new QueryMatcher(_index, _plan.Query, _scope, _plan.Scorer);
             var candidates = new Stack<Candidate>();
             foreach (Step step in count == 0 ? matcher.Run(CountMatch) : Choose(matcher, offset, count, candidates))
@@ -76,7 +78,7 @@ internal sealed class PageSearch
 
     private IEnumerable<Step> Choose(QueryMatcher matcher, int offset, int count, Stack<Candidate> candidates)
     {
-        var best = new BestMatches((int)Math.Min((long)offset + count + Spares, int.MaxValue), _order);
+        var best = new BestMatches((int)Math.Min((long)offset + count + Spares, int.MaxValue), _order, _memory);
         return matcher.Run(Offer).Concat(best.MoveTo(candidates, offset, _meter));
 
         bool Offer(Match match)
@@ -117,6 +119,7 @@ internal sealed class PageSearch
             {
                 bytes += row.Bytes;
                 SearchLimits.CheckResultBytes(bytes);
+                _memory.Add(row.Bytes);
                 Rows.Add(row);
             }
             else

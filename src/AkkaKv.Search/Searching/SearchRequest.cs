@@ -42,7 +42,8 @@ public sealed class SearchRequest : IQueryRequest
 
     private IEnumerable<Step> Search(SearchIndex index, QueryScope scope, int offset, int count, Func<PageSearch, IEnumerable<Step>> write)
     {
-        var page = new PageSearch(_plan, index, scope);
+        using var memory = new QueryMemory.Share(scope.Memory);
+        var page = new PageSearch(_plan, index, scope, memory);
         foreach (Step step in page.Run(offset, count))
         {
             yield return step;

@@ -15,9 +15,9 @@ internal static class CountedMemory
     /// <summary>Sessions of all connections, and the buffers of all but those that belong to replicas.</summary>
     public static long OfClients(CommandEngine engine) => engine.Sessions.Bytes + engine.Server.ConnectionMemory;
 
-    /// <summary>Memory that belongs to no connection: tracked keys, the texts of scripts and libraries, and the rows of search cursors.</summary>
+    /// <summary>Memory that belongs to no connection: tracked keys, the texts of scripts and libraries, search cursors and the fixed part of indexes.</summary>
     public static long Remembered(CommandEngine engine) =>
-        engine.Tracking.Bytes + engine.Scripts.Cache.Bytes + engine.Scripts.Functions.Bytes + engine.Indexes.Cursors.BytesHeld;
+        engine.Tracking.Bytes + engine.Scripts.Cache.Bytes + engine.Scripts.Functions.Bytes + engine.Indexes.ManagedBytes;
 
     /// <summary>
     /// The backlog's part of the replication buffer. What is beyond its size was kept for a replica, also right after that has left and before it is cut off.

@@ -37,6 +37,7 @@ internal static class QueryCommands
         CatalogEntry entry = FindIndex(context);
         IQueryRequest request = read(context, context.Args, entry.Definition);
         entry.Queries++;
-        context.Engine.Queries.Run(context, entry, request.TimeoutMs, (reply, nowMs) => request.Answer(entry.Index, new QueryScope { NowMs = nowMs, Reply = reply }));
+        QueryScheduler queries = context.Engine.Queries;
+        queries.Run(context, entry, request.TimeoutMs, (reply, nowMs) => request.Answer(entry.Index, queries.ScopeOf(reply, nowMs)));
     }
 }

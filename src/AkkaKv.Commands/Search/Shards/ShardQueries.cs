@@ -71,7 +71,8 @@ internal static class ShardQueries
         CatalogEntry entry = QueryCommands.FindIndex(context);
         IQueryRequest request = read(context, context.Args, entry.Definition);
         entry.Queries++;
-        context.Engine.Queries.Run(context, entry, request.TimeoutMs, (reply, nowMs) => slots.Guard(request.Answer(entry.Index, new QueryScope { NowMs = nowMs, Reply = reply })));
+        QueryScheduler queries = context.Engine.Queries;
+        queries.Run(context, entry, request.TimeoutMs, (reply, nowMs) => slots.Guard(request.Answer(entry.Index, queries.ScopeOf(reply, nowMs))));
     }
 
     private static void AnswerStage(CommandContext context, CatalogEntry entry, QueryStage stage, IQueryRequest request, SearchedSlots slots)
@@ -79,7 +80,8 @@ internal static class ShardQueries
         bool givesStatistics = stage.Name == ShardQueryWords.Begin && request.UsesScores;
         (IndexDefinition definition, long bytesMax) = (entry.Definition, Math.Min(PartBytesMax, context.Settings.ProtoMaxBulkLength));
         entry.Queries += givesStatistics ? 0 : 1;
-        context.Engine.Queries.Run(context, entry, request.TimeoutMs, Steps);
+        QueryScheduler queries = context.Engine.Queries;
+        queries.Run(context, entry, request.TimeoutMs, Steps);
 
         IEnumerable<Step> Steps(ReplyWriter reply, long nowMs)
         {
@@ -89,7 +91,7 @@ internal static class ShardQueries
             }
 
             var part = new OutputBuffer();
-            var scope = new QueryScope { NowMs = nowMs, Reply = reply, Slots = slots.Filter, Statistics = stage.Inputs };
+            var scope = queries.ScopeOf(reply, nowMs) with { Slots = slots.Filter, Statistics = stage.Inputs };
             try
             {
                 foreach (Step step in slots.Guard(givesStatistics ? TextStatistics.Collect(entry.Index, request.Query, part) : request.AnswerPart(entry.Index, scope, part)))
@@ -115,7 +117,8 @@ internal static class ShardQueries
     private static void Merge(CommandContext context, ClusterState cluster, QueryStage stage, IQueryRequest request)
     {
         SearchedSlots.RequireAny(cluster);
-        context.Engine.Queries.Run(context, entry: null, request.TimeoutMs, (reply, nowMs) => request.Merge(stage.Inputs, new QueryScope { NowMs = nowMs, Reply = reply, Slots = cluster.Owns }));
+        QueryScheduler queries = context.Engine.Queries;
+        queries.Run(context, entry: null, request.TimeoutMs, (reply, nowMs) => request.Merge(stage.Inputs, queries.ScopeOf(reply, nowMs) with { Slots = cluster.Owns }));
     }
 
     private static void CheckLength(OutputBuffer part, long bytesMax)

@@ -22,9 +22,9 @@ internal sealed class PipelineRun
     private readonly Evaluation _evaluation = new();
     private RowCollector _collector;
 
-    public PipelineRun(Pipeline pipeline, long bytesMax)
+    public PipelineRun(Pipeline pipeline, QueryBudget budget)
     {
-        (_pipeline, _budget) = (pipeline, new QueryBudget(bytesMax));
+        (_pipeline, _budget) = (pipeline, budget);
         _collector = CollectorOf(pipeline.Stages[0]);
     }
 

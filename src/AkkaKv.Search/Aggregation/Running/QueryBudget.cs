@@ -1,9 +1,10 @@
 using AkkaKv.Search.Documents;
+using AkkaKv.Search.Execution;
 
 namespace AkkaKv.Search.Aggregation.Running;
 
 /// <summary>Counts the memory that one aggregation holds, and the work since its last yield.</summary>
-internal sealed class QueryBudget(long bytesMax)
+internal sealed class QueryBudget(long bytesMax, QueryMemory.Share share)
 {
     /// <summary>What an array takes beside its content, with the references to it.</summary>
     public const int ArrayOverheadBytes = 48;
@@ -16,8 +17,13 @@ internal sealed class QueryBudget(long bytesMax)
     public void Take(long bytes)
     {
         AggregateLimits.CheckQueryBytes(Bytes + bytes, bytesMax);
+        share.Add(bytes);
         Bytes += bytes;
     }
 
-    public void Release(long bytes) => Bytes -= bytes;
+    public void Release(long bytes)
+    {
+        share.Add(-bytes);
+        Bytes -= bytes;
+    }
 }

@@ -83,6 +83,33 @@ public sealed class QuerySchedulerTests : IDisposable
     }
 
     [Fact]
+    public void The_query_of_a_client_that_has_hung_up_ends_within_a_second()
+    {
+        Start(_searcher, Count);
+        _node.Engine.Closing.HangUp(_searcher.Session);
+        _node.Server.TimestampNanoseconds += 1_000_000_000;
+        Assert.StartsWith("(error) Timeout limit was reached", Finish(_searcher).ToString());
+    }
+
+    [Theory]
+    [InlineData("FT.SEARCH i * LIMIT 0 2000")]
+    [InlineData("FT.AGGREGATE i * LOAD 1 text")]
+    public void Queries_share_a_limit_that_follows_maxmemory_and_give_their_memory_back(string request)
+    {
+        for (int i = 0; i < 10; i++)
+        {
+            _node.Line($"HSET d:{i} text {new string('x', 1_000_000)}");
+        }
+
+        _node.Line("CONFIG SET maxmemory 64mb");
+        TestClient other = _node.Connect();
+        Start(_searcher, request);
+        Start(other, request);
+        Assert.StartsWith("(error) OOM Running queries", Assert.Single([Finish(_searcher), Finish(other)], reply => reply.IsError).ToString());
+        Assert.Equal(0, _node.Engine.Queries.Memory.Bytes);
+    }
+
+    [Fact]
     public void In_a_transaction_a_query_runs_to_its_end()
     {
         _node.Line("MULTI");
