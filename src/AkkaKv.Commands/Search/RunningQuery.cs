@@ -23,8 +23,8 @@ internal sealed class RunningQuery(CatalogEntry? entry, QuerySteps steps, ReplyW
 
     public CatalogEntry? Entry => entry;
 
-    /// <summary>When the query times out, by the monotonic clock.</summary>
-    public required long DeadlineNanoseconds { get; init; }
+    /// <summary>When it fails, by the monotonic clock.</summary>
+    public required long DeadlineNanoseconds { get; set; }
 
     /// <summary>Takes one step. True if the client has its reply now, which may be an error.</summary>
     public bool Advance(long nowMs)

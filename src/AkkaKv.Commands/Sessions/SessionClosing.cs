@@ -6,7 +6,11 @@ public sealed class SessionClosing(CommandEngine engine)
     /// <summary>Handles a client that has stopped sending. If its command is blocked on other clients, the connection is aborted, as in Redis; otherwise it may still read its replies.</summary>
     public void HangUp(ClientSession session)
     {
-        if (session.Blocked is not (null or Search.BlockedByQuery))
+        if (session.Blocked is Search.BlockedByQuery query)
+        {
+            engine.Queries.HangUp(query);
+        }
+        else if (session.Blocked is not null)
         {
             Abort(session, "its client has hung up");
         }

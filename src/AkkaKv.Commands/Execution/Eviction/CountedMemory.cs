@@ -12,9 +12,9 @@ internal static class CountedMemory
     /// <summary>The memory of all sessions, and of the connection buffers except those of replicas.</summary>
     public static long OfClients(CommandEngine engine) => engine.Sessions.Bytes + engine.Server.ConnectionMemory;
 
-    /// <summary>Memory that belongs to no connection: tracked keys, the texts of scripts and libraries, and the rows of search cursors.</summary>
+    /// <summary>Memory that belongs to no connection: tracked keys, the texts of scripts and libraries, search cursors and the fixed part of indexes.</summary>
     public static long Remembered(CommandEngine engine) =>
-        engine.Tracking.Bytes + engine.Scripts.Cache.Bytes + engine.Scripts.Functions.Bytes + engine.Indexes.Cursors.BytesHeld;
+        engine.Tracking.Bytes + engine.Scripts.Cache.Bytes + engine.Scripts.Functions.Bytes + engine.Indexes.ManagedBytes;
 
     /// <summary>The backlog's part of the replication buffer. Anything beyond the backlog size is held for a replica, or for one that has just left, and does not count.</summary>
     public static long BacklogOf(ReplicationFacts replication) => replication.BacklogActive ? Math.Min(replication.BufferBytes, replication.BacklogSize) : 0;
