@@ -4,11 +4,7 @@ using AkkaKv.Benchmarks.SideBySide;
 
 namespace AkkaKv.Benchmarks;
 
-/// <summary>
-/// Lets replicas attach to a master with many keys, one after the other, and prints the longest wait for an answer to PING during each, with and without a client that
-/// overwrites keys all the time; as much time without a replica shows what the machine itself contributes. The replicas only read what they get: a real one would take
-/// from its master the processors that in earnest it has for itself.
-/// </summary>
+/// <summary>Attaches replicas one after another to a master with many keys, and prints the longest PING latency during each, with and without a client that keeps overwriting keys. An equal time without a replica shows the machine's own stalls. The replicas discard their input, because a real one would compete with the master for processors that it does not share in production.</summary>
 internal static class AttachProbe
 {
     private const int Times = 9;
@@ -36,7 +32,7 @@ internal static class AttachProbe
         using (var connection = new RespConnection(master.Port))
             connection.Fill(data);
 
-        // What a server does for the first time is not what is measured.
+        // Warm-up: the first full resynchronisation is not measured.
         SnapshotReader.ReadAll(master.Port);
         Attach(master, master.Name);
 

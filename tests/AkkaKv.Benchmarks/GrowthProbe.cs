@@ -2,12 +2,7 @@ using System.Diagnostics;
 
 namespace AkkaKv.Benchmarks;
 
-/// <summary>
-/// Adds keys and removes them again, times every single change, and prints the slowest: growing and shrinking must never stall a command. All is done several times over, exactly alike:
-/// a change that takes long each time is slow by itself, one that does so once was held up by the machine. The processor time tells the same in another way; reading it is a system
-/// call, so it is that of <see cref="Changes.GroupSize"/> changes, and what one has used is not more. About as much time spent on an array that is there already shows what the machine
-/// contributes: a virtual one stands still now and then, and counts that as processor time.
-/// </summary>
+/// <summary>Adds and removes keys, times every change, and prints the slowest: resizing a table must never stall a command. The run is repeated identically, so a change that is slow every time can be told from one that the machine delayed once. Processor time is a second check. Reading it is a system call, so it is measured per <see cref="Changes.GroupSize"/> changes and is an upper bound for each. A similar time spent on a preallocated array shows the machine's own stalls, which a virtual machine counts as processor time.</summary>
 internal static class GrowthProbe
 {
     private const int Rounds = 3;
@@ -19,7 +14,7 @@ internal static class GrowthProbe
         using (var warmUp = new Dataset(50_000))
             Run(warmUp, new OldMemory(), new Changes(warmUp.KeyCount), new Changes(warmUp.KeyCount), new Changes(warmUp.KeyCount));
 
-        // It frees as a node does.
+        // Free memory on another thread, as a node does.
         using var data = new Dataset(keyCount, freesElsewhere: static memory => ThreadPool.UnsafeQueueUserWorkItem(static freed => freed.Dispose(), memory, preferLocal: false));
         var oldMemory = new OldMemory();
         Changes alone = new(keyCount), adding = new(keyCount), removing = new(keyCount);
@@ -45,7 +40,7 @@ internal static class GrowthProbe
         removing.Time(static (it, i) => it.Database.Remove(it.Key(i)), data);
     }
 
-    /// <summary>Memory that was there from the beginning; a walk through it takes about as long as the change of a key.</summary>
+    /// <summary>Preallocated memory; one pass over it takes about as long as changing a key.</summary>
     private sealed class OldMemory
     {
         private const int StepsPerWalk = 3;
@@ -65,7 +60,7 @@ internal static class GrowthProbe
         }
     }
 
-    /// <summary>The same change of every key, several times: microseconds that each took.</summary>
+    /// <summary>Applies the same change to every key several times, and records each duration in microseconds.</summary>
     private sealed class Changes(int keyCount)
     {
         /// <summary>Changes whose processor time is measured together.</summary>
@@ -75,7 +70,7 @@ internal static class GrowthProbe
         private readonly Extremes _processor = new((keyCount + GroupSize - 1) / GroupSize);
         private TimeSpan _total;
 
-        /// <summary>Microseconds of the change that took longest each time.</summary>
+        /// <summary>The largest of the per-change minimum durations, in microseconds.</summary>
         public double Slowest => _wall.Least.Max();
 
         public void Time(Action<Dataset, int> change, Dataset data)
@@ -113,7 +108,7 @@ internal static class GrowthProbe
             [.. Enumerable.Range(0, values.Length).OrderByDescending(index => values[index]).Take(count).Select(index => (index, values[index]))];
     }
 
-    /// <summary>The least and the most that each of many things took.</summary>
+    /// <summary>The minimum and maximum duration of each measured item.</summary>
     private sealed class Extremes
     {
         public Extremes(int count)

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace AkkaKv.Benchmarks;
 
-/// <summary>The options behind a mode's name: <c>--name value</c> and <c>--flag</c>, in any order. What nothing has asked for at the <see cref="End"/> is unknown.</summary>
+/// <summary>The options after a mode's name: <c>--name value</c> and <c>--flag</c>, in any order. <see cref="End"/> rejects those that were not read.</summary>
 internal sealed class ModeArguments(ReadOnlySpan<string> arguments, string usage)
 {
     private readonly List<string> _left = [.. arguments];
@@ -10,8 +10,8 @@ internal sealed class ModeArguments(ReadOnlySpan<string> arguments, string usage
     /// <summary>Whether a flag is there.</summary>
     public bool Flag(string name) => _left.Remove(name);
 
-    /// <summary>The text behind a name.</summary>
-    /// <exception cref="FormatException">The name stands last.</exception>
+    /// <summary>The value of an option.</summary>
+    /// <exception cref="FormatException">The option has no value.</exception>
     public string Text(string name, string standard)
     {
         var at = _left.IndexOf(name);
@@ -24,15 +24,15 @@ internal sealed class ModeArguments(ReadOnlySpan<string> arguments, string usage
         return value;
     }
 
-    /// <summary>The number behind a name, from 1 to <paramref name="max"/>.</summary>
-    /// <exception cref="FormatException">It is none.</exception>
+    /// <summary>The value of an option as a number from 1 to <paramref name="max"/>.</summary>
+    /// <exception cref="FormatException">The value is not such a number.</exception>
     public int Number(string name, int standard, int max = 100_000_000) =>
         Text(name, "") is { Length: > 0 } text ? Parse(text, max) : standard;
 
-    /// <summary>The words behind a name, separated by commas.</summary>
+    /// <summary>The comma-separated values of an option.</summary>
     public string[] List(string name, string[] standard) => Text(name, "") is { Length: > 0 } text ? text.Split(',') : standard;
 
-    /// <summary>Some of the given words behind a name, separated by commas; by default all.</summary>
+    /// <summary>The comma-separated values of an option, out of the allowed ones; by default all.</summary>
     /// <exception cref="FormatException">Another word is among them.</exception>
     public string[] Choices(string name, string[] all)
     {
@@ -40,12 +40,12 @@ internal sealed class ModeArguments(ReadOnlySpan<string> arguments, string usage
         return chosen.Except(all).FirstOrDefault() is { } unknown ? throw Wrong($"{name}: '{unknown}' is not one of {string.Join(", ", all)}.") : chosen;
     }
 
-    /// <summary>The numbers behind a name, separated by commas.</summary>
+    /// <summary>The comma-separated numbers of an option.</summary>
     /// <exception cref="FormatException">One is no number from 1 to <paramref name="max"/>.</exception>
     public int[] Numbers(string name, int[] standard, int max = 100_000_000) =>
         Text(name, "") is { Length: > 0 } text ? [.. text.Split(',').Select(item => Parse(item, max))] : standard;
 
-    /// <summary>All that there is has been asked for.</summary>
+    /// <summary>Checks that every argument has been read.</summary>
     /// <exception cref="FormatException">Something is left.</exception>
     public void End()
     {
@@ -53,7 +53,7 @@ internal sealed class ModeArguments(ReadOnlySpan<string> arguments, string usage
             throw Wrong($"{_left[0]} is unknown.");
     }
 
-    /// <summary>What to throw for an argument that cannot be.</summary>
+    /// <summary>Creates the exception for an invalid argument.</summary>
     public FormatException Wrong(string what) => new($"{what}\n{usage}");
 
     private int Parse(string text, int max) =>

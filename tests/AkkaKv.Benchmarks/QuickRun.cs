@@ -91,7 +91,7 @@ internal static class QuickRun
             var start = ThreadTime.Nanoseconds();
             millionOperations();
             nanoseconds[round] = (ThreadTime.Nanoseconds() - start) / (double)Operations;
-            // What the runtime takes once, for code that it compiles better, is not the operation's: it does not come again in every round.
+            // Take the minimum: the runtime's one-off allocations for recompiling code do not recur in every round.
             bytes = Math.Min(bytes, GC.GetAllocatedBytesForCurrentThread() - bytesBefore);
         }
 

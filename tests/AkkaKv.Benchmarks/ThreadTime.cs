@@ -3,10 +3,7 @@ using System.Runtime.InteropServices;
 
 namespace AkkaKv.Benchmarks;
 
-/// <summary>
-/// The processor time that the calling thread has used, so that what another process takes from a shared machine is not counted as ours.
-/// Where the system does not tell it, the wall clock.
-/// </summary>
+/// <summary>The calling thread's processor time, which excludes other processes on a shared machine. Falls back to the wall clock where the system does not provide it.</summary>
 internal static partial class ThreadTime
 {
     private const int ThreadCpuTime = 3;

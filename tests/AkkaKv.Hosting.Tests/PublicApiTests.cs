@@ -23,7 +23,7 @@ public sealed class PublicApiTests
         Assert.Equal(File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "PublicApi.txt")), api.ToString());
     }
 
-    /// <summary>Null for what is said with another member.</summary>
+    /// <summary>Null for a member that is listed as part of another.</summary>
     private static string? Describe(MemberInfo member) => member switch
     {
         ConstructorInfo constructor => $"{constructor.DeclaringType!.Name}({Parameters(constructor)})",

@@ -5,7 +5,7 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using StackExchange.Redis;
 
-// Threads and metrics are the process's: who counts them is alone.
+// Threads and metrics are process-wide, so tests that count them must not run in parallel.
 [assembly: CollectionBehavior(DisableTestParallelization = true)]
 
 namespace AkkaKv.Hosting.Tests;
@@ -81,7 +81,7 @@ public sealed class SingleNodeTests
             await (await AkkaKvServer.StartAsync()).DisposeAsync();
         await Eventually.TrueAsync($"no more than {before} threads", () => Task.FromResult(OwnThreads() <= before));
 
-        // The pool's and the runtime's own come and go by the machine's load.
+        // The number of thread pool and runtime threads varies with the machine's load.
         static int OwnThreads() => OperatingSystem.IsLinux() ? ThreadNames().Count(name => !name.StartsWith(".NET", StringComparison.Ordinal)) : 0;
     }
 

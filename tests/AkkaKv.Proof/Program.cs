@@ -11,6 +11,6 @@ root.Add(FuzzCommand.Create());
 root.Add(MutantsCommand.Create());
 root.Add(FuzzCommand.CreateOne());
 var parsed = root.Parse(args);
-// A run that is told to stop ends its processes, frees their disks, and gives the verdict on what it has seen. The others just end.
+// On a stop signal, soak and scaling runs need time to end their processes, unmount their disks and report. The other commands exit at once.
 TimeSpan? patience = parsed.CommandResult.Command.Name is SoakCommand.Name or ScalingCommand.Name ? TimeSpan.FromMinutes(5) : null;
 return await parsed.InvokeAsync(new InvocationConfiguration { ProcessTerminationTimeout = patience });

@@ -6,7 +6,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Benchmarks.Cache;
 
-/// <summary>Sends a server the numbered requests at a steady rate, and counts what came of them.</summary>
+/// <summary>Sends the numbered requests to a server at a steady rate, and counts the results.</summary>
 internal sealed class CacheClients(int port, int rate, CacheRequests cache)
 {
     private const int AtOnceMax = 500;
@@ -28,7 +28,7 @@ internal sealed class CacheClients(int port, int rate, CacheRequests cache)
     /// <summary>The longest time that some requests waited for their replies.</summary>
     public TimeSpan Longest { get; private set; }
 
-    /// <summary>Works until it is stopped. Counts begin anew halfway, when the cache is full.</summary>
+    /// <summary>Sends requests for the given time. The counters are reset halfway, when the cache is full.</summary>
     public void Run(TimeSpan duration)
     {
         using Socket socket = Connect();
@@ -63,10 +63,7 @@ internal sealed class CacheClients(int port, int rate, CacheRequests cache)
         }
     }
 
-    /// <summary>
-    /// Guests that do not do their part: a client that asks for much and never reads, and a replica that takes its data and then nothing more. Each stays for a third of the
-    /// time.
-    /// </summary>
+    /// <summary>Runs misbehaving peers: a client that requests a lot and never reads, and a replica that stops reading after its snapshot. Each stays for a third of the time.</summary>
     public void RunGuests(TimeSpan duration)
     {
         Thread.Sleep(duration / 6);
@@ -125,7 +122,7 @@ internal sealed class CacheClients(int port, int rate, CacheRequests cache)
                 Sent++;
             }
 
-            // The beginning of a reply that the scanner has not taken comes again, with more behind it.
+            // Keep the unparsed start of a reply for the next read.
             unread = end - position;
             buffer.AsSpan(position, unread).CopyTo(buffer);
         }

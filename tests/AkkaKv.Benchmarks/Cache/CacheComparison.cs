@@ -2,10 +2,7 @@ using AkkaKv.Benchmarks.SideBySide;
 
 namespace AkkaKv.Benchmarks.Cache;
 
-/// <summary>
-/// The life of a cache that is full: an AkkaKv node and redis-server get the same requests at the same time, under one policy of eviction after the other, with guests that
-/// stall. Figures are of each policy's second half.
-/// </summary>
+/// <summary>Compares full caches: an AkkaKv node and redis-server get the same requests at the same time, under each eviction policy in turn, while a client and a replica stall. The figures cover the second half of each policy's run.</summary>
 internal static class CacheComparison
 {
     public static int Execute(CacheOptions options)

@@ -2,7 +2,7 @@ using AkkaKv.Benchmarks.SideBySide;
 
 namespace AkkaKv.Benchmarks.Cache;
 
-/// <summary>How long a cache is to live, and how; see <see cref="Usage"/>.</summary>
+/// <summary>Options of the cache benchmark; see <see cref="Usage"/>.</summary>
 internal sealed record CacheOptions
 {
     public const string Usage =

@@ -3,11 +3,8 @@ using System.Text.Unicode;
 
 namespace AkkaKv.Benchmarks.Cache;
 
-/// <summary>
-/// What a cache is asked, as a numbered list that is the same for every server: reads and writes in turn, some keys far more often than others, values of a few bytes to
-/// 16 KB, expiries of a second to a minute. The most popular fiftieth of the keys does not expire.
-/// </summary>
-/// <param name="scale">Values are so many times as large.</param>
+/// <summary>The cache workload, as a numbered list of requests that is the same for every server: alternating reads and writes, skewed key popularity, values of a few bytes to 16 KB, and expiries of a second to a minute. The most popular 2 % of the keys do not expire.</summary>
+/// <param name="scale">Multiplier of the value sizes.</param>
 internal sealed class CacheRequests(int scale)
 {
     private const int Keys = 1_000_000;
@@ -49,7 +46,7 @@ internal sealed class CacheRequests(int scale)
         target.Write(text[..length]);
     }
 
-    /// <summary>A value of a key has always the same size: seven of ten are small, one of twenty is large.</summary>
+    /// <summary>Each key has a fixed value size: 70 % are small, and 5 % are large.</summary>
     private static int SizeOf(int key)
     {
         var random = Mix((ulong)key + 0x5EED);

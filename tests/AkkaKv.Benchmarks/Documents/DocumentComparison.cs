@@ -7,10 +7,7 @@ using static AkkaKv.Benchmarks.Documents.SampleDocuments;
 
 namespace AkkaKv.Benchmarks.Documents;
 
-/// <summary>
-/// JSON documents beside hashes, and Bloom filters beside sets, on one AkkaKv node: no build of Redis with its modules is at hand.
-/// The requests take turns in random order, and a ratio is the median of the rounds' ratios.
-/// </summary>
+/// <summary>Compares JSON documents with hashes, and Bloom filters with sets, on one AkkaKv node, because no build of Redis with its modules is available. The requests take turns in random order, and a ratio is the median of the rounds' ratios.</summary>
 internal static class DocumentComparison
 {
     private const int Connections = 50;
@@ -122,7 +119,7 @@ internal static class DocumentComparison
 
     /// <param name="Name">What the table shows.</param>
     /// <param name="Words">See <see cref="RequestBatch"/>.</param>
-    /// <param name="Keys">The numbers in it are drawn from below this; with 0 each is new.</param>
+    /// <param name="Keys">Exclusive upper bound of the request's random numbers; with 0 each number is new.</param>
     /// <param name="Preparation">Commands before each turn, with semicolons between them.</param>
     private sealed record Request(string Name, string Words, int Keys, string Preparation = "");
 }

@@ -6,7 +6,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Benchmarks.Engine;
 
-/// <summary>What the engine needs around it, for a master without replicas, without sockets and without a process to control.</summary>
+/// <summary>A stub host for the engine: a master without replicas, sockets or process control.</summary>
 internal sealed class LoneServer : IServerControl, IReplicationControl, IReplicationStream, ISessionHost
 {
     private const string Unsupported = "ERR not in a benchmark";

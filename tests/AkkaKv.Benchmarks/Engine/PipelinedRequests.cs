@@ -7,9 +7,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Benchmarks.Engine;
 
-/// <summary>
-/// Requests through everything between the sockets: the bytes of sixteen of them are parsed, executed by the engine, and their replies written and consumed.
-/// </summary>
+/// <summary>Runs the whole request path except the sockets: parses sixteen requests, executes them, and writes and consumes their replies.</summary>
 internal sealed class PipelinedRequests
 {
     /// <summary>Requests that arrive together.</summary>

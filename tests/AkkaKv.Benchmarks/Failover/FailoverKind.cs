@@ -1,6 +1,6 @@
 namespace AkkaKv.Benchmarks.Failover;
 
-/// <summary>How a master goes.</summary>
+/// <summary>How the master fails or gives up its role.</summary>
 internal enum FailoverKind
 {
     /// <summary>kill -9: its connections break, and new ones are refused.</summary>

@@ -6,10 +6,7 @@ using AkkaKv.Benchmarks.SideBySide;
 
 namespace AkkaKv.Benchmarks.Failover;
 
-/// <summary>
-/// Has the master of a topology replaced again and again while a client writes through the router; each time the old one comes back and must have
-/// caught up as a replica before the next one goes.
-/// </summary>
+/// <summary>Fails over a topology's master repeatedly while a client writes through the router. The old master must return and catch up as a replica before the next trial.</summary>
 internal sealed class FailoverTrials : IDisposable
 {
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
@@ -91,7 +88,7 @@ internal sealed class FailoverTrials : IDisposable
         Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{writer.Written} writes acknowledged, {writer.Refused} answered with an error"));
     }
 
-    /// <summary>The master goes, another one takes its place, and the old one comes back as a replica.</summary>
+    /// <summary>Runs one failover, and waits until the old master returns as a replica.</summary>
     private (double GapMs, string Phases) Replace(FailoverKind kind, RouterWriter writer)
     {
         Await("both replicas", () => ReplicasOnline() == 2);
@@ -105,7 +102,7 @@ internal sealed class FailoverTrials : IDisposable
         switch (kind)
         {
             case FailoverKind.Kill:
-                // Not by the kill program, whose start and end would fall into the failover.
+                // Avoid the kill program: its start and exit would take processor time from the failover.
                 using (var master = Process.GetProcessById(process))
                     master.Kill();
                 break;
@@ -146,7 +143,7 @@ internal sealed class FailoverTrials : IDisposable
 
     private string? TimelineAfter(int seen) => Timelines().Skip(seen).FirstOrDefault(line => line.Contains(": switched;", StringComparison.Ordinal));
 
-    /// <summary>What the sentinels that led a failover said about it, oldest first.</summary>
+    /// <summary>The timelines logged by the sentinels that led a failover, oldest first.</summary>
     private List<string> Timelines()
     {
         lock (_lines)

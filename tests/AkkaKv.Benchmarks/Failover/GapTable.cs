@@ -11,9 +11,9 @@ internal static class GapTable
         Console.WriteLine("|--|--|--:|--:|--:|--:|--:|--|");
     }
 
-    /// <param name="kind">How the masters went.</param>
-    /// <param name="system">Who replaced them.</param>
-    /// <param name="trials">The gaps, each with what the sentinel that led says about its phases.</param>
+    /// <param name="kind">How the masters failed.</param>
+    /// <param name="system">The system that ran the failovers.</param>
+    /// <param name="trials">The gaps, each with the phases that the leading sentinel logged.</param>
     public static void WriteLine(FailoverKind kind, string system, List<(double GapMs, string Phases)> trials)
     {
         trials.Sort((one, other) => one.GapMs.CompareTo(other.GapMs));

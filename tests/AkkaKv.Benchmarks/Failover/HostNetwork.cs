@@ -6,10 +6,7 @@ using System.Runtime.InteropServices;
 
 namespace AkkaKv.Benchmarks.Failover;
 
-/// <summary>
-/// Hosts of their own on one machine: network namespaces of Linux, each with an address on one bridge, so that one of them can be cut off as a real one is. All of it, the
-/// bridge too, is in namespaces without names: they vanish with the last process in them, and every process here ends with the one that made the network, however that ends.
-/// </summary>
+/// <summary>Simulates separate hosts with Linux network namespaces on one bridge, so that one host can be partitioned like a real one. All namespaces, including the bridge's, are unnamed and vanish with their last process. Every process in them dies with the process that created the network, however that ends.</summary>
 internal sealed partial class HostNetwork : IDisposable
 {
     private const int NewNetwork = 0x40000000; // CLONE_NEWNET
@@ -17,7 +14,7 @@ internal sealed partial class HostNetwork : IDisposable
 
     private static readonly string[] Programs = ["ip", "unshare", "nsenter", "setpriv"];
 
-    // Each keeps the namespace of one host, until its input ends.
+    // Each process keeps one host's namespace alive until its standard input is closed.
     private readonly Dictionary<IPAddress, Process> _hosts = [];
 
     private HostNetwork()
@@ -28,10 +25,10 @@ internal sealed partial class HostNetwork : IDisposable
         Run("ip", "link", "set", Bridge, "up");
     }
 
-    /// <summary>The address of the host on which the trials themselves run, and all that is never cut off.</summary>
+    /// <summary>The address of the host that runs the trials and all processes that are never cut off.</summary>
     public static IPAddress Center { get; } = Address(1);
 
-    /// <summary>Why there can be no such network here; null if there can.</summary>
+    /// <summary>Why this machine cannot create the network; null if it can.</summary>
     public static string? Obstacle =>
         !OperatingSystem.IsLinux() ? "needs network namespaces of Linux"
         : !Environment.IsPrivilegedProcess ? "needs root, to make network namespaces"
@@ -85,7 +82,7 @@ internal sealed partial class HostNetwork : IDisposable
         return new ProcessStartInfo("setpriv", ["--pdeathsig", "KILL", .. entrance, program, .. arguments]);
     }
 
-    /// <summary>Cuts a host off from all others: packets vanish both ways, and nobody is told.</summary>
+    /// <summary>Cuts a host off from all others: packets are silently dropped in both directions.</summary>
     public static void Cut(IPAddress host) => Run("ip", "link", "set", Link(host), "down");
 
     /// <summary>Puts a host that was cut off back.</summary>
@@ -101,7 +98,7 @@ internal sealed partial class HostNetwork : IDisposable
         }
     }
 
-    // Nobody else sees these addresses, so they may be in use elsewhere.
+    // These addresses are private to the namespaces, so they cannot conflict with others.
     private static IPAddress Address(int number) => new([10, 77, 0, (byte)number]);
 
     private static string Link(IPAddress host) => $"host-{host.GetAddressBytes()[^1]}";

@@ -3,14 +3,14 @@ using System.Net;
 
 namespace AkkaKv.Benchmarks.Failover;
 
-/// <summary>Three data nodes, each on a host of its own, three sentinels and a router, with nothing set but who they are and where the others are.</summary>
+/// <summary>Three data nodes on separate hosts, three sentinels and a router. Only their identities and addresses are configured.</summary>
 internal static class HostedTopology
 {
     private const int DataPort = 6379;
     private const int RemotingOffset = 20;
 
     /// <summary>How to start its processes.</summary>
-    /// <param name="network">Gets the data nodes' hosts; all else is on its central one.</param>
+    /// <param name="network">Provides the data nodes' hosts; the other processes run on its central host.</param>
     /// <param name="options">The program, and the port of the router on loopback; those of the sentinels begin eleven above it, as in the local topology.</param>
     /// <param name="directory">For all files.</param>
     public static IEnumerable<ProcessStartInfo> Plan(HostNetwork network, FailoverOptions options, string directory)

@@ -4,7 +4,7 @@ using AkkaKv.Benchmarks.SideBySide;
 
 namespace AkkaKv.Benchmarks.Failover;
 
-/// <summary>Questions to servers that may just not be there.</summary>
+/// <summary>Sends commands to servers that may be unreachable.</summary>
 internal static class Question
 {
     private const string AddressField = "address=";

@@ -51,7 +51,7 @@ internal sealed class RedisTrials : IDisposable
     }
 
     /// <summary>Runs the trials and prints them as a table.</summary>
-    /// <param name="options">What to measure, of which Redis has what needs no command of ours.</param>
+    /// <param name="options">What to measure. Failover kinds that need an AkkaKv command are skipped.</param>
     /// <param name="network">Where each server has a host of its own; null for loopback.</param>
     public static void Execute(FailoverOptions options, HostNetwork? network)
     {

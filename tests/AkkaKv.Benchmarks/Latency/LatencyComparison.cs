@@ -51,7 +51,7 @@ internal static class LatencyComparison
         using var load = new OpenLoopLoad(server.Port, options.Connections, keys);
         load.Run(rate, WarmUp);
 
-        // Collections of this process would look like the server's stalls.
+        // A garbage collection in this process would look like a server stall.
         GC.Collect();
         connection.Call("CONFIG RESETSTAT");
         var before = Collections.Of(connection);
@@ -67,7 +67,7 @@ internal static class LatencyComparison
 
     private static string Microseconds(long nanoseconds) => (nanoseconds / 1000.0).ToString("N0");
 
-    /// <summary>What the node says of its garbage collector; redis-server has none.</summary>
+    /// <summary>The node's garbage collection statistics; redis-server has none.</summary>
     private sealed record Collections(long Count, double LongestPauseMs)
     {
         public static Collections? Of(RespConnection connection) =>

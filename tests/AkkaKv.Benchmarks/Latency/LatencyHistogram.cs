@@ -8,7 +8,7 @@ namespace AkkaKv.Benchmarks.Latency;
 /// </summary>
 internal sealed class LatencyHistogram
 {
-    // Each power of two is divided into so many buckets.
+    // Base-2 logarithm of the number of buckets per power of two.
     private const int SubBits = 7;
     private const int SubCount = 1 << SubBits;
 
@@ -28,7 +28,7 @@ internal sealed class LatencyHistogram
         Max = Math.Max(Max, nanoseconds);
     }
 
-    /// <summary>The time that a share of all, 0 to 1, does not exceed.</summary>
+    /// <summary>The latency at a percentile, given as a fraction from 0 to 1.</summary>
     public long Percentile(double share)
     {
         var left = (long)Math.Ceiling(share * Count);

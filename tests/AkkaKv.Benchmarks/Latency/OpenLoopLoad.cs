@@ -6,11 +6,7 @@ using AkkaKv.Benchmarks.SideBySide;
 
 namespace AkkaKv.Benchmarks.Latency;
 
-/// <summary>
-/// Sends GETs of random keys at a fixed rate, whatever the server does: request number n is due at start + n / rate, and its latency counts from then, also when
-/// it could only be sent later. So a stall of the server is felt by every request that fell due in it, as its users would feel it, and not by one alone.
-/// One thread that never sleeps sends and receives; it needs a processor of its own.
-/// </summary>
+/// <summary>Sends GETs of random keys at a fixed rate, whatever the server does. Request n is due at start + n / rate, and its latency counts from then even if it is sent later. So a server stall affects every request that was due during it, as it would for real users. One thread sends and receives without sleeping, so it needs its own processor.</summary>
 internal sealed class OpenLoopLoad : IDisposable
 {
     private readonly Socket[] _sockets;
@@ -69,7 +65,7 @@ internal sealed class OpenLoopLoad : IDisposable
             var now = Stopwatch.GetTimestamp();
             if (now > giveUpAt)
                 throw new TimeoutException($"{count - histogram.Count} of {count} requests were not answered in time.");
-            // One at a time, then a look at the replies: late requests go out in a hurry, but replies are not left lying for them.
+            // Poll for replies after each send, so that a burst of overdue requests does not delay reading them.
             var due = start + (long)(sent * interval);
             if (sent < count && due <= now)
                 Send((int)(sent++ % _sockets.Length), due);

@@ -14,7 +14,7 @@ internal sealed unsafe partial class SocketPoll
     public SocketPoll(IEnumerable<Socket> sockets) =>
         _polls = [.. sockets.Select(socket => new Poll { Handle = (int)socket.Handle, Wanted = CanRead })];
 
-    /// <summary>Takes note of what can be read now; false if nothing can.</summary>
+    /// <summary>Polls the sockets; false if none is readable.</summary>
     public bool Refresh()
     {
         fixed (Poll* polls = _polls)

@@ -7,7 +7,7 @@ using AkkaKv.Benchmarks.SideBySide;
 
 namespace AkkaKv.Benchmarks.Quorum;
 
-/// <summary>What it costs that no acknowledged write is lost: a master with two replicas that answers when a majority has the write, the same one without that, and redis-server with <c>WAIT 1</c> behind each write.</summary>
+/// <summary>Measures the cost of quorum writes: a master with two replicas that replies when a majority has the write, the same master with asynchronous replication, and redis-server with <c>WAIT 1</c> after each write.</summary>
 internal static class QuorumComparison
 {
     private const int Keys = 100_000;

@@ -4,7 +4,7 @@ using AkkaKv.Benchmarks.SideBySide;
 
 namespace AkkaKv.Benchmarks.Rates;
 
-/// <summary>A server's place in the comparison.</summary>
+/// <summary>A server's role in the comparison.</summary>
 internal enum Side
 {
     Ours,
@@ -134,7 +134,7 @@ internal sealed class Contender : IDisposable
         return Enumerable.Range(0, 5).All(_ => Run(generator, Batch(16), TimeSpan.Zero).ProcessorMicroseconds > TooSlowMicroseconds);
     }
 
-    // The floor would take XADD's asterisk for another request.
+    // The floor server would count XADD's asterisk as another request.
     private RequestBatch Batch(int pipeline) => new(Side == Side.Floor ? Test.Request.Replace('*', '0') : Test.Request, pipeline, Keys);
 
     private void RestoreData()

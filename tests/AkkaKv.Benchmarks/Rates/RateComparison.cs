@@ -4,7 +4,7 @@ using AkkaKv.Benchmarks.SideBySide;
 
 namespace AkkaKv.Benchmarks.Rates;
 
-/// <summary>Loads an AkkaKv node and its peers in many short turns, so that all suffer alike from whatever else the machine does.</summary>
+/// <summary>Loads an AkkaKv node and its peers in many short turns, so that machine noise affects all equally.</summary>
 internal static class RateComparison
 {
     private const double CompilingShareMax = 0.05;

@@ -13,7 +13,7 @@ internal sealed class PingProbe : IDisposable
     private double _longestMs;
 
     /// <param name="port">The server.</param>
-    /// <param name="command">What to send in the place of PING.</param>
+    /// <param name="command">The command to send instead of PING.</param>
     public PingProbe(int port, string command = "PING")
     {
         _command = command;

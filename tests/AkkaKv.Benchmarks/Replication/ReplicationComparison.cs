@@ -2,7 +2,7 @@ using AkkaKv.Benchmarks.SideBySide;
 
 namespace AkkaKv.Benchmarks.Replication;
 
-/// <summary>A master and its replicas, AkkaKv nodes and redis-servers in turn: attaching, keeping up, catching up, and what clients of the master feel of it.</summary>
+/// <summary>Compares replication in AkkaKv and redis-server: attaching, keeping up, catching up, and the effect on the master's clients.</summary>
 internal static class ReplicationComparison
 {
     public static int Execute(ReplicationOptions options)

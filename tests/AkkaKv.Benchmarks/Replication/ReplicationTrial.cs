@@ -35,7 +35,7 @@ internal sealed class ReplicationTrial : IDisposable
         _master.Dispose();
     }
 
-    /// <summary>A full resynchronisation while nobody else wants anything.</summary>
+    /// <summary>Measures a full resynchronisation of an idle master.</summary>
     public void AttachIdle()
     {
         var replica = StartReplica();
@@ -63,7 +63,7 @@ internal sealed class ReplicationTrial : IDisposable
         load.WaitForExit();
     }
 
-    /// <summary>The rate of SET with two replicas, and how long they need behind its end.</summary>
+    /// <summary>Measures the SET rate with two replicas, and how long they need to catch up afterwards.</summary>
     public void KeepUp()
     {
         Attach(StartReplica());
@@ -72,7 +72,7 @@ internal sealed class ReplicationTrial : IDisposable
         _table.Add("until both have everything after that, ms", _master, AwaitAll());
     }
 
-    /// <summary>A replica that stood still while many keys were set.</summary>
+    /// <summary>Measures how a replica catches up after being frozen while many keys were set.</summary>
     public void CatchUp()
     {
         _replicas[0].Freeze(true);
@@ -98,7 +98,7 @@ internal sealed class ReplicationTrial : IDisposable
         return Stopwatch.GetElapsedTime(start).TotalMilliseconds;
     }
 
-    /// <summary>Waits until all replicas are where the master is; returns the milliseconds.</summary>
+    /// <summary>Waits until all replicas have caught up; returns the milliseconds.</summary>
     private double AwaitAll()
     {
         var start = Stopwatch.GetTimestamp();

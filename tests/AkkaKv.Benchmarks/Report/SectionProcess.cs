@@ -3,7 +3,7 @@ using AkkaKv.Benchmarks.SideBySide;
 
 namespace AkkaKv.Benchmarks.Report;
 
-/// <summary>What a section printed, and the rows of the goals that it recorded. A section that is not complete is shown, and measured again by the next report.</summary>
+/// <summary>A section's output and the goal rows that it recorded. An incomplete section is shown, and measured again by the next report.</summary>
 internal sealed record SectionResult(string Command, string Output, string[] Goals, bool IsComplete);
 
 /// <summary>Runs a section in its own process group and temporary directory, so that a crash or a hang leaves nothing behind that would disturb the next.</summary>

@@ -9,7 +9,7 @@ namespace AkkaKv.Benchmarks.Router;
 /// </summary>
 internal static class RouterComparison
 {
-    /// <summary>Requests of the first run of a load for each one in flight on a connection, from which its rate is estimated.</summary>
+    /// <summary>Requests per pipeline position in the first run of a load, which estimates its rate.</summary>
     private const int ProbeRequests = 10_000;
 
     private static readonly (string Test, int Pipeline)[] Rows = [("GET", 1), ("SET", 1), ("GET", 16), ("SET", 16)];
@@ -39,12 +39,12 @@ internal static class RouterComparison
                 $"| {name} -P {pipeline} | {times.First:F2} | {masterWhenRouted:F2} | {times.Second:F2} | {times.Ratio} "
                 + $"| {rates.First / 1000:F1} | {rates.Second / 1000:F1} | {rates.Ratio} |");
 
-            // redis-benchmark counts requests and not time, so each run has as many as the one before it would have done in the time.
+            // redis-benchmark takes a request count, so derive it from the previous run's rate and the wanted duration.
             Func<Cost> WarmedUp(int port)
             {
                 var rate = RedisBenchmark.Rate(port, test, pipeline, ProbeRequests * pipeline);
 
-                // .NET compiles code finally while it runs, which takes processor time of its own.
+                // Warm-up: .NET optimises hot code while it runs, which takes processor time.
                 Load();
                 return Load;
 

@@ -6,7 +6,7 @@ internal sealed record Estimate(double Median, double Low, double High)
     /// <summary>With fewer rounds even their whole range holds the median less often than 95 times in 100.</summary>
     private const int ConfidentRoundsMin = 6;
 
-    /// <summary>What stands behind a ratio, in words.</summary>
+    /// <summary>Describes the interval that is printed after a ratio.</summary>
     public static string Bounds(int rounds) => rounds >= ConfidentRoundsMin ? "the median's 95 % confidence interval" : "the range";
 
     public static Estimate Of(IEnumerable<double> rounds)
@@ -18,7 +18,7 @@ internal sealed record Estimate(double Median, double Low, double High)
 
     public override string ToString() => Low == High ? $"{Median:F2}" : $"{Median:F2} ({Low:F2} to {High:F2})";
 
-    /// <summary>How many rounds at each end lie outside of the interval, by the sign test: each round falls below the median as a coin shows heads.</summary>
+    /// <summary>How many rounds at each end lie outside the interval, by the sign test: each round is below the median with probability 1/2.</summary>
     private static int Outside(int rounds)
     {
         var exactly = Math.Pow(0.5, rounds);

@@ -3,7 +3,7 @@ using System.Net.Sockets;
 
 namespace AkkaKv.Benchmarks.SideBySide;
 
-/// <summary>What connections cost that have been used and then say nothing.</summary>
+/// <summary>Measures the memory of connections that were used once and are now idle.</summary>
 internal static class IdleConnections
 {
     // Redis gives back the buffers of clients that have been idle for two seconds, a part of them at a time.

@@ -6,17 +6,17 @@ namespace AkkaKv.Benchmarks.SideBySide;
 /// <summary>A running <c>akkakv local</c>.</summary>
 internal sealed class LocalProcesses : IDisposable
 {
-    /// <summary>The next shard's ports are so much higher.</summary>
+    /// <summary>Port offset between consecutive shards.</summary>
     public const int ShardOffset = 100;
 
-    /// <summary>After a standstill its masters have their leases again within so long.</summary>
+    /// <summary>Time for the masters to regain their leases after being frozen.</summary>
     private const int CatchUpMs = 500;
 
     private readonly Process _parent;
     private readonly List<(string Role, int Id)> _children = [];
 
     /// <summary>Starts it, and waits until it is ready.</summary>
-    /// <exception cref="InvalidOperationException">It has ended instead, and said why.</exception>
+    /// <exception cref="InvalidOperationException">The process exited with an error.</exception>
     public LocalProcesses(string program, int basePort, params string[] arguments)
     {
         RouterPort = basePort;
@@ -46,7 +46,7 @@ internal sealed class LocalProcesses : IDisposable
     /// <summary>The port of the node that starts as a shard's master; shards count from 0.</summary>
     public int MasterPort(int shard) => RouterPort + 1 + (shard * ShardOffset);
 
-    /// <summary>The average of something over the processes that have started in a role.</summary>
+    /// <summary>The average of a metric over the processes that started in a role.</summary>
     public double Average(string role, Func<Process, double> of) => _children.Where(child => child.Role == role).Average(child =>
     {
         using var process = Process.GetProcessById(child.Id);
@@ -60,7 +60,7 @@ internal sealed class LocalProcesses : IDisposable
         process.Kill();
     }
 
-    /// <summary>Has all of it stand still while something else is measured: at rest it takes processor time, too.</summary>
+    /// <summary>Freezes all its processes during another measurement, because they use processor time even when idle.</summary>
     public T StillDuring<T>(Func<T> measure)
     {
         Signal("-STOP", _children.Select(child => child.Id));

@@ -1,15 +1,15 @@
 namespace AkkaKv.Benchmarks.SideBySide;
 
-/// <summary>Two rates that differ by less than the machine's speed does from minute to minute: they are measured in turn, and each round has a ratio of its own.</summary>
-/// <param name="First">The median of the one.</param>
-/// <param name="Second">The median of the other.</param>
+/// <summary>Two rates whose difference is smaller than the machine's drift. They are measured alternately, and each round gives one ratio.</summary>
+/// <param name="First">The median of the first rate.</param>
+/// <param name="Second">The median of the second rate.</param>
 /// <param name="Ratio">The median of second / first with its <see cref="Estimate.Bounds"/>, for a table.</param>
 internal sealed record PairedRates(double First, double Second, string Ratio)
 {
     /// <summary>Measures both <see cref="InTurn"/>, and sums the rounds up.</summary>
     public static PairedRates Measure(int rounds, Func<double> first, Func<double> second) => Of(InTurn(rounds, first, second));
 
-    /// <summary>Measures both once to warm up, and then so many times. Each goes first in every second round.</summary>
+    /// <summary>Measures both once to warm up, and then once per round, alternating which goes first.</summary>
     public static List<(T First, T Second)> InTurn<T>(int rounds, Func<T> first, Func<T> second)
     {
         return Enumerable.Range(0, rounds + 1).Select(Round).ToList()[1..];
@@ -28,6 +28,6 @@ internal sealed record PairedRates(double First, double Second, string Ratio)
         Median([.. pairs.Select(pair => pair.First)]), Median([.. pairs.Select(pair => pair.Second)]),
         Estimate.Of(pairs.Select(pair => pair.Second / pair.First)).ToString());
 
-    /// <summary>The middle one; of an even number, the larger of the two.</summary>
+    /// <summary>The median; for an even count, the larger of the two middle values.</summary>
     public static double Median(double[] values) => values.Order().ElementAt(values.Length / 2);
 }

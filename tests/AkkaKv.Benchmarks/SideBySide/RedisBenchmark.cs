@@ -32,7 +32,7 @@ internal static class RedisBenchmark
     /// <summary>Requests a second of one test, on the data that are there.</summary>
     public static double Rate(int port, BenchmarkTest test, int pipeline, int requests) => Number(Execute(port, test, pipeline, requests)[1]);
 
-    /// <summary>Starts to set random keys, 16 requests in flight on each of 50 connections, until whoever started it kills it.</summary>
+    /// <summary>Starts setting random keys, with 16 requests in flight on each of 50 connections, until the caller kills the process.</summary>
     public static Process StartSets(ServerProcess server)
     {
         var process = Start(server.Port, BenchmarkTest.Of("SET"), pipeline: 16, requests: int.MaxValue);

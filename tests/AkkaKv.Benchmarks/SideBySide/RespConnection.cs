@@ -29,7 +29,7 @@ internal sealed class RespConnection : IDisposable
 
     public void Dispose() => _client.Dispose();
 
-    /// <summary>Sends a command, words with a blank between them, and returns its reply, which must be a line or a bulk string. Not as a line of text: Garnet never answers those.</summary>
+    /// <summary>Sends a command given as space-separated words, and returns its reply, which must be a line or a bulk string. It is not sent inline, because Garnet does not answer inline commands.</summary>
     /// <exception cref="InvalidOperationException">The server answers an error.</exception>
     public string Call(string command) => Call(command.Split(' '));
 
@@ -80,7 +80,7 @@ internal sealed class RespConnection : IDisposable
     /// <param name="read">Gets the number of each request and its reply. The elements of an array have blanks between them.</param>
     public void SendMany(int count, Action<RespRequest, int> write, Action<int, string>? read = null)
     {
-        // So few that neither side ever waits with full buffers for the other one to read.
+        // Small enough that neither side blocks on full socket buffers.
         const int batchBytesMax = 128 * 1024;
         var sent = 0;
         while (sent < count)

@@ -59,7 +59,7 @@ internal sealed class ServerProcess : IDisposable
         }
     }
 
-    /// <summary>Starts redis-server without persistence, otherwise as it comes.</summary>
+    /// <summary>Starts redis-server without persistence, and otherwise with its defaults.</summary>
     /// <param name="settings">More of its command line.</param>
     public static ServerProcess StartRedis(params string[] settings) => StartPeer(RedisName, settings);
 
@@ -72,7 +72,7 @@ internal sealed class ServerProcess : IDisposable
             ["--port", $"{port}", "--bind", "127.0.0.1", "--save", "", "--appendonly", "no", "--dir", directory, .. settings]);
     }
 
-    /// <summary>Starts Garnet as it comes.</summary>
+    /// <summary>Starts Garnet with its defaults.</summary>
     /// <param name="program">The garnet-server program.</param>
     public static ServerProcess StartGarnet(string program)
     {
@@ -98,7 +98,7 @@ internal sealed class ServerProcess : IDisposable
             ["node", "--set", $"akkakv.gateway.port={port}", "--set", $"akkakv.data-dir={directory}", .. settings.SelectMany(setting => (string[])["--set", setting])]);
     }
 
-    /// <summary>Kills the process and starts it again where its files are; <see cref="StartTime"/> is then until it has loaded them and answers.</summary>
+    /// <summary>Kills the process and restarts it in the same directory. <see cref="StartTime"/> then includes loading its files.</summary>
     public void StartAgain()
     {
         End();
@@ -106,7 +106,7 @@ internal sealed class ServerProcess : IDisposable
         Start();
     }
 
-    /// <summary>Lets the process stand still, or go on.</summary>
+    /// <summary>Freezes or resumes the process.</summary>
     public void Freeze(bool isFrozen) => Processes.Freeze(_process.Id, isFrozen);
 
     /// <summary>Repeats some requests until .NET no longer optimizes their code.</summary>
@@ -145,7 +145,7 @@ internal sealed class ServerProcess : IDisposable
         _process = new Process { StartInfo = new ProcessStartInfo(_program) { RedirectStandardOutput = true, RedirectStandardError = true } };
         foreach (var argument in _arguments)
             _process.StartInfo.ArgumentList.Add(argument);
-        // What the server says is read, so that it never waits for a full pipe, and kept for the case that it does not start.
+        // Drain the server's output so that it never blocks on a full pipe, and keep it for reporting a failed start.
         _process.OutputDataReceived += (_, line) => Keep(line.Data);
         _process.ErrorDataReceived += (_, line) => Keep(line.Data);
         var started = Stopwatch.GetTimestamp();

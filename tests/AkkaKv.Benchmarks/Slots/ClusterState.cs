@@ -4,12 +4,12 @@ using AkkaKv.Benchmarks.SideBySide;
 
 namespace AkkaKv.Benchmarks.Slots;
 
-/// <summary>What a master says of its cluster.</summary>
+/// <summary>Reads the cluster state that a master reports.</summary>
 internal static class ClusterState
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
-    /// <summary>Waits until it takes writes, or sends them on to whom they belong.</summary>
+    /// <summary>Waits until the master accepts or redirects writes.</summary>
     public static void AwaitOk(int port)
     {
         var waiting = Stopwatch.StartNew();

@@ -5,11 +5,11 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Benchmarks.Slots;
 
-/// <summary>A client of a cluster that sets keys of the moving slots, one after the other, follows MOVED and ASK, and knows how long each SET took with all of that.</summary>
+/// <summary>A cluster client that sets keys in the moving slots one at a time, follows MOVED and ASK, and times each SET including its redirections.</summary>
 /// <param name="firstPort">Any master's port.</param>
 internal sealed class ClusterWriter(int firstPort) : IDisposable
 {
-    /// <summary>For each of the first slots a text between braces that puts a key there.</summary>
+    /// <summary>A hash tag for each of the first slots.</summary>
     public static readonly string[] Tags = FindTags(SlotMoveComparison.MovingSlots);
 
     private readonly Dictionary<int, RespConnection> _connections = [];
@@ -35,7 +35,7 @@ internal sealed class ClusterWriter(int firstPort) : IDisposable
         _thread.Start();
     }
 
-    /// <summary>Ends, and returns the longest wait and the one that 999 of 1000 were below, in milliseconds.</summary>
+    /// <summary>Stops, and returns the maximum and the 99.9th percentile of the latency, in milliseconds.</summary>
     public (double Longest, double P999) Stop()
     {
         _isEnding = true;
@@ -52,7 +52,7 @@ internal sealed class ClusterWriter(int firstPort) : IDisposable
             connection.Dispose();
     }
 
-    /// <summary>The same for so many slots.</summary>
+    /// <summary>Finds a hash tag for each of the first <paramref name="slots"/> slots.</summary>
     public static string[] FindTags(int slots)
     {
         var tags = new string[slots];

@@ -36,7 +36,7 @@ internal static class FleetProbe
         var rounds = options.Rounds;
         var shares = new List<double[]>();
 
-        // As many rounds before, in which code is compiled for good.
+        // Warm up for the same number of rounds, so that hot code is fully optimised.
         Thread.Sleep(rounds * options.RoundTime);
         for (var round = 0; round < rounds; round++)
         {

@@ -12,7 +12,7 @@ internal sealed class RedisCluster : IDisposable
 
     /// <summary>Starts them, and waits until all serve.</summary>
     /// <param name="count">How many; three at least.</param>
-    /// <param name="basePort">They talk to each other on the ports behind this one.</param>
+    /// <param name="basePort">Their cluster bus ports follow this port.</param>
     public RedisCluster(int count, int basePort)
     {
         try

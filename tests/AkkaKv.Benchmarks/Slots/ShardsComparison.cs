@@ -2,13 +2,10 @@ using AkkaKv.Benchmarks.SideBySide;
 
 namespace AkkaKv.Benchmarks.Slots;
 
-/// <summary>
-/// What shards cost: the memory of a key and the rates at the masters and through the router, of several shards beside those of a single master without slots. What they cost Redis with the
-/// same client on the same processors stands beside that.
-/// </summary>
+/// <summary>Measures the cost of sharding: memory per key, and rates at the masters and through the router, for several shards and for a single master without slots. Redis is measured with the same client on the same processors for comparison.</summary>
 internal static class ShardsComparison
 {
-    /// <summary>The default, to which the requests of each row belong.</summary>
+    /// <summary>The default key count, for which each row's request count is chosen.</summary>
     public const int KeysPerShard = 1_000_000;
 
     private const int RedisMastersMin = 3;

@@ -31,6 +31,6 @@ internal sealed record ShardsOptions(string AkkaKvProgram, int Shards, int Nodes
         return options.Shards > 1 ? options : throw arguments.Wrong("--shards must be 2 at least.");
     }
 
-    /// <summary>Starts a topology of so many shards.</summary>
+    /// <summary>Starts a topology with the given number of shards.</summary>
     public LocalProcesses Start(int shards, int basePort) => new(AkkaKvProgram, basePort, "--shards", $"{shards}", "--replicas", $"{Nodes - 1}");
 }

@@ -1,6 +1,6 @@
 namespace AkkaKv.EndToEnd.Tests.AtWork;
 
-/// <summary>Each library goes on by itself when its master changes, whatever the reason, and no job is lost or done twice by a master that hands over.</summary>
+/// <summary>Each library recovers by itself from any change of master, and a planned failover neither loses nor repeats a job.</summary>
 public sealed class LibrariesAtWorkTests(WorkThroughChanges work) : IClassFixture<WorkThroughChanges>
 {
     [LibraryTheory("ioredis")]

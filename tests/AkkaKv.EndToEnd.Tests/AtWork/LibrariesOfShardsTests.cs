@@ -4,7 +4,7 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.EndToEnd.Tests.AtWork;
 
-/// <summary>Libraries are at work in three shards with a quorum, all at once, while slots move, a master hands over, and masters are killed in the middle of moves.</summary>
+/// <summary>Client libraries run concurrently against three shards with a quorum while slots move, a master hands over, and masters are killed during moves.</summary>
 public sealed class LibrariesOfShardsTests(ITestOutputHelper output) : IAsyncLifetime
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(90);
@@ -114,7 +114,7 @@ public sealed class LibrariesOfShardsTests(ITestOutputHelper output) : IAsyncLif
         Assert.True(await command.EndAsync(Patience) == 0, command.Output);
     }
 
-    /// <summary>The killed node is started again when it has been replaced, as whatever watches over processes would do.</summary>
+    /// <summary>The killed node is restarted after its failover, as a process supervisor would do.</summary>
     private async Task KillInMoveAsync(int from, int to, int firstSlot, int killed)
     {
         int port = await MasterAsync(killed);

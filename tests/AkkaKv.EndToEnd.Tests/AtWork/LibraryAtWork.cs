@@ -3,7 +3,7 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.AtWork;
 
-/// <summary>A client library as people use it: the program that has it add jobs and work on them, and what that needs.</summary>
+/// <summary>A client library under test: the script that adds and processes jobs with it, and the script's requirements.</summary>
 /// <param name="Name">The library.</param>
 /// <param name="Program">What runs the script.</param>
 /// <param name="Script">The script, under node-clients or clients-at-work.</param>
@@ -58,7 +58,7 @@ public sealed record LibraryAtWork(string Name, string Program, string Script, p
         return TestProcess.Start(Program, [ScriptPath, .. name, way, .. ports.Select(port => $"{port}")]);
     }
 
-    /// <summary>Waits until its program has done a job that was added from now on. Returns what went wrong; null: nothing did.</summary>
+    /// <summary>Waits until the script has completed a newly added job. Returns the failure, or null.</summary>
     public static async Task<string?> GoOnAsync(TestProcess program, int round, string kind, TimeSpan patience)
     {
         try
@@ -92,7 +92,7 @@ public sealed record LibraryAtWork(string Name, string Program, string Script, p
 [AttributeUsage(AttributeTargets.Method)]
 public sealed class LibraryTheoryAttribute : TheoryAttribute
 {
-    /// <summary>Looks for the library; a test of none of them needs what all need.</summary>
+    /// <summary>Looks for the library; without a name, checks only the requirements that all libraries share.</summary>
     public LibraryTheoryAttribute(string? library = null) =>
         Skip = WorkThroughChanges.WhyOff ?? LibraryAtWork.All.SingleOrDefault(one => one.Name == library)?.WhyMissing();
 }

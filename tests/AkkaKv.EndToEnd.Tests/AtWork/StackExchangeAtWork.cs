@@ -4,7 +4,7 @@ using StackExchange.Redis;
 
 namespace AkkaKv.EndToEnd.Tests.AtWork;
 
-/// <summary>StackExchange.Redis at work: one multiplexer, as a service has it, that adds jobs to a list, takes them from it, and is never made anew.</summary>
+/// <summary>Adds jobs to a list and takes them from it through one long-lived StackExchange.Redis multiplexer, as a service would.</summary>
 public sealed class StackExchangeAtWork : IAsyncDisposable
 {
     private readonly CancellationTokenSource _end = new();
@@ -31,7 +31,7 @@ public sealed class StackExchangeAtWork : IAsyncDisposable
         return new StackExchangeAtWork(await ConnectionMultiplexer.ConnectAsync($"{addresses}{service},abortConnect=false"), way);
     }
 
-    /// <summary>Waits until a job is done that was added from now on. Returns what became of those before that are missing or were done twice; null: all are well.</summary>
+    /// <summary>Waits until a newly added job is done. Describes earlier jobs that are missing or were done twice; null if there are none.</summary>
     public async Task<string?> GoesOnAsync(TimeSpan patience)
     {
         long since = Interlocked.Read(ref _last);
@@ -44,7 +44,7 @@ public sealed class StackExchangeAtWork : IAsyncDisposable
         }
     }
 
-    /// <summary>What was added before does not count: a crash may have cost it.</summary>
+    /// <summary>Forgets the jobs added so far, which a crash may have lost.</summary>
     public void Forget()
     {
         lock (_added)
@@ -90,7 +90,7 @@ public sealed class StackExchangeAtWork : IAsyncDisposable
             }
             catch (Exception e) when (e is RedisException or TimeoutException)
             {
-                // What the change costs an application: this request, and no more than that.
+                // A change of master may fail this one request, but no others.
                 lock (_added)
                     _errors.Add($"{DateTime.UtcNow:HH:mm:ss.fff} job {number}: {e.Message}");
             }

@@ -2,10 +2,7 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.AtWork;
 
-/// <summary>
-/// A cluster whose master is asked to hand over, killed, stopped and frozen, one after the other, while all libraries that this machine has are at work in it at the same time. They go
-/// through it together, as many times as LIBRARIES_AT_WORK says; what each library made of it is looked at by a test of its own.
-/// </summary>
+/// <summary>A cluster whose master in turn hands over, is killed, is stopped and is frozen, while all installed client libraries run jobs against it. LIBRARIES_AT_WORK sets the number of rounds. A separate test checks each library's result.</summary>
 public sealed class WorkThroughChanges : IAsyncLifetime
 {
     private static int Rounds => int.TryParse(Environment.GetEnvironmentVariable("LIBRARIES_AT_WORK"), out int rounds) ? rounds : 0;
@@ -14,7 +11,7 @@ public sealed class WorkThroughChanges : IAsyncLifetime
     public static string? WhyOff { get; } =
         Rounds > 0 ? null : "runs seventeen programs at once, for which the machine must have time; set LIBRARIES_AT_WORK=1";
 
-    /// <summary>For a machine that is busy with all of them.</summary>
+    /// <summary>Long, because all libraries load the machine at once.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(40);
 
     private static readonly (string Name, bool IsPlanned)[] Changes =
@@ -28,7 +25,7 @@ public sealed class WorkThroughChanges : IAsyncLifetime
     private readonly Dictionary<string, StackExchangeAtWork> _stackExchange = [];
     private LocalCluster _cluster = null!;
 
-    /// <summary>What a client with few rights was answered otherwise than with a refusal; it must stay empty.</summary>
+    /// <summary>Replies other than a refusal that the restricted user received; must stay empty.</summary>
     public List<string> GrownRights { get; } = [];
 
     /// <inheritdoc/>
@@ -62,7 +59,7 @@ public sealed class WorkThroughChanges : IAsyncLifetime
         await peeping;
     }
 
-    /// <summary>Fails with what went wrong, and the end of what its program said, if a library did not go on by itself or lost jobs.</summary>
+    /// <summary>Fails with the problem and the end of the script's output if a library did not recover by itself or lost jobs.</summary>
     public void AssertWentOn(string library, string way)
     {
         if (!_failures.TryGetValue((library, way), out string? failure))
@@ -137,7 +134,7 @@ public sealed class WorkThroughChanges : IAsyncLifetime
             await StartAgainAsync(old, process);
     }
 
-    /// <summary>Its directory is free when the old process has ended, so the start may have to be repeated. Until then that one answers, as a replica, too.</summary>
+    /// <summary>The old process locks the directory until it exits, so the start may need a retry. Until then the old process also answers as a replica.</summary>
     private async Task StartAgainAsync(int port, int former)
     {
         _restarted.Add(_cluster.StartAgain(port));
@@ -152,7 +149,7 @@ public sealed class WorkThroughChanges : IAsyncLifetime
             Patience);
     }
 
-    /// <summary>A client with few rights asks for what it may not read, whatever happens to the master behind it.</summary>
+    /// <summary>A restricted user keeps trying to read a forbidden key through all changes of master.</summary>
     private async Task PeepAsync(CancellationToken end)
     {
         using var pace = new PeriodicTimer(TimeSpan.FromMilliseconds(10));
@@ -173,7 +170,7 @@ public sealed class WorkThroughChanges : IAsyncLifetime
             }
             catch (Exception e) when (e is IOException or System.Net.Sockets.SocketException or TimeoutException)
             {
-                // Its connection may end at any change; it logs in anew.
+                // Any change of master may close the connection; log in again.
             }
         }
     }

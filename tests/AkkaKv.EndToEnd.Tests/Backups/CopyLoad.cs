@@ -3,7 +3,7 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Backups;
 
-/// <summary>Sends writes of all types to every node, and lets those refuse that are not responsible. Most of the writes give another result if they are applied twice.</summary>
+/// <summary>Sends writes of all types to every node; nodes that do not own the key refuse them. Most of the writes are not idempotent.</summary>
 internal sealed class CopyLoad : IDisposable
 {
     /// <summary>A # stands for the name of a group of keys, and a % for a number.</summary>

@@ -75,7 +75,7 @@ public sealed class HostileClientTests(HostileClientTests.Victim victim) : IClas
             }
             catch (IOException)
             {
-                // The node closes as soon as it has seen enough.
+                // The node may close the connection before everything is sent.
             }
         }
         await victim.AssertUnharmedAsync();
@@ -131,7 +131,7 @@ public sealed class HostileClientTests(HostileClientTests.Victim victim) : IClas
         }
         catch (IOException)
         {
-            // It is cut off while it still asks.
+            // The client is disconnected while it is still sending.
         }
         await Eventually.TrueAsync("the client is gone", async () =>
             !(await victim.Node.CallAsync("CLIENT", "LIST")).Text.Contains($"id={id} ", StringComparison.Ordinal));
@@ -163,7 +163,7 @@ public sealed class HostileClientTests(HostileClientTests.Victim victim) : IClas
         Assert.True(end is EndOfStreamException || end.InnerException is System.Net.Sockets.SocketException, end.Message);
     }
 
-    /// <summary>The node under attack, with a client of good conduct connected all the time.</summary>
+    /// <summary>The node under test, with a well-behaved client connected throughout.</summary>
     public sealed class Victim : IAsyncLifetime
     {
         private DataNode? _node;

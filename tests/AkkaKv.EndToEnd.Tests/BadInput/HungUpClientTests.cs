@@ -54,7 +54,7 @@ public sealed class HungUpClientTests(HungUpClientTests.Nodes nodes) : IClassFix
                 await client.CallAsync("PING");
                 await client.SendAsync("BLPOP", "hung-up:list", "0");
 
-                // Else its end arrives with the request.
+                // Otherwise the end of the stream arrives together with the request.
                 if (round % 2 == 0)
                     await AwaitClientsAsync(nodes, "blocked_clients:1");
             }

@@ -4,10 +4,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.EndToEnd.Tests.Clients;
 
-/// <summary>
-/// What client libraries send when they connect, in one batch on one connection. Each reply must have the form that the library reads;
-/// an error must keep the connection open.
-/// </summary>
+/// <summary>Replays the handshakes of client libraries, each as one batch on one connection. Each reply must have the form that the library expects, and an error must keep the connection open.</summary>
 public abstract class HandshakeTests(ISharedServer server)
 {
     [Theory]

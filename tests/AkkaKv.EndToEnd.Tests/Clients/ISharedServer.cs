@@ -3,14 +3,14 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.EndToEnd.Tests.Clients;
 
-/// <summary>What a plain client takes for one server: a data node, or the router of several shards.</summary>
+/// <summary>An endpoint that looks like a single server to a plain client: a data node, or the router of several shards.</summary>
 public interface ISharedServer
 {
     /// <summary>Its RESP port.</summary>
     int Port { get; }
 }
 
-/// <summary>What tests do with an <see cref="ISharedServer"/>.</summary>
+/// <summary>Helpers for an <see cref="ISharedServer"/>.</summary>
 public static class SharedServers
 {
     /// <summary>Sends one request and asserts that it is not refused.</summary>

@@ -7,10 +7,7 @@ using StackExchange.Redis;
 
 namespace AkkaKv.EndToEnd.Tests.Clients;
 
-/// <summary>
-/// NRedisStack: what it adds for Redis itself, and what it hears when it asks for a missing module.
-/// <see cref="ModuleClientTests"/> and <see cref="SearchClientTests"/> have the built-in ones.
-/// </summary>
+/// <summary>NRedisStack's additions for core Redis, and the error that it gets for a missing module. <see cref="ModuleClientTests"/> covers the built-in modules.</summary>
 public abstract class NRedisStackTests(ISharedServer server)
 {
     [Fact]

@@ -112,7 +112,7 @@ public abstract class RedisCliTests(ISharedServer server)
 
     private string[] Arguments(params string[] arguments) => ["-h", "127.0.0.1", "-p", $"{_server.Port}", .. arguments];
 
-    /// <summary>With the modes that are about one process.</summary>
+    /// <summary>Adds the modes that only work with a single server.</summary>
     [Collection(SharedNode.Collection)]
     public sealed class OfDataNode(SharedNode node) : RedisCliTests(node)
     {

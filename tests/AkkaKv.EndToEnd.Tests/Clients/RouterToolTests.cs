@@ -2,7 +2,7 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Clients;
 
-/// <summary>What comes to a router or a sentinel and is no ordinary client.</summary>
+/// <summary>Replicas, backup tools and web browsers that connect to a router or a sentinel.</summary>
 [Collection(SharedCluster.Collection)]
 public sealed class RouterToolTests(SharedCluster shared)
 {

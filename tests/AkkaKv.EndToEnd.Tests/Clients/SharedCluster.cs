@@ -20,7 +20,7 @@ public sealed class SharedCluster : IAsyncLifetime
 
     /// <inheritdoc/>
     public async Task InitializeAsync() =>
-        // Every failover here is asked for: a machine that is busy with other tests must not cause one.
+        // All failovers here are planned; a busy machine must not cause others.
         _cluster = await LocalCluster.StartAsync(arguments: ["--set", "akkakv.sentinel.master-defaults.down-after=10s"]);
 
     /// <inheritdoc/>

@@ -2,19 +2,17 @@ using AkkaKv.Commands.Parameters;
 
 namespace AkkaKv.EndToEnd.Tests.CommandLine;
 
-/// <summary>
-/// A redis.conf and options behind it, drawn from a seed: directives in any order and spelling, some of them several times. One of three has lines that may be wrong.
-/// </summary>
+/// <summary>A random redis.conf and command-line options, generated from a seed: directives in any order and spelling, some repeated. A third of the files may have invalid lines.</summary>
 internal sealed class RandomRedisConf
 {
     private const int LinesMax = 30;
     private const int OptionsMax = 4;
 
-    /// <summary>What would reach beyond the test's own directory and ports, ends a server in the background, or is refused here on purpose.</summary>
+    /// <summary>Directives that would reach outside the test's directory and ports, would daemonize the server, or are deliberately refused by AkkaKv.</summary>
     private static readonly HashSet<string> Excluded =
     [
         "dir", "port", "tls-port", "tls-replication", "tls-cluster", "bind", "daemonize", "syslog-enabled", "cluster-enabled", "replicaof", "aclfile", "bind-source-addr",
-        // Lowered where the limit of open files is low; refused by a Redis of Debian; never more than the longest value here.
+        // Lowered when the open file limit is low; refused by Debian's Redis; capped at AkkaKv's maximum value length.
         "maxclients", "activedefrag", "proto-max-bulk-len",
     ];
 
@@ -56,7 +54,7 @@ internal sealed class RandomRedisConf
     /// <summary>Draws one.</summary>
     /// <param name="seed">The seed.</param>
     /// <param name="included">A file that it may include.</param>
-    /// <param name="deadPort">A port of loopback at which nobody listens, for masters.</param>
+    /// <param name="deadPort">An unused loopback port, for master addresses.</param>
     public RandomRedisConf(int seed, string included, int deadPort)
     {
         _random = new Random(seed);
@@ -77,7 +75,7 @@ internal sealed class RandomRedisConf
     /// <summary>The lines of the file.</summary>
     public string[] Lines { get; }
 
-    /// <summary>What stands behind the file on the command line.</summary>
+    /// <summary>The command-line options after the file name.</summary>
     public string[] Options { get; }
 
     private string Line() => _random.Next(20) switch
@@ -122,7 +120,7 @@ internal sealed class RandomRedisConf
         return fitting.Length == 0 ? parameter.Show(new ServerSettings()) is { Length: > 0 } usual ? usual : "\"\"" : Pick(fitting);
     }
 
-    /// <summary>Whether we take it: what Redis does not take is found then, and what only Redis takes where lines may be wrong.</summary>
+    /// <summary>Whether AkkaKv accepts the value. Such values reveal what only Redis rejects; the possibly invalid lines reveal what only Redis accepts.</summary>
     private static bool Takes(ConfigParameter parameter, string value)
     {
         string text = value is ['"', .. var inner, '"'] ? inner : value;

@@ -25,7 +25,7 @@ public sealed class RandomRedisConfTests : IDisposable
         var drawn = new RandomRedisConf(seed, _directory.Write("included.conf", "maxmemory 5mb\n\nSlave-Priority 7\n"), FreePorts.One());
         StartOutcome theirs = await StartAsync(drawn, "theirs", arguments => TestProcess.Start("redis-server", arguments));
         StartOutcome ours = await StartAsync(drawn, "ours", arguments => TestProcess.AkkaKv(["redis-server", .. arguments]));
-        // Behind an include, each line of Redis 7.0 takes the save points of those before it away.
+        // After an include, each save line in Redis 7.0 replaces the earlier save points.
         string[] differences = [.. RedisSideBySide.Differences(theirs, ours).Where(difference => !drawn.Includes || !difference.StartsWith("save: ", StringComparison.Ordinal))];
         Assert.True(differences.Length == 0, $"Seed {seed}:\n{string.Join('\n', differences)}\n--- the file:\n{string.Join('\n', drawn.Lines)}\n--- the options: {string.Join(" | ", drawn.Options)}");
     }
@@ -39,7 +39,7 @@ public sealed class RandomRedisConfTests : IDisposable
         if (drawn.HasUsersFile)
             File.WriteAllText(Path.Combine(folder, "users.acl"), $"{user}\nuser default on nopass ~* &* +@all\nuser alice on >secret ~a* +get\n");
         File.WriteAllText(file, $"dir {folder}\n{(drawn.HasUsersFile ? "aclfile users.acl" : user)}\nmaxclients 500\n{string.Join('\n', drawn.Lines)}\n");
-        // The last ones hold: nothing goes out of the directory and loopback, whatever was drawn.
+        // The last options win, so the server stays in the test directory and on loopback whatever was generated.
         string[] last = ["--dir", folder, "--port", $"{port}", "--bind", "127.0.0.1"];
         return RedisSideBySide.StartAsync(() => start([file, .. drawn.Options, .. last]), port, User, "");
     }

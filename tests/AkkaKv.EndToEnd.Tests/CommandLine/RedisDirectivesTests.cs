@@ -5,26 +5,26 @@ using AkkaKv.Server.RedisConf;
 
 namespace AkkaKv.EndToEnd.Tests.CommandLine;
 
-/// <summary>Every parameter of a redis.conf with values of all kinds: what redis-server 7.0 takes we take, what it refuses we refuse in its words.</summary>
+/// <summary>Gives every redis.conf parameter many values. AkkaKv must accept those that redis-server 7.0 accepts, and reject the others with the same message.</summary>
 public sealed class RedisDirectivesTests : IDisposable
 {
-    /// <summary>A line that nobody takes: who comes to it has taken the one before, and ends.</summary>
+    /// <summary>An invalid last line. A server that fails on it has accepted the line before.</summary>
     private const string Stop = "stop-here 1";
 
-    /// <summary>What depends on files of the machine, and what docs/compatibility.md names.</summary>
+    /// <summary>Parameters that depend on the machine's files, or whose differences docs/compatibility.md lists.</summary>
     private static readonly HashSet<string> Own =
     [
         "dir", "logfile", "aclfile", "bind", "unixsocket", "cluster-enabled", "replicaof", "ignore-warnings", "tls-port", "port", "hz",
         "tls-protocols", "tls-session-caching", "tls-key-file-pass", "tls-client-key-file-pass", "activedefrag", "oom-score-adj-values",
     ];
 
-    /// <summary>Values without a use that one of both refuses, and words that spell event classes of Redis 8.</summary>
+    /// <summary>Useless values that only one of the servers rejects, and words that spell event classes of Redis 8.</summary>
     private static readonly HashSet<string> Odd =
     [
         "dbfilename \"\"", "tls-replication yes", "notify-keyspace-events local", "notify-keyspace-events no",
     ];
 
-    /// <summary>What is more than a parameter with a value, or spelled as few do it.</summary>
+    /// <summary>Lines that are more than a parameter with a value, or have an unusual spelling.</summary>
     private static readonly string[] Special =
     [
         "save \"900 1\"", "save \"900\"", "save", "save 5 1 # c", "save 5 1x", "client-output-buffer-limit \"normal 0 0 0\"", "client-output-buffer-limit", "client-output-buffer-limit normal 0 0 -1",
@@ -73,7 +73,7 @@ public sealed class RedisDirectivesTests : IDisposable
         string reason = text.ToString().TrimEnd().Split('\n')[4];
         if (settings.Errors.Count > 1)
             return reason;
-        // Only the last line is refused: the settings must hold, too.
+        // Only the last line was rejected, so the resulting settings must also be valid.
         LoadedConfiguration loaded = ConfigurationLoader.Load(SystemDisk.Instance, settings.Defaults, settings.Layer, new Dictionary<string, string>());
         return loaded.Problems is [var problem, ..] ? problem : reason;
     }

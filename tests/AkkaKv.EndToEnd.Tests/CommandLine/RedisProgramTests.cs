@@ -3,7 +3,7 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.CommandLine;
 
-/// <summary>The executable called as redis-server and redis-sentinel: what Redis's programs take, it takes; what they refuse, it refuses in their words.</summary>
+/// <summary>Called as redis-server or redis-sentinel, the executable accepts what Redis's programs accept, and rejects the rest with their messages.</summary>
 public sealed class RedisProgramTests : IDisposable
 {
     private readonly TestDirectory _directory = new();
@@ -158,7 +158,7 @@ public sealed class RedisProgramTests : IDisposable
     public async Task A_signal_that_is_to_end_the_server_in_any_case_does_so_though_the_data_cannot_be_saved()
     {
         using TestProcess node = await StartServingAsync("shutdown-on-sigterm force");
-        // The file cannot take the place of a directory.
+        // A file cannot replace a directory, so the save fails.
         Directory.CreateDirectory(Path.Combine(_directory.FullName, "dump.rdb", "taken"));
         node.Signal("TERM");
         Assert.Equal(0, await node.EndAsync());

@@ -3,10 +3,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.EndToEnd.Tests.CommandLine;
 
-/// <summary>
-/// What people write down about their first group of Redis servers, done as it stands there with our executable: three files for redis-server, SLAVEOF by hand, three files for redis-sentinel, the
-/// master's end, and its return. Nothing of ours is configured.
-/// </summary>
+/// <summary>Follows a typical Redis Sentinel tutorial with our executable: three files for redis-server, SLAVEOF by hand, three files for redis-sentinel, then the master stops and returns. No AkkaKv setting is used.</summary>
 public sealed class RedisSetUpTests : IDisposable
 {
     private readonly TestDirectory _directory = new();

@@ -6,19 +6,19 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.EndToEnd.Tests.CommandLine;
 
-/// <summary>What came of a start: an end with its words, or a server with its parameters.</summary>
-/// <param name="Code">What the process answered at its end; null: it serves.</param>
-/// <param name="Said">All that it had written by then.</param>
+/// <summary>The result of starting a server: its exit code and output, or its parameters if it is running.</summary>
+/// <param name="Code">The exit code; null if the server is running.</param>
+/// <param name="Said">Its output so far.</param>
 /// <param name="Parameters">What CONFIG GET shows, and the users; empty: it does not serve.</param>
 internal sealed record StartOutcome(int? Code, string Said, IReadOnlyDictionary<string, string> Parameters);
 
-/// <summary>A redis-server and our executable, started with the same file and options: what each makes of them, and what differs.</summary>
+/// <summary>Starts redis-server and our executable with the same file and options, and compares the results.</summary>
 internal static class RedisSideBySide
 {
     /// <summary>The name under which the users are compared, beside the parameters.</summary>
     private const string Users = "ACL LIST";
 
-    /// <summary>What is always so here, what a process of Redis says of itself, what is not printed, and what each has for itself; the rest must be equal.</summary>
+    /// <summary>Parameters that are not compared: fixed in AkkaKv, specific to a Redis process, hidden, or different for each server.</summary>
     private static readonly HashSet<string> OwnValues =
     [
         .. ConfigTable.All.Where(parameter => parameter.Is(SettingTraits.OneValue) || parameter.Is(SettingTraits.Secret)).Select(parameter => parameter.Name),
@@ -28,7 +28,7 @@ internal static class RedisSideBySide
     /// <summary>Starts a server, waits until it serves or has ended, and ends it.</summary>
     /// <param name="start">Starts it.</param>
     /// <param name="port">Its port.</param>
-    /// <param name="login">User and password, or a password; nothing: nobody asks for one.</param>
+    /// <param name="login">User and password, or only a password; empty if no login is needed.</param>
     public static async Task<StartOutcome> StartAsync(Func<TestProcess> start, int port, params string[] login)
     {
         using TestProcess server = start();
@@ -58,9 +58,9 @@ internal static class RedisSideBySide
         });
     }
 
-    /// <summary>What differs, a line each; nothing: all is as it is there.</summary>
-    /// <param name="theirs">What came of the redis-server.</param>
-    /// <param name="ours">What came of ours.</param>
+    /// <summary>One line for each difference.</summary>
+    /// <param name="theirs">The result of redis-server.</param>
+    /// <param name="ours">The result of our executable.</param>
     public static IEnumerable<string> Differences(StartOutcome theirs, StartOutcome ours)
     {
         if (theirs.Code != ours.Code)
@@ -72,7 +72,7 @@ internal static class RedisSideBySide
             .Select(name => $"{name}: '{ours.Parameters.GetValueOrDefault(name)}' instead of '{theirs.Parameters.GetValueOrDefault(name)}'");
     }
 
-    /// <summary>Whether ours refuses in the words of redis-server. What we add explains more, and secrets are not repeated; the lines of a log, which have a number and a time, do not count.</summary>
+    /// <summary>Whether our error output has redis-server's message. Our added explanations, omitted secrets, and log lines with a process id and time are ignored.</summary>
     public static bool SaysTheSame(string theirs, string ours)
     {
         string[] expected = Words(theirs);
@@ -80,7 +80,7 @@ internal static class RedisSideBySide
         return found.Length >= expected.Length && expected.Zip(found).All(pair => pair.First == pair.Second || (pair.First.StartsWith(">>> '", StringComparison.Ordinal) && pair.Second.EndsWith(" ********'", StringComparison.Ordinal)));
     }
 
-    /// <summary>Without the word that Redis names in a wrong user: it is another one than the wrong one, and may be the password.</summary>
+    /// <summary>Omits the word that Redis quotes for an invalid user line: it is not the invalid word, and may be the password.</summary>
     private static string[] Words(string text) =>
         [.. text.Split('\n').Where(line => line.Length > 0 && !char.IsAsciiDigit(line[0])).Select(line => Regex.Replace(line, "^(Error in user declaration) '.*?'", "$1"))];
 

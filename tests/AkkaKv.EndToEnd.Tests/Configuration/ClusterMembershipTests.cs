@@ -7,7 +7,7 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.EndToEnd.Tests.Configuration;
 
-/// <summary>What a node keeps of a cluster that redis-cli has made, and what follows from it. The files here are of format 1, and have to be read by every later version.</summary>
+/// <summary>The file in which a node records a cluster created by redis-cli, and the settings derived from it. The files here have format 1, which every later version must read.</summary>
 [Trait(Suites.Name, Suites.Core)]
 public sealed class ClusterMembershipTests : IDisposable
 {

@@ -70,7 +70,7 @@ public sealed class ConfigurationLoaderTests : IDisposable
         NodeSettings placed = Valid(Load([file]));
         Assert.True(placed is { IsSpare: false, Replication: { MasterName: "shard7", Quorum.Nodes.Count: 3, ReplicaOf: { Host: "10.0.0.1" } } } && placed.Get(Setting.AppendOnly));
 
-        // Without it the node's files are out of date, and nobody serves them again.
+        // Without the assignment the node's files are stale, and are never served again.
         string data = Path.Combine(spare.StateDirectory, "dump.rdb");
         File.WriteAllText(data, "data");
         place.Change(null, placed.Values);

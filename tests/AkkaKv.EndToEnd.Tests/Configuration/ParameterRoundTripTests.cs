@@ -8,10 +8,10 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.EndToEnd.Tests.Configuration;
 
-/// <summary>What CONFIG SET takes, CONFIG REWRITE writes and the next start takes: every parameter, with its extreme values.</summary>
+/// <summary>Every parameter, with its extreme values, survives CONFIG SET, CONFIG REWRITE and a restart.</summary>
 public sealed class ParameterRoundTripTests : IDisposable
 {
-    /// <summary>Each parameter is given all of them, and goes on with those that it takes.</summary>
+    /// <summary>Each parameter is given all of these, and is tested with those that it accepts.</summary>
     private static readonly string[] Extremes =
     [
         "", "0", "0.5", "1", "-1", "2", "60", "99", "100", "1000", "65535", "2147483647", "-2147483648", "4294967295", "9223372036854775807", "18446744073709551615",
@@ -23,7 +23,7 @@ public sealed class ParameterRoundTripTests : IDisposable
         "a text, with [signs] = ${x} # \"and\" 'quotes' \\ {of} HOCON", " blanks ",
     ];
 
-    /// <summary>What CONFIG SET does not take without more: the node refuses paths, TLS without an authority, and data nodes that cannot be.</summary>
+    /// <summary>Parameters that CONFIG SET refuses here: paths, TLS without a certificate authority, and invalid data node lists.</summary>
     private static readonly string[] Refused = ["dir", "dbfilename", "tls-replication", "quorum-nodes"];
 
     private readonly TestDirectory _directory = new();
@@ -65,7 +65,7 @@ public sealed class ParameterRoundTripTests : IDisposable
     [InlineData(false)]
     public async Task A_node_starts_with_the_extreme_values_that_it_was_given_and_kept(bool largest)
     {
-        // What locks this test out, loads files or makes the node somebody's replica has tests of its own.
+        // Parameters that lock this test out, load files or make the node a replica have their own tests.
         string[] others = ["requirepass", "maxclients", "tcp-keepalive", "dir", "dbfilename", "masterauth", "masteruser", "appendonly", "maxmemory-clients"];
         using var node = await DataNode.StartAsync("akkakv.persistence.save=");
         var kept = new Dictionary<string, string>();

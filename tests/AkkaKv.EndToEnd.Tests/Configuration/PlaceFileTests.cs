@@ -8,7 +8,7 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.EndToEnd.Tests.Configuration;
 
-/// <summary>What becomes of a directory when its data node loses its place.</summary>
+/// <summary>The files of a data node that loses its shard assignment.</summary>
 [Trait(Suites.Name, Suites.Core)]
 public sealed class PlaceFileTests : IDisposable
 {

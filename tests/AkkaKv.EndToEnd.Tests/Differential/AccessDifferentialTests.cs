@@ -7,7 +7,7 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
-/// <summary>Random users and rules: what they are shown as, whom they let in, and what they refuse.</summary>
+/// <summary>Random users and rules: compares their descriptions, logins and refusals.</summary>
 public sealed class AccessDifferentialTests
 {
     private const int StepsPerSeed = 1500;
@@ -93,7 +93,7 @@ public sealed class AccessDifferentialTests
         }
     }
 
-    /// <summary>Commands that no category covers are shown in the order of Redis 7.0's hash table, which is chance, and HELLO tells who the client is.</summary>
+    /// <summary>Redis 7.0 lists commands outside any category in hash table order, and HELLO includes the client's id.</summary>
     private static string Comparable(Peer peer, Request request, byte[] reply)
     {
         if (request.Name == "HELLO")

@@ -24,7 +24,7 @@ internal static class AccessGenerators
         "skip-sanitize-payload", "bogus", "", "(~x* +get)", "(+@all ~y*", "%R~x* +@read)", "(%W~x* +set -get)", "()", "(+nosuch)", "(~q",
     ];
 
-    /// <summary>One step: rules, questions, or a login with what the user then tries.</summary>
+    /// <summary>One step: rule changes, queries, or a login followed by that user's commands.</summary>
     public static List<Request> Step(ArgumentPool pool)
     {
         string user = pool.Pick<string>(Users);

@@ -7,9 +7,7 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
-/// <summary>
-/// Several connections that wait for lists, sorted sets and streams at random, against a real redis-server: what every connection receives after every command must be the same, and what is propagated in the end.
-/// </summary>
+/// <summary>Several connections block on lists, sorted sets and streams at random. Each connection's input after every command, and the final replication stream, must match a real redis-server's.</summary>
 public sealed partial class BlockingDifferentialTests
 {
     private const int StepsPerSeed = 600;
@@ -184,7 +182,7 @@ public sealed partial class BlockingDifferentialTests
                 Thread.Yield();
             }
 
-            // What that command has given to others was written before this is answered.
+            // The replies that the command caused for other clients are written before this PING is answered.
             Control("PING");
             List<string> heard = [];
             for (int i = 0; i < Clients; i++)

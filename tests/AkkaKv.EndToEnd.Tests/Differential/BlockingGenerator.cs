@@ -1,11 +1,11 @@
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
-/// <summary>Draws what several connections do with a few lists, sorted sets and streams: additions, pops that wait, transactions, and what else makes keys come and go.</summary>
+/// <summary>Generates requests of several connections on a few lists, sorted sets and streams: additions, blocking pops, transactions, and other commands that create or delete keys.</summary>
 internal sealed class BlockingGenerator(Random random)
 {
     private int _lastId;
 
-    /// <summary>The requests of one connection that stand together: one, or a transaction.</summary>
+    /// <summary>One step of a connection: a single request or a transaction.</summary>
     /// <param name="mayWait">Whether the connection may be left waiting.</param>
     public string[] Step(bool mayWait)
     {

@@ -5,9 +5,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
-/// <summary>
-/// Streams whose ids come from the clock: two servers have two clocks, so that in what they answer and propagate each id stands for the how-manieth it is.
-/// </summary>
+/// <summary>Streams with ids taken from the clock. The two servers' clocks differ, so each id in replies and propagated commands is replaced by its ordinal.</summary>
 public sealed partial class ClockIdDifferentialTests
 {
     private const int CommandsPerSeed = 1000;
@@ -71,18 +69,18 @@ public sealed partial class ClockIdDifferentialTests
         return value.ToString();
     }
 
-    /// <summary>Milliseconds of this century, and a number among those of one millisecond.</summary>
+    /// <summary>A stream id: Unix milliseconds and a sequence number.</summary>
     [GeneratedRegex(@"\d{13}-\d+")]
     private static partial Regex ClockId();
 
     [GeneratedRegex(@"\bk\d\b")]
     private static partial Regex Key();
 
-    /// <summary>A moment by itself, as XCLAIM is propagated with it.</summary>
+    /// <summary>A bare timestamp, as in a propagated XCLAIM.</summary>
     [GeneratedRegex(@"\b\d{13}\b(?!-)")]
     private static partial Regex Moment();
 
-    /// <summary>The ids of one server, each key's by themselves: two keys may get the same id in the same millisecond.</summary>
+    /// <summary>Numbers one server's ids separately for each key, because two keys may get the same id in one millisecond.</summary>
     private sealed class Numbering
     {
         private readonly Dictionary<(string Key, string Id), int> _numbers = [];

@@ -4,7 +4,7 @@ namespace AkkaKv.EndToEnd.Tests.Differential;
 
 /// <summary>Draws the commands of a differential run from a seed.</summary>
 /// <param name="seed">The seed.</param>
-/// <param name="commands">What draws one command each; all are equally likely.</param>
+/// <param name="commands">Generators of one command each; all are equally likely.</param>
 /// <param name="peer">The server that gets them; Redis 7.0 if null.</param>
 internal sealed class CommandGenerator(int seed, Func<ArgumentPool, IEnumerable<byte[]>>[] commands, Peer? peer = null)
 {
@@ -54,7 +54,7 @@ internal sealed class CommandGenerator(int seed, Func<ArgumentPool, IEnumerable<
         return new Request([.. arguments]);
     }
 
-    /// <summary>One argument more, one less, or another one in its place; never the command name.</summary>
+    /// <summary>Adds, removes or replaces one argument, but never the command name.</summary>
     private void Spoil(List<byte[]> arguments)
     {
         int place = _pool.Random.Next(1, arguments.Count + 1);

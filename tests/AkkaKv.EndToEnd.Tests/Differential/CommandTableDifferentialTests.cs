@@ -8,7 +8,7 @@ namespace AkkaKv.EndToEnd.Tests.Differential;
 /// <summary>The command table against that of a real redis-server.</summary>
 public sealed class CommandTableDifferentialTests
 {
-    /// <summary>What COMMAND DOCS says in words of our own, or not at all: texts are nobody's interface.</summary>
+    /// <summary>Descriptive COMMAND DOCS fields, which we word differently or omit. Clients do not depend on them.</summary>
     private static readonly string[] Words = ["summary", "complexity", "history", "since", "group", "doc_flags", "deprecated_since", "replaced_by", "module", "subcommands"];
 
     /// <summary>The arities that newer options have changed since Redis 7.0.</summary>

@@ -12,7 +12,7 @@ public sealed class ConfigDifferentialTests
     /// <summary>Values that hardly any parameter takes.</summary>
     private static readonly string[] Odd = ["zz", "-2", "1 2 3", "+1", "01", "1.5"];
 
-    /// <summary>What is fixed here and not in Redis, what Redis's allocator decides, and a name that only Redis Cluster needs.</summary>
+    /// <summary>Parameters that are fixed only in AkkaKv, depend on Redis's allocator, or are only needed by Redis Cluster.</summary>
     private static readonly string[] Incomparable = ["bind", "port", "dir", "dbfilename", "activedefrag", "cluster-announce-hostname"];
 
     /// <summary>Redis 8 checks these addresses, names and limits more strictly than 7.0, and lists what is counted for slots in other words.</summary>

@@ -4,15 +4,13 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
-/// <summary>COMMAND GETKEYS and GETKEYSANDFLAGS of every command, with arguments that make sense by chance only, against a real redis-server.</summary>
+/// <summary>Compares COMMAND GETKEYS and GETKEYSANDFLAGS of every command with a real redis-server, using random arguments.</summary>
 public sealed class DescribedKeysDifferentialTests
 {
     private const int RequestsPerCommand = 40;
     private const int ArgumentsBeyondMinimumMax = 6;
 
-    /// <summary>
-    /// When the last but one argument of the first two is the word before the keys, Redis tries once more in yet another way. The others take more arguments than in Redis 7.0.
-    /// </summary>
+    /// <summary>For the first two, Redis uses a fallback search when the keyword before the keys is the second to last argument. The others take more arguments than in Redis 7.0.</summary>
     private static readonly string[] Excluded = ["migrate", "xreadgroup", "zrank", "zrevrank"];
 
     private static readonly string[] Words =

@@ -4,13 +4,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
-/// <summary>
-/// Runs the same commands on a real Redis and on our engine, both empty at the start, and tells the first difference. Requests go out some at a time; while the one executes
-/// them, so does the other.
-/// </summary>
+/// <summary>Runs the same commands on a real Redis and on our engine, both initially empty, and reports the first difference. Requests are sent in batches, which both sides execute concurrently.</summary>
 internal sealed class DifferentialRun : IDisposable
 {
-    /// <summary>Stands in a reader for the key, if that is not its first argument.</summary>
+    /// <summary>Placeholder for the key in a reader command whose first argument is not the key.</summary>
     public const string KeyPlace = "~key~";
 
     private const int PipelineMax = 200;
@@ -36,7 +33,7 @@ internal sealed class DifferentialRun : IDisposable
         _tap = new ReplicationTap(redis);
     }
 
-    /// <summary>Null if all replies, what was propagated, and all keys at the end agree; otherwise what does not.</summary>
+    /// <summary>Describes the first difference in replies, propagated commands or final data; null if there is none.</summary>
     public string? Difference(IReadOnlyList<Step> steps)
     {
         string end = $"~end of run {++_run}~";
@@ -170,7 +167,7 @@ internal sealed class DifferentialRun : IDisposable
     private static string Describe(int number, Request request, byte[] expected, byte[] actual) =>
         $"reply to command {number}: {request}\n  redis-server: {Show(expected, actual)}\n  akkakv:       {Show(actual, expected)}";
 
-    /// <summary>A reply, or if it is long what stands around the first byte that differs.</summary>
+    /// <summary>Formats a reply, or for a long one the bytes around the first difference.</summary>
     private static string Show(byte[] reply, byte[] other)
     {
         int first = Math.Max(0, reply.AsSpan().CommonPrefixLength(other) - 200);

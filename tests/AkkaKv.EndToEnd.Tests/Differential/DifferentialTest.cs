@@ -2,7 +2,7 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
-/// <summary>What every differential test has in common: which seeds, how many commands, and what is said when something differs.</summary>
+/// <summary>Shared by all differential tests: the seeds, the number of commands, and the failure message.</summary>
 internal static class DifferentialTest
 {
     private const string SeedsVariable = "DIFFERENTIAL_SEEDS";
@@ -36,7 +36,7 @@ internal static class DifferentialTest
     /// <param name="seed">Draws the commands.</param>
     /// <param name="respVersion">2 or 3.</param>
     /// <param name="count">About how many commands a round has; each begins without data, and ends with a look at all data.</param>
-    /// <param name="commands">What draws one command each.</param>
+    /// <param name="commands">Generators of one command each.</param>
     /// <param name="readers">Commands that read a whole value, the key left out: GET, SMEMBERS, LRANGE 0 -1.</param>
     public static void Run(
         int seed, int respVersion, int count, Func<ArgumentPool, IEnumerable<byte[]>>[] commands, params string[][] readers) =>

@@ -64,7 +64,7 @@ internal sealed class EngineUnderTest : ISessionHost, IReplicationStream, IDispo
         _session.Output.Clear();
     }
 
-    /// <summary>What the request of that number in the last <see cref="ExecuteAll"/> was answered.</summary>
+    /// <summary>The reply to the request with this index in the last <see cref="ExecuteAll"/>.</summary>
     public ReadOnlySpan<byte> ReplyOf(int number)
     {
         int start = number == 0 ? 0 : _replyEnds[number - 1];

@@ -44,7 +44,7 @@ internal static class FieldExpiryGenerators
         ? [pool.Word("XX"), pool.Word(pool.Pick("GT", "LT"))]
         : NewerStringGenerators.Maybe(pool, 50, "NX", "XX", "GT", "LT");
 
-    /// <summary>Only points in time: what is counted from two clocks could not be compared exactly.</summary>
+    /// <summary>Only absolute times: relative ones depend on two clocks and cannot be compared exactly.</summary>
     private static byte[][] Expiry(ArgumentPool pool, string without) => pool.Random.Next(7) switch
     {
         0 or 1 => [pool.Word("EXAT"), Time(pool, 2_000_000_000)],

@@ -1,6 +1,6 @@
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
-/// <summary>Draws commands on lists, and a few that give their keys other values. What would wait is not among them.</summary>
+/// <summary>Draws non-blocking commands on lists, and a few that give their keys other values.</summary>
 internal static class ListGenerators
 {
     public static readonly Func<ArgumentPool, IEnumerable<byte[]>>[] All =

@@ -18,7 +18,7 @@ internal sealed class NewerCommandRun(RealRedis redis, int respVersion, string l
 {
     private const string Marker = "~marker~";
 
-    /// <summary>What our stream must not have, because Redis 7.0 would not understand it.</summary>
+    /// <summary>Words that must not appear in our stream, because Redis 7.0 does not understand them.</summary>
     private static readonly string[] NewerWords = ["HSETEX", "HGETEX", "HGETDEL", "MSETEX", "DELEX", "DELIFEQ", "INCREX", "IFEQ", "IFNE", "IFDEQ", "IFDNE"];
 
     private readonly RawConnection _control = redis.Connect();

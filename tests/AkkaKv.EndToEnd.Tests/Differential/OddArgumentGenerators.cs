@@ -17,7 +17,7 @@ internal static class OddArgumentGenerators
         CommandGroup.Bitmap,
     ];
 
-    /// <summary>What depends on the time, on chance or on the order of a table, and what would wait.</summary>
+    /// <summary>Commands that block, or depend on time, randomness or hash table order.</summary>
     private static readonly string[] Excluded =
     [
         "set", "setex", "psetex", "getex", "spop", "hscan", "sscan", "zscan", "blmove", "blmpop", "blpop", "brpop", "brpoplpush", "bzmpop", "bzpopmax", "bzpopmin", "pfdebug", "pfselftest",

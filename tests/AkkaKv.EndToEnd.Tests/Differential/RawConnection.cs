@@ -46,7 +46,7 @@ internal sealed class RawConnection : IDisposable
         return replies;
     }
 
-    /// <summary>Sends one request and reads what it is answered.</summary>
+    /// <summary>Sends one request and reads its reply.</summary>
     public RespValue Ask(params string[] request)
     {
         int position = 0;
@@ -110,7 +110,7 @@ internal sealed class RawConnection : IDisposable
         return Take(length + 1).AsSpan().TrimEnd("\r\n"u8).ToArray();
     }
 
-    /// <summary>Whether something has come that was not read.</summary>
+    /// <summary>Whether unread input is available.</summary>
     public bool HasInput => _end > _start || _socket.Available > 0;
 
     public void Dispose() => _socket.Dispose();
@@ -122,7 +122,7 @@ internal sealed class RawConnection : IDisposable
         return taken;
     }
 
-    /// <summary>Receives more behind what is there; returns by how much that moved to the front.</summary>
+    /// <summary>Receives more bytes; returns how far the buffered bytes were shifted to the front.</summary>
     private int Receive()
     {
         int moved = _start;

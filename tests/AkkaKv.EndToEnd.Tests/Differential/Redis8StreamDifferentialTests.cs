@@ -15,7 +15,7 @@ public sealed class Redis8StreamDifferentialTests
     private const int DatabasesUsed = 5;
     private const long ToleranceMs = 60_000;
 
-    /// <summary>What no propagated command and no RDB of type 19 carries, and what depends on the layout of the nodes.</summary>
+    /// <summary>Fields that neither propagated commands nor RDB type 19 carry, or that depend on the node layout.</summary>
     private static readonly string[] NotCopied = ["radix-tree-keys", "radix-tree-nodes", "active-time", "iids-added", "iids-duplicates"];
 
     public static TheoryData<int, int> Seeds => DifferentialTest.Seeds;

@@ -87,11 +87,11 @@ internal static class ReplyComparison
     private static IEnumerable<string> SortedPairs(RespValue pairs) =>
         pairs.Items.Chunk(2).Select(pair => string.Join(' ', pair.Select(item => Request.Quote(item.Bytes.ToArray())))).Order(StringComparer.Ordinal);
 
-    /// <summary>What is drawn at random: as many of the same kind.</summary>
+    /// <summary>For random replies: the same type and number of elements.</summary>
     private static bool SameShape(RespValue left, RespValue right) => left.Kind == right.Kind
         && (left.Kind != RespKind.Array || (left.Items.Count == right.Items.Count && left.Items.Zip(right.Items).All(pair => SameShape(pair.First, pair.Second))));
 
-    /// <summary>The same, but for points in time and what is counted from them: "idle", and the third of four things that XPENDING tells of an entry.</summary>
+    /// <summary>Equal except for timestamps and idle times: "idle", and the third of the four fields of an XPENDING entry.</summary>
     private static bool SameButTimes(RespValue left, RespValue right)
     {
         if (left.Kind != right.Kind)

@@ -4,15 +4,12 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
-/// <summary>
-/// Draws scripts: commands with arguments of every kind, what they answer used in further ones, conversions, errors that are caught and others that are not. Nothing whose result
-/// depends on the time or on the order of a hash table.
-/// </summary>
+/// <summary>Draws scripts: commands with arguments of every kind, replies reused as arguments, conversions, and caught and uncaught errors. No result depends on time or on hash table order.</summary>
 internal static class ScriptGenerators
 {
     private const int ArgumentsMax = 50;
 
-    /// <summary>Their numbers stay as they are: a key that expires in the middle of a run does so at another moment here than there.</summary>
+    /// <summary>Their numbers are not varied, because a key that expires during a run does so at different moments on the two servers.</summary>
     private static readonly string[] WithTimes = ["SET", "SETEX", "PSETEX", "GETEX", "EXPIRE", "PEXPIRE", "EXPIREAT", "PEXPIREAT"];
 
     private static readonly Func<ArgumentPool, IEnumerable<byte[]>>[] Commands =
@@ -58,7 +55,7 @@ internal static class ScriptGenerators
         }
     }
 
-    /// <summary>One script under way; <c>r1</c>, <c>r2</c>, … are what its commands have answered.</summary>
+    /// <summary>A script being generated; <c>r1</c>, <c>r2</c>, … hold the replies to its commands.</summary>
     private sealed class Script(ArgumentPool pool)
     {
         private int _replies;

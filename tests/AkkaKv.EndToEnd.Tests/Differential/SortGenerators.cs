@@ -2,9 +2,7 @@ using System.Globalization;
 
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
-/// <summary>
-/// Draws SORT in all forms, and what fills the keys that it sorts and looks up. What Redis leaves to an unstable sort is not drawn: equal weights of texts. Nor a number that a double cannot hold: Redis 7.0 then refuses the next SORT too, because it forgets to clear errno.
-/// </summary>
+/// <summary>Draws SORT in all forms, and commands that fill the keys that it sorts and looks up. Equal text weights are avoided, because Redis's sort is unstable. So are numbers that overflow a double: Redis 7.0 does not clear errno, and then refuses the next SORT too.</summary>
 internal static class SortGenerators
 {
     public static readonly Func<ArgumentPool, IEnumerable<byte[]>>[] All =
@@ -43,7 +41,7 @@ internal static class SortGenerators
     private static byte[] Element(ArgumentPool pool) => pool.Chance(94) ? pool.Number(-20, 20)
         : pool.Chance(50) ? Text(pool) : pool.Chance(50) ? Float(pool) : pool.OddNumber();
 
-    /// <summary>A number too long for a compact sorted set: Redis makes a large one of each that it sorts, we do not.</summary>
+    /// <summary>A number too long for a compact sorted set. Redis converts every sorted set that it sorts to the large encoding; we do not.</summary>
     private static byte[] Long(ArgumentPool pool) => ArgumentPool.Bytes(new string('0', 70) + pool.Random.Next(20).ToString(CultureInfo.InvariantCulture));
 
     private static byte[] Float(ArgumentPool pool) => ArgumentPool.Bytes(
@@ -70,7 +68,7 @@ internal static class SortGenerators
 
     private static IEnumerable<byte[]> Options(ArgumentPool pool, bool by = true)
     {
-        // Texts are compared by what differs for certain: by themselves, in what holds each only once.
+        // ALPHA sorts only by values that are certain to differ: the members themselves, in collections without duplicates.
         bool alphabetic = pool.Chance(30);
         if (alphabetic)
         {

@@ -85,7 +85,7 @@ internal static class SortedSetGenerators
         pool => [pool.Word("ZSCAN"), pool.Key(), .. ScanWords(pool), pool.Word("NOSCORES")],
     ];
 
-    /// <summary>Whether a command fills one of the keys whose members have one score: with several Redis answers ranges of members by chance.</summary>
+    /// <summary>Whether a command fills a key whose members must share one score. With mixed scores, Redis's lexical ranges are undefined.</summary>
     public static bool MustKeepOneScore(List<byte[]> arguments) => arguments.Count > 1 && arguments[1].AsSpan().StartsWith("lex"u8);
 
     private static byte[] Score(ArgumentPool pool) => ArgumentPool.Bytes(pool.Random.Next(20) switch
@@ -100,7 +100,7 @@ internal static class SortedSetGenerators
 
     private static byte[] MemberLimit(ArgumentPool pool) => ArgumentPool.Bytes(pool.Pick<string>(MemberLimits));
 
-    /// <summary>Keys whose members all have one score: only there has a range of members one answer.</summary>
+    /// <summary>Keys whose members share one score, so that lexical ranges are well defined.</summary>
     private static byte[] LexKey(ArgumentPool pool) => ArgumentPool.Bytes(pool.Pick<string>("lex1", "lex2", "lex3"));
 
     private static byte[] Name(ArgumentPool pool) => ArgumentPool.Bytes(pool.Chance(70)

@@ -141,7 +141,7 @@ public sealed class TrackingDifferentialTests
             return value;
         }
 
-        /// <summary>What the connection has received beside its replies; CLIENT commands are the ones that leave CLIENT CACHING in force.</summary>
+        /// <summary>The pushes that the connection has received. It is drained with a CLIENT command, because only those leave CLIENT CACHING in force.</summary>
         private List<string> Drain(int client, string line)
         {
             List<string> heard = [];

@@ -2,7 +2,7 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Failover;
 
-/// <summary>A node that was away for so long that the cluster has removed it must be back when it can be reached again, and not live on without serving anybody.</summary>
+/// <summary>A node that the cluster removed after a long absence must rejoin when it is reachable again.</summary>
 [Trait(Suites.Name, Suites.Long)]
 public sealed class DownedNodeTests
 {

@@ -4,10 +4,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.EndToEnd.Tests.Failover;
 
-/// <summary>
-/// Clients that ask a sentinel for the master, as most libraries do: before each request they look whether the connection has ended, and then ask again. A master that gives its role away in order costs them no
-/// request.
-/// </summary>
+/// <summary>Clients that get the master from a sentinel, as most libraries do: before each request they check whether the connection is closed, and if so ask again. A planned failover must fail none of their requests.</summary>
 public sealed class LateClientsTests
 {
     private const int Clients = 6;
@@ -15,7 +12,7 @@ public sealed class LateClientsTests
     [Fact]
     public async Task A_planned_change_of_the_master_costs_clients_of_the_sentinels_no_request()
     {
-        // Every change here is asked for: a machine that is busy with other tests must not cause one.
+        // All failovers here are planned; a busy machine must not cause others.
         using LocalCluster cluster = await LocalCluster.StartAsync(arguments: ["--set", "akkakv.sentinel.master-defaults.down-after=5s"]);
 
         // A handover fails between a node that has learned the id and one that has not.

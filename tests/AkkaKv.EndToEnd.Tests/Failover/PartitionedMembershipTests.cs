@@ -64,7 +64,7 @@ public sealed class PartitionedMembershipTests : IDisposable
 
     private string Downed() => string.Concat(_nodes.SelectMany(node => node.Output.Split('\n')).Where(line => line.Contains("No member reaches", StringComparison.Ordinal)));
 
-    /// <summary>Each node's last word about each other node is that it is in the cluster.</summary>
+    /// <summary>Waits until each node's latest log line about every other node reports it as a member.</summary>
     private Task AllAreMembersAsync() => Eventually.TrueAsync("one cluster", () => Task.FromResult(Enumerable.Range(0, NodeCount).All(node =>
     {
         string log = _nodes[node].Output;

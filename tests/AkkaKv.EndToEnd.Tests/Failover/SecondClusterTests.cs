@@ -2,7 +2,7 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Failover;
 
-/// <summary>The first seed node, started while it reaches nobody, founds a cluster of its own. When it sees the others again there must be one cluster.</summary>
+/// <summary>The first seed node forms its own cluster if it starts while no peer is reachable. When the peers are reachable again, the two clusters must become one.</summary>
 public sealed class SecondClusterTests : IDisposable
 {
     private readonly TestDirectory _directory = new();

@@ -10,7 +10,7 @@ public sealed class TwoAddressesTests
     [Fact]
     public async Task Every_master_takes_writes_though_one_node_has_two_addresses()
     {
-        // An address of loopback like the nodes' own, and written as nobody reports it; names lead to other ones on some machines.
+        // Another spelling of the nodes' loopback address, which no node reports. A host name could resolve to a different address on some machines.
         using LocalCluster cluster = await LocalCluster.StartAsync(arguments: ["--set", "akkakv.sentinel.masters.mymaster.host=127.1"]);
         using RespConnection client = await RespConnection.OpenAsync(cluster.RouterPort);
         for (int round = 1; round <= Failovers; round++)

@@ -5,7 +5,7 @@ using AkkaKv.Actors.Remoting;
 
 namespace AkkaKv.EndToEnd.Tests.Harness;
 
-/// <summary>Stands before the cluster ports of nodes on loopback, and cuts links between them. A node is known by the port that it announces, which its greeting names.</summary>
+/// <summary>A proxy for the cluster ports of nodes on loopback, which can cut links between them. It identifies a node by the announced port in its greeting.</summary>
 public sealed class ClusterLinks : IDisposable
 {
     private const int GreetingLengthMax = 2_048;

@@ -10,9 +10,9 @@ public static class Eventually
 
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(20);
 
-    /// <summary>Asks until the answer is true. An exception of the question counts as no, and is told if the deadline passes.</summary>
+    /// <summary>Polls until the condition is true. An exception counts as false, and is reported if the deadline passes.</summary>
     /// <param name="what">What is waited for, for the message of a failure.</param>
-    /// <param name="condition">The question.</param>
+    /// <param name="condition">The condition to poll.</param>
     /// <param name="deadline">How long to ask; null: <see cref="DefaultDeadline"/>.</param>
     public static Task TrueAsync(string what, Func<Task<bool>> condition, TimeSpan? deadline = null) =>
         ResultAsync(what, async () => await condition() ? "" : null, deadline);

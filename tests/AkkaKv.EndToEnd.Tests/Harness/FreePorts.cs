@@ -3,7 +3,7 @@ using System.Net.Sockets;
 
 namespace AkkaKv.EndToEnd.Tests.Harness;
 
-/// <summary>Ports of loopback that nobody listens on. They lie below the range from which the system takes ports for outgoing connections.</summary>
+/// <summary>Unused loopback ports, below the system's ephemeral port range.</summary>
 public static class FreePorts
 {
     private const int First = 20_000;

@@ -18,7 +18,7 @@ public sealed class LocalCluster : IDisposable
         ]);
     }
 
-    /// <summary>The second shard's data nodes have ports that are so much higher than those of the first.</summary>
+    /// <summary>Port offset between the data nodes of consecutive shards.</summary>
     public const int ShardOffset = 100;
 
     /// <summary>The router's port; the others follow from it.</summary>
@@ -33,7 +33,7 @@ public sealed class LocalCluster : IDisposable
     /// <summary>The sentinels' ports.</summary>
     public IReadOnlyList<int> SentinelPorts { get; }
 
-    /// <summary>The parent of all.</summary>
+    /// <summary>The <c>akkakv local</c> process, the parent of all nodes.</summary>
     public TestProcess Process { get; }
 
     /// <summary>Where configuration files and logs are.</summary>
@@ -43,11 +43,11 @@ public sealed class LocalCluster : IDisposable
     public static Task<LocalCluster> StartAsync(int replicas = 2, int sentinels = 3, params string[] arguments) =>
         StartAsync(new LocalCluster(replicas, sentinels, arguments));
 
-    /// <summary>Starts one of several shards.</summary>
+    /// <summary>Starts a topology with several shards.</summary>
     public static Task<LocalCluster> StartShardsAsync(int shards, int replicas, params string[] arguments) =>
         StartShardsAsync(TestProcess.Program, shards, replicas, arguments);
 
-    /// <summary>Starts one of several shards with another build of <c>akkakv</c>.</summary>
+    /// <summary>Starts a topology with several shards, using another build of <c>akkakv</c>.</summary>
     public static Task<LocalCluster> StartShardsAsync(string program, int shards, int replicas, params string[] arguments) =>
         StartAsync(new LocalCluster(replicas, sentinels: 3, ["--shards", $"{shards}", .. arguments], shards, program));
 
@@ -75,14 +75,14 @@ public sealed class LocalCluster : IDisposable
     public static async Task<int> ProcessIdAsync(int port) =>
         int.Parse((await RespConnection.InfoAsync(port, "server", "process_id"))!, System.Globalization.CultureInfo.InvariantCulture);
 
-    /// <summary>kill -9 of whoever serves the port.</summary>
+    /// <summary>Kills the process that serves the port, with SIGKILL.</summary>
     public static async Task KillAsync(int port) => TestProcess.Signal(await ProcessIdAsync(port), "KILL");
 
     /// <summary>The configuration file with which <c>akkakv node</c> starts a process of the topology again.</summary>
     public string ConfigurationFile(int port) =>
         System.IO.Directory.GetFiles(Directory, $"*-{port}.conf").Single();
 
-    /// <summary>Starts a process of the topology again, outside of its parent's care.</summary>
+    /// <summary>Restarts a process of the topology, not as a child of <c>akkakv local</c>.</summary>
     public TestProcess StartAgain(int port) => TestProcess.AkkaKv("node", ConfigurationFile(port));
 
     /// <inheritdoc/>

@@ -5,12 +5,10 @@ using System.Text;
 
 namespace AkkaKv.EndToEnd.Tests.Harness;
 
-/// <summary>
-/// A system's log of a test's own. The programs that it starts find it at /dev/log, whatever the machine has there: they see a /dev of their own. Needs the right to make a namespace of mounts.
-/// </summary>
+/// <summary>A private syslog socket for one test. The programs that it starts get their own /dev, and find it at /dev/log. Needs permission to create a mount namespace.</summary>
 public sealed class SystemLog : IDisposable
 {
-    /// <summary>$0 is the directory of the new /dev, and what follows the command.</summary>
+    /// <summary>$0 is the directory of the new /dev, and the remaining arguments are the command.</summary>
     private const string Start = """
         set -e
         for device in null zero full random urandom; do
@@ -26,7 +24,7 @@ public sealed class SystemLog : IDisposable
     private readonly ConcurrentQueue<string> _lines = new();
 
     /// <summary>Makes one.</summary>
-    /// <param name="listens">Whether somebody listens at /dev/log; else there is none.</param>
+    /// <param name="listens">Whether /dev/log exists and has a listener.</param>
     public SystemLog(bool listens = true)
     {
         if (!listens)

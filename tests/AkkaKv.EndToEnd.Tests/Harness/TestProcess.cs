@@ -6,7 +6,7 @@ namespace AkkaKv.EndToEnd.Tests.Harness;
 /// <summary>A real process with its output collected. It is killed when the test ends, whatever happens.</summary>
 public sealed class TestProcess : IDisposable
 {
-    /// <summary>Where the output of all processes is kept, a file each, for who looks for a rare failure; usually nowhere.</summary>
+    /// <summary>The directory that keeps each process's output, for debugging rare failures; usually null.</summary>
     private static readonly string? KeptOutput = Environment.GetEnvironmentVariable("TEST_OUTPUT_DIRECTORY");
 
     private readonly Process _process;
@@ -32,7 +32,7 @@ public sealed class TestProcess : IDisposable
     /// <summary>True once it has ended.</summary>
     public bool HasEnded => _process.HasExited;
 
-    /// <summary>What it answered at its end.</summary>
+    /// <summary>Its exit code.</summary>
     public int ExitCode => _process.ExitCode;
 
     /// <summary>Everything it has written so far, standard output and standard error.</summary>

@@ -3,7 +3,7 @@ using AkkaKv.Server.Local;
 
 namespace AkkaKv.EndToEnd.Tests.Local;
 
-/// <summary>When the start of a local topology has failed, with a minute in which nothing may move.</summary>
+/// <summary>When the start of a local topology counts as failed, given a timeout of one minute without progress.</summary>
 [Trait(Suites.Name, Suites.Core)]
 public sealed class StartPatienceTests
 {

@@ -53,7 +53,7 @@ public sealed class DataDirectoryTests : IDisposable
             await StopAsync(again);
         }
 
-        // Another one cannot be any of them.
+        // A further node must not use the files of any of them.
         using var other = await DataNode.StartAsync(DataDir);
         Assert.Equal(0, (await other.CallAsync("DBSIZE")).Integer);
         Assert.Contains($"127.0.0.1-{ports[0]}", await other.Process.LineAsync("has data of other nodes"));
@@ -80,7 +80,7 @@ public sealed class DataDirectoryTests : IDisposable
         Assert.Equal("backup", (await node.CallAsync("GET", "key")).Text);
         Assert.Contains(_directory.FullName, await node.Process.LineAsync("is loaded. From now on this node's files are in"));
 
-        // It stays as it was, and does not come back over what has been written since.
+        // The backup stays unchanged, and does not overwrite later writes.
         await node.CallAsync("SET", "key", "later");
         await StopAsync(node);
         Assert.Equal(folder, Contents());
@@ -112,7 +112,7 @@ public sealed class DataDirectoryTests : IDisposable
     [RequiresProgram("setpriv", "chown")]
     public async Task Who_may_not_write_it_is_told_whose_it_is_and_what_a_container_needs()
     {
-        // Root may write everywhere, unless that is taken away; others have a directory of root's.
+        // Root can write anywhere unless that capability is dropped; other users are given a directory that root owns.
         var isRoot = Environment.UserName == "root";
         var (directory, owner) = isRoot ? (_directory.FullName, "999:1000") : ("/usr", "0:0");
         if (isRoot)

@@ -4,7 +4,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.EndToEnd.Tests.Node;
 
-/// <summary>Large values are received into the memory in which they stay; whatever a client does with them, they are what was sent.</summary>
+/// <summary>Large values are received directly into their final memory. They must stay intact whatever a client does with them.</summary>
 public sealed class LargeValueTests
 {
     private static readonly int[] Lengths = [16_384, 32_768, 65_536, 1_000_001, 20_000_000];
@@ -114,7 +114,7 @@ public sealed class LargeValueTests
         using RespConnection client = await node.ConnectAsync();
         await client.CallAsync("CONFIG", "SET", "client-query-buffer-limit", "1mb");
 
-        // Behind one that makes the connection's buffer large, so that much of the next has arrived when its length is looked at.
+        // First grow the connection's buffer, so that much of the next request has arrived when its length is checked.
         await client.CallAsync(["MSET", .. Enumerable.Range(0, 100).SelectMany(number => (string[])[$"key:{number}", Text(5000, number)])]);
         for (int i = 0; i < 3; i++)
             Assert.Equal("OK", (await client.CallAsync("SET", "large", Text(1_040_000, i))).Text);
@@ -152,7 +152,7 @@ public sealed class LargeValueTests
         }
     }
 
-    /// <summary>Random letters that repeat after a prime number of them, so that a piece in the wrong place shows.</summary>
+    /// <summary>Random letters with a prime period, so that a piece at the wrong offset is detected.</summary>
     private static string Text(int length, int seed) => string.Create(length, new Random(seed), static (text, random) =>
     {
         Span<char> period = text[..Math.Min(text.Length, 100_003)];

@@ -72,7 +72,7 @@ public sealed class ListenTests : IDisposable
         Assert.Contains(group, (await TestProcess.RunAsync("stat", "-c", "%G %g", SocketPath)).Output.Trim().Split(' '));
     }
 
-    /// <summary>Without a port nobody listens on the host; with this one protected mode refuses whoever is not known to be of this machine.</summary>
+    /// <summary>Without a port the node does not listen on the host. With this host, protected mode refuses clients that are not known to be local.</summary>
     private TestProcess Start(Dictionary<string, string> environment, string? path = null) => TestProcess.AkkaKv(
         environment, "node", "--set", $"akkakv.data-dir={_directory.FullName}", "--set", "akkakv.gateway.port=0", "--set", "akkakv.gateway.host=0.0.0.0",
         "--set", $"akkakv.gateway.unix-socket={path ?? SocketPath}", "--set", "akkakv.gateway.unix-socket-permissions=600");

@@ -112,7 +112,7 @@ public sealed class MemoryTests
             Assert.Equal(length, (await large.CallAsync("GET", $"large:{i}")).Text.Length);
         }
 
-        // What the system says of the process is asked for once a second.
+        // The resident size is sampled once a second.
         await Eventually.TrueAsync("the buffers' memory", async () => await FieldAsync(client, "used_memory_rss") < before + (3 * length) + 40_000_000);
         await client.CallAsync("FLUSHALL");
         await client.CallAsync("MEMORY", "PURGE");

@@ -49,7 +49,7 @@ public sealed class OpenFileLimitTests : IDisposable
         await client.CallAsync("SET", "key", "value");
         await LimitAsync(node, openFiles: 1);
 
-        // What the system says of the process is asked for once a second.
+        // The resident size is sampled once a second.
         long start = await FieldAsync(client, "uptime_in_seconds");
         await Eventually.TrueAsync("some seconds", async () => await FieldAsync(client, "uptime_in_seconds") >= start + 3);
         Assert.Equal("value", (await client.CallAsync("GET", "key")).Text);
@@ -97,7 +97,7 @@ public sealed class OpenFileLimitTests : IDisposable
     private static Task SaveEndsAsync(RespConnection client, string status) => Eventually.TrueAsync($"a save that ends with {status}", async () =>
         (await client.CallAsync("INFO", "persistence")).Text.Contains($"rdb_last_bgsave_status:{status}", StringComparison.Ordinal));
 
-    /// <summary>Also root is held by the limit then.</summary>
+    /// <summary>The limit then applies to root too.</summary>
     private TestProcess Start(int openFiles, int port, params string[] more)
     {
         string[] limited = ["prlimit", $"--nofile={openFiles}", TestProcess.Program,

@@ -22,7 +22,7 @@ public sealed class TopologyPortTests(SharedCluster shared) : IDisposable
         int master = await shared.FailOverAsync();
         foreach (int port in new[] { shared.Cluster.RouterPort, shared.Cluster.DataPorts[0], shared.Cluster.SentinelPorts[0] })
         {
-            // A sentinel that does not answer at once is left out, which on a busy machine may be a living one; and the leader ends the failover when the other replica follows the new master.
+            // Retry: on a busy machine a live sentinel may answer too late to be listed, and the failover only ends when the other replica follows the new master.
             JsonElement[] views = [];
             await Eventually.TrueAsync(
                 $"the views of three sentinels at {port}, after the failover", async () => (views = await ViewsAsync(port)).Count(view => Happened(view, "+switch-master")) == 3);

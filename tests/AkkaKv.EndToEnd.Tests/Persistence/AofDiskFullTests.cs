@@ -21,7 +21,7 @@ public sealed class AofDiskFullTests
         var error = "";
         await Eventually.TrueAsync("a full disk", async () =>
         {
-            // The last pages of such a file system are given at one moment and refused at another.
+            // Near its limit, such a file system accepts or refuses writes unpredictably.
             while (await connection.CallAsync("SET", $"key:{acknowledged}", value) is var reply)
             {
                 if (reply.IsError)

@@ -53,7 +53,7 @@ public sealed class AofExchangeTests
         await AofFolder.WriteAllTypesAsync(node.Port, seed: 12);
         var digest = await EndAsync(node);
 
-        // What a process leaves that dies in the middle of one: two increments, and a part of a base.
+        // The files left by a crash during a rewrite: two increments and a partial base.
         File.WriteAllText(node.AofPath("appendonly.aof.2.incr.aof"), "*2\r\n$6\r\nSELECT\r\n$1\r\n0\r\n*3\r\n$3\r\nSET\r\n$5\r\nlater\r\n$1\r\n1\r\n");
         File.AppendAllText(node.AofPath("appendonly.aof.manifest"), "file appendonly.aof.2.incr.aof seq 2 type i\n");
         File.WriteAllText(node.AofPath("appendonly.aof.2.base.rdb.1.new"), "REDIS0010");
@@ -104,7 +104,7 @@ public sealed class AofExchangeTests
         Assert.Equal("1", (await node.CallAsync("GET", "later")).Text);
     }
 
-    /// <summary>Ends a node in peace; returns the digest of its data.</summary>
+    /// <summary>Stops a node cleanly; returns the digest of its data.</summary>
     private static async Task<string> EndAsync(DataNode node)
     {
         var digest = await AofFolder.DigestAsync(node.Port);

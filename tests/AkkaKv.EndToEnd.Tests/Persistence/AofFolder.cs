@@ -4,7 +4,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.EndToEnd.Tests.Persistence;
 
-/// <summary>What tests of the append-only file have in common.</summary>
+/// <summary>Helpers for tests of the append-only file.</summary>
 internal static class AofFolder
 {
     /// <summary>The directory of a node's append-only file.</summary>
@@ -66,7 +66,7 @@ internal static class AofFolder
             }
         }
 
-        // What has expired is removed when it is looked at; a digest would count what nobody has looked at.
+        // Expired keys are removed on access; the digest would otherwise include those not yet accessed.
         await Task.Delay(20);
         for (var database = 0; database < 4; database++)
         {

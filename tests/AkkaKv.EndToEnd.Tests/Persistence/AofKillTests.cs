@@ -3,9 +3,7 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Persistence;
 
-/// <summary>
-/// Nodes that are killed while clients write: what a client was told is there afterwards, whatever <c>appendfsync</c> says. <c>AOF_KILLS</c> says how often; a few times without it.
-/// </summary>
+/// <summary>Kills nodes while clients write. Acknowledged writes must survive under every <c>appendfsync</c> policy. <c>AOF_KILLS</c> sets the number of kills; the default is a few.</summary>
 public sealed class AofKillTests
 {
     private const int Clients = 4;
@@ -63,7 +61,7 @@ public sealed class AofKillTests
     private static Task<DataNode> StartAsync(string fsync) =>
         DataNode.StartAsync("akkakv.persistence.appendonly=on", $"akkakv.persistence.appendfsync={fsync}", "akkakv.persistence.save=");
 
-    /// <summary>Increments a counter, so many times at once, until the connection breaks; returns the last value that was acknowledged.</summary>
+    /// <summary>Increments a counter in pipelines of <paramref name="atOnce"/> until the connection breaks; returns the last acknowledged value.</summary>
     private static async Task<long> CountAsync(int port, string key, long from, int atOnce)
     {
         var last = from;

@@ -30,7 +30,7 @@ public sealed class FailingDiskStateTests : IDisposable
         using var server = await StartAsync(disk, "redis-server", file);
         Assert.Contains("No space left on device", await server.LineAsync("pidfile:"));
 
-        // Half of the number would be the number of another process.
+        // A truncated process id would name another process.
         Assert.False(File.Exists(PathOf("redis.pid")));
         await AssertReportedAsync(disk, _port, file, number => ["CONFIG", "SET", "slowlog-max-len", number], ["CONFIG", "REWRITE"]);
     }

@@ -50,7 +50,7 @@ public sealed class StopWithoutSavingTests
         Assert.Equal(1, await node.Process.EndAsync());
     }
 
-    /// <summary>A file stands where the directory was, so nothing can be written into it.</summary>
+    /// <summary>Replaces the directory with a file, so that nothing can be written into it.</summary>
     private static void PutInPlaceOf(string directory)
     {
         Directory.Delete(directory, recursive: true);

@@ -127,7 +127,7 @@ public sealed class RollingUpgradeTests : IAsyncLifetime
         Assert.Equal("[1]", (await RespConnection.OnceAsync(master, "JSON.GET", "b")).Text);
     }
 
-    /// <summary>What the old processes wrote and what the new ones added must be enough for a failover in each shard.</summary>
+    /// <summary>The state written by the old and the new processes must be enough for a failover in each shard.</summary>
     private async Task AssertUpgradedClusterSurvivesAsync()
     {
         await _clients.StopAsync();

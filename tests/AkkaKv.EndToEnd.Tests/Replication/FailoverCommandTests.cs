@@ -111,7 +111,7 @@ public sealed class FailoverCommandTests
         Assert.Equal("master", await master.InfoAsync("replication", "role"));
         Assert.Equal("OK", await master.CallAsync("SET", "still", "the master"));
 
-        // The replica of before the abort was cut off by the new history; it comes back when it runs again.
+        // The former replica was disconnected by the new replication id; it reconnects when it resumes.
         replica.Signal("CONT");
         await AssertSameAsync(master, replica);
         replica.Signal("STOP");
@@ -145,7 +145,7 @@ public sealed class FailoverCommandTests
                 var reply = await client.CallAsync("INCR", "n");
                 if (reply.IsError)
                 {
-                    // Of a Redis, which leaves its clients connected.
+                    // Only a Redis answers this, because it keeps its clients connected.
                     Assert.Equal("READONLY You can't write against a read only replica.", reply.Text);
                     break;
                 }

@@ -5,7 +5,7 @@ using static AkkaKv.EndToEnd.Tests.Replication.Servers;
 
 namespace AkkaKv.EndToEnd.Tests.Replication;
 
-/// <summary>Many replicas at once, and replicas that stand still: neither may be felt by a client.</summary>
+/// <summary>Many replicas at once, and frozen replicas: neither may delay clients.</summary>
 public sealed class FleetTests
 {
     [RequiresProgram("redis-server")]
@@ -80,7 +80,7 @@ public sealed class FleetTests
             longest = took > longest ? took : longest;
         }
 
-        // Seconds, because the machine may be busy; whoever waited for the replica would wait for its timeout of a minute.
+        // Allow seconds for a busy machine. A client that waited for the replica would wait for its timeout of a minute.
         Assert.InRange(longest.TotalSeconds, 0, 5);
         await Eventually.TrueAsync("the one that stands still is dropped", async () => await master.InfoAsync("replication", "connected_slaves") == "1");
         Assert.InRange(long.Parse((await master.InfoAsync("memory", "mem_total_replication_buffers"))!), 0, 12_000_000);

@@ -57,7 +57,7 @@ public sealed class FullSyncTests
         await Eventually.TrueAsync("the snapshot has begun", async () =>
             (await master.InfoAsync("replication", "slave0"))?.Contains("send_bulk", StringComparison.Ordinal) == true);
 
-        // What the walk has not reached is kept for the snapshot: most of it, because the walk waits for the replica.
+        // Values that the snapshot has not reached yet are preserved for it. That is most of them, because the snapshot waits for the replica.
         for (var index = 0; index < 400; index++)
             Assert.Equal("OK", (await client.CallAsync("SET", $"key:{index}", "changed")).Text);
         Assert.InRange(long.Parse((await master.InfoAsync("memory", "used_memory_snapshots"))!), 10_000_000, 45_000_000);

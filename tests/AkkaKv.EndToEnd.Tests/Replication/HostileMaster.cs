@@ -6,7 +6,7 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Replication;
 
-/// <summary>What a master sends to a replica that needs everything.</summary>
+/// <summary>The bytes that a master sends in a full resynchronisation.</summary>
 /// <param name="Snapshot">The RDB.</param>
 /// <param name="Stream">The commands after it.</param>
 internal sealed record MasterTranscript(byte[] Snapshot, byte[] Stream)
@@ -65,18 +65,18 @@ internal sealed class HostileMaster : IDisposable
             var nothing = new byte[4096];
             while (await stream.ReadAsync(nothing, deadline.Token) > 0)
             {
-                // What it confirms does not matter.
+                // Ignore the replica's acknowledgements.
             }
         }
         catch (IOException)
         {
-            // It has hung up: that is its right.
+            // The replica is allowed to disconnect.
         }
     }
 
     public void Dispose() => _listener.Stop();
 
-    /// <summary>Requests are arrays, of which the lines with the commands' names are enough to know.</summary>
+    /// <summary>Requests are arrays, and only the lines with command names matter.</summary>
     private static async Task AnswerUntilPsyncAsync(NetworkStream stream, CancellationToken stop)
     {
         using var reader = new StreamReader(stream, Encoding.Latin1, leaveOpen: true);

@@ -25,7 +25,7 @@ public sealed class HostileMasterTests
         using var master = new HostileMaster();
         var random = new Random(7);
 
-        // What is not damaged is loaded; otherwise the rest would show nothing.
+        // A control: the undamaged transfer must load.
         await AttachAsync(replica, master, 0, Transfer(transcript.Snapshot, transcript.Stream));
         await Eventually.TrueAsync("the whole transcript", async () => (await replica.CallAsync("GET", "end")).Text == EndMarker);
         for (var round = 1; round <= Rounds; round++)
@@ -99,7 +99,7 @@ public sealed class HostileMasterTests
     {
         var serving = master.ServeOnceAsync(bytes);
 
-        // Another name of the same host is another master: there is no waiting for the next attempt, and no history in common.
+        // Another name of the same host counts as another master, which avoids the retry delay and a partial resynchronisation.
         await replica.CallAsync("REPLICAOF", "NO", "ONE");
         await replica.CallAsync("REPLICAOF", round % 2 == 0 ? "127.0.0.1" : "localhost", $"{master.Port}");
         await serving;

@@ -17,7 +17,7 @@ internal static class MixedLoad
         "redis.call('SET', KEYS[1], 'half'); return redis.error_reply('in the middle')",
     ];
 
-    /// <summary>Writes until told to stop, or until so many commands are answered.</summary>
+    /// <summary>Writes until cancelled, or until <paramref name="count"/> commands are answered.</summary>
     public static async Task RunAsync(IServer server, int seed, int count, CancellationToken stop = default)
     {
         var generator = new CommandGenerator(seed,
@@ -40,7 +40,7 @@ internal static class MixedLoad
         }
     }
 
-    /// <summary>Waits until two servers stand at the same place of one history, and have the same data there.</summary>
+    /// <summary>Waits until two servers have the same replication id, offset and data.</summary>
     public static Task SettleAsync(IServer master, IServer replica) => Eventually.TrueAsync(
         $"{replica.Port} has what {master.Port} has",
         async () => await StateAsync(master) == await StateAsync(replica),

@@ -55,7 +55,7 @@ internal sealed class RandomLoad
         pool => Words($"{pool.Pick("HINCRBY", "HINCRBYFLOAT")} {Hash(pool)} f{pool.Random.Next(8)} 2"),
     ];
 
-    /// <summary>What some servers refuse, although Redis 7.0 accepts it.</summary>
+    /// <summary>Command forms that Redis 7.0 accepts and some other servers refuse.</summary>
     private static Generator[] OddForms =>
     [
         pool => Words($"LREM l0 {long.MinValue} {pool.Random.Next(20)}"),

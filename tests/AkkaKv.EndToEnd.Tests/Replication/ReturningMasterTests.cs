@@ -2,7 +2,7 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Replication;
 
-/// <summary>A master that crashed comes back with what its file has, which is the beginning of what its successor has: it continues from there.</summary>
+/// <summary>A crashed master restarts with a prefix of its successor's stream in its file, and resynchronises partially from there.</summary>
 public sealed class ReturningMasterTests
 {
     [Fact]

@@ -9,7 +9,7 @@ internal interface IServer
     int Port { get; }
 }
 
-/// <summary>What replication tests ask of servers, the same of ours and of Redis.</summary>
+/// <summary>Helpers for replication tests that work with both AkkaKv and Redis.</summary>
 internal static class Servers
 {
     /// <summary>One request on a connection of its own.</summary>

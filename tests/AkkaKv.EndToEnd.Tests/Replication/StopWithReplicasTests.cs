@@ -2,10 +2,10 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Replication;
 
-/// <summary>A master that is asked to end while a replica is behind (<c>shutdown-timeout</c>): what it has answered is not lost when the replica takes its place.</summary>
+/// <summary>A master is stopped while a replica lags (<c>shutdown-timeout</c>). No acknowledged write may be lost when the replica replaces it.</summary>
 public sealed class StopWithReplicasTests
 {
-    /// <summary>With all of them, more than the sockets between two processes hold.</summary>
+    /// <summary>Together they exceed the socket buffers between two processes.</summary>
     private const int Writes = 40;
 
     private static readonly string Value = new('x', 1024 * 1024);

@@ -19,7 +19,7 @@ public sealed class UnknownCommandsTests
         await replica.CallAsync("REPLICAOF", "127.0.0.1", $"{master.Port}");
         await first;
 
-        // What can be executed is, as in Redis.
+        // Later commands are still executed, as in Redis.
         await Eventually.TrueAsync("the command behind them", async () => (await replica.CallAsync("GET", "after")).Text == "done");
         Assert.Equal("3", await RespConnection.InfoAsync(replica.Port, "stats", "unexpected_error_replies"));
         Assert.Equal("1", await RespConnection.InfoAsync(replica.Port, "replication", "slave_data_may_differ"));

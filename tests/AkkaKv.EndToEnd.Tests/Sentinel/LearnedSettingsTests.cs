@@ -2,7 +2,7 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Sentinel;
 
-/// <summary>What was learned and what was set at run time outlives the sentinels, all of them at once too.</summary>
+/// <summary>Learned state and run-time settings survive a restart of the sentinels, even of all at once.</summary>
 public sealed class LearnedSettingsTests
 {
     [RequiresProgram("redis-server", "redis-sentinel")]
@@ -17,7 +17,7 @@ public sealed class LearnedSettingsTests
         group.Introduce();
         Assert.Equal(master, await group.AgreedMasterAsync(servers.MasterPort));
 
-        // The declared master comes back and says that it is one; nobody is fooled.
+        // The configured master returns and claims to be a master; the sentinels must not believe it.
         servers.Start(servers.MasterPort, masterPort: null);
         await group.SettledAsync(servers.Ports, old: servers.MasterPort);
     }

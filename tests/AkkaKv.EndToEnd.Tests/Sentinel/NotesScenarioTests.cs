@@ -3,10 +3,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.EndToEnd.Tests.Sentinel;
 
-/// <summary>
-/// The walks through replication and Sentinel that administrators' notes describe, typed in their order at our nodes and sentinels, in the
-/// words of Redis 3.2 (slaveof, slave) and of 7.0 (replicaof, replica); outputs compared, ports and ids aside.
-/// </summary>
+/// <summary>Replays administrators' tutorials on replication and Sentinel at our nodes and sentinels, with the commands of Redis 3.2 (slaveof, slave) and 7.0 (replicaof, replica). Outputs are compared except for ports and ids.</summary>
 public sealed class NotesScenarioTests
 {
     [Theory]
@@ -44,7 +41,7 @@ public sealed class NotesScenarioTests
         Assert.Equal("OK", (await three.CallAsync(follow, "no", "one")).Text);
         Assert.Equal("OK", (await three.CallAsync(follow, "127.0.0.1", $"{two.Port}")).Text);
         await LinkIsAsync(three, "up");
-        // It continues where it was: the link is up before what it lacks has come.
+        // In a partial resynchronisation the link is up before the missing writes have arrived.
         await Eventually.TrueAsync("what was written at the new master", async () => (await three.CallAsync("get", "a")).Text == "20");
         Assert.Equal(["role:slave", "master_host:127.0.0.1", $"master_port:{two.Port}", "master_link_status:up"], (await ReplicationAsync(three)).Skip(1).Take(4));
     }

@@ -17,7 +17,7 @@ internal sealed class PlainSentinels : IDisposable
     /// <param name="masterPort">The master.</param>
     /// <param name="ours">How many of ours.</param>
     /// <param name="redis">How many redis-sentinels.</param>
-    /// <param name="settings">What ours are told beside it, below <c>akkakv.sentinel</c>.</param>
+    /// <param name="settings">Further settings for our sentinels, below <c>akkakv.sentinel</c>.</param>
     public PlainSentinels(int masterPort, int ours, int redis, params string[] settings)
     {
         (_masterPort, _ours, _settings) = (masterPort, ours, settings);

@@ -20,7 +20,7 @@ public sealed class PlainSentinelsTests
         servers.Start(servers.MasterPort, masterPort: null);
         Assert.Equal(master, await SentinelGroup.SettledAsync(sentinels.Ports, servers.Ports, old: servers.MasterPort));
 
-        // Nobody is there from whom the last one could learn of the others, and alone it must not replace a master.
+        // The last sentinel cannot rediscover the others, and must not fail over a master alone.
         foreach (var port in sentinels.Ports)
             sentinels.Kill(port);
         sentinels.Start(sentinels.Ports[0]);

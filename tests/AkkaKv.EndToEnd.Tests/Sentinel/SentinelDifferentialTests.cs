@@ -9,7 +9,7 @@ namespace AkkaKv.EndToEnd.Tests.Sentinel;
 /// </summary>
 public sealed class SentinelDifferentialTests
 {
-    /// <summary>Fields whose values are times or a connection's own business.</summary>
+    /// <summary>Fields whose values depend on time or on the connection.</summary>
     private static readonly HashSet<string> OfTheMoment =
     [
         "link-pending-commands", "last-ping-sent", "last-ok-ping-reply", "last-ping-reply", "info-refresh", "role-reported-time", "slave-repl-offset",

@@ -53,9 +53,9 @@ internal sealed class SentinelGroup : IAsyncDisposable
     /// <param name="replicas">How many replicas it has.</param>
     /// <param name="ours">How many of our sentinels.</param>
     /// <param name="redis">How many redis-sentinels.</param>
-    /// <param name="quorum">Who must agree that it is down.</param>
+    /// <param name="quorum">How many sentinels must see the master down.</param>
     /// <param name="masterSettings">HOCON below the watched master.</param>
-    /// <param name="password">What all of them demand of clients and of each other; empty for nothing.</param>
+    /// <param name="password">The password that all require of clients and of each other; empty for none.</param>
     public static async Task<SentinelGroup> StartAsync(
         int masterPort, int replicas, int ours, int redis, int quorum = 2, string masterSettings = "", string password = "")
     {
@@ -137,7 +137,7 @@ internal sealed class SentinelGroup : IAsyncDisposable
         return master;
     }
 
-    /// <summary>Ends one of ours and starts it again with the memory on its disk.</summary>
+    /// <summary>Restarts one of our sentinels with its saved state.</summary>
     public async Task RestartOursAsync(int index)
     {
         await _ours[index].GracefulStop(Deadline);
@@ -205,7 +205,7 @@ internal sealed class SentinelGroup : IAsyncDisposable
         await _ours[index].Ask<Listening>(Listen.Instance, Deadline);
     }
 
-    /// <summary>What gossip does in a cluster: ours hear of each other, here by one hello.</summary>
+    /// <summary>Introduces our sentinels to each other with one hello, as gossip does in a cluster.</summary>
     public void Introduce()
     {
         for (var from = 0; from < _ours.Count; from++)

@@ -107,7 +107,7 @@ internal sealed class SentinelTrio : IAsyncDisposable
         await _sentinels[index].Ask<Listening>(Listen.Instance, Deadline);
     }
 
-    /// <summary>What gossip does in a cluster: everybody hears of everybody, here by one hello.</summary>
+    /// <summary>Introduces the sentinels to each other with one hello, as gossip does in a cluster.</summary>
     private void Introduce()
     {
         for (var from = 0; from < Count; from++)

@@ -38,7 +38,7 @@ public sealed class UnwritableStateTests : IDisposable
         foreach (var change in changes)
             Assert.StartsWith("ERR Failed to save config file", (await CallAsync(change)).Text);
 
-        // What was changed holds nevertheless, as in Redis.
+        // The change still takes effect, as in Redis.
         var fields = (await CallAsync("SENTINEL", "MASTER", "mymaster")).Items.Select(item => item.Text).ToList();
         Assert.Equal("4000", fields[fields.IndexOf("down-after-milliseconds") + 1]);
 

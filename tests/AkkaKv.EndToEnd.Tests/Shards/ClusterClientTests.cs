@@ -60,7 +60,7 @@ public sealed class ClusterClientTests(SharedShards shared)
     [Fact]
     public async Task Clients_are_sent_to_the_name_that_a_node_announces()
     {
-        // A replica sends everybody to a master, whichever has the slot by now.
+        // A replica redirects every client to a master, whichever owns the slot by now.
         int asked = shared.SeedPorts.First();
         asked += await shared.MasterPortAsync("shard1") == asked ? 1 : 0;
         int named = int.Parse((await RespConnection.OnceAsync(asked, "GET", "foo")).Text.Split(':')[1], null);

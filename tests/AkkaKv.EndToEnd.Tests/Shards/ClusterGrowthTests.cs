@@ -31,7 +31,7 @@ public sealed partial class ClusterGrowthTests
         await Eventually.TrueAsync("no key at the shard that has left", async () => (await RespConnection.InfoAsync(port, "keyspace", "db0")) is null);
         await LocalCluster.KillAsync(port);
 
-        // The router's client may have been at home there: its next connection is elsewhere.
+        // The removed shard may have been this client's home shard, so use a new connection.
         using RespConnection later = await RespConnection.OpenAsync(cluster.RouterPort);
         await AssertAllThereAsync(later);
     }

@@ -74,7 +74,7 @@ public sealed class ClusterToolTests : IDisposable
         Assert.StartsWith("8.8", await RespConnection.InfoAsync(_basePort, "server", "redis_version"), StringComparison.Ordinal);
     }
 
-    /// <summary>Waits until every node serves, and knows that the masters have so many slots.</summary>
+    /// <summary>Waits until every node serves and reports these slot counts for the masters.</summary>
     private async Task AwaitSlotsAsync(params long[] counts)
     {
         foreach (int asked in Ports)

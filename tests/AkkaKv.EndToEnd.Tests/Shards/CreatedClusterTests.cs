@@ -108,7 +108,7 @@ public sealed class CreatedClusterTests : IDisposable
     private async Task<string[]> NodesAsync(int number) =>
         (await RespConnection.OnceAsync(_basePort + number, "CLUSTER", "NODES")).Text.Split('\n', StringSplitOptions.RemoveEmptyEntries);
 
-    /// <summary>As any client of a cluster does it: what is elsewhere is asked for there.</summary>
+    /// <summary>Sends a request and follows redirections, as a cluster client does.</summary>
     private async Task<string> OfKeyAsync(params string[] request)
     {
         string text = (await RespConnection.OnceAsync(_basePort + 1, request)).Text;

@@ -6,7 +6,7 @@ using AkkaKv.Sentinel;
 
 namespace AkkaKv.EndToEnd.Tests.Shards;
 
-/// <summary>Nobody says which shards there are: data nodes are started and stopped, and the sentinels make the best of those that there are.</summary>
+/// <summary>No shards are declared: data nodes are started and stopped, and the sentinels assign them to shards.</summary>
 public sealed class FoundShardsTests : IDisposable
 {
     private const int Router = 0;
@@ -43,7 +43,7 @@ public sealed class FoundShardsTests : IDisposable
         StartData(4, 5, 6);
         await Eventually.TrueAsync("half of the slots at the new nodes", async () => await SlotsOfAsync(4, 5, 6) is > 6_000 and < 10_000, Patience);
 
-        // What was changed while the cluster ran holds there, too. Two nodes are enough to take slots, so the third may still be starting.
+        // Changes made at run time apply to the new nodes too. Two nodes are enough to take slots, so the third may still be starting.
         foreach (int number in (int[])[4, 5, 6])
         {
             await Eventually.TrueAsync($"node {number} serves", async () =>
@@ -174,7 +174,7 @@ public sealed class FoundShardsTests : IDisposable
 
     private async Task<int> SlotsOfAsync(params int[] numbers) => (await NodesAsync()).Where(node => numbers.Contains(node.Number)).Sum(node => node.SlotCount);
 
-    /// <summary>What CLUSTER NODES says at the first data node that answers and has a place: one without names itself, too.</summary>
+    /// <summary>CLUSTER NODES from the first data node that answers and is assigned to a shard. An unassigned node would also list itself.</summary>
     private async Task<IReadOnlyList<(int Number, bool IsMaster, int SlotCount)>> NodesAsync()
     {
         foreach (int port in _processes.Keys.Where(port => port > Data && !_processes[port].HasEnded).Order())
@@ -240,7 +240,7 @@ public sealed class FoundShardsTests : IDisposable
                 RespValue answer = await _connection.CallAsync("INCR", $"count:{at}");
                 if (answer.IsError)
                 {
-                    // It may have been executed by the master that has just died. To ask for that may take more than one question, too.
+                    // The master that just died may have executed it. Finding out may also take several attempts.
                     while (answer.IsError)
                     {
                         Assert.StartsWith("UNKNOWNOUTCOME", answer.Text, StringComparison.Ordinal);

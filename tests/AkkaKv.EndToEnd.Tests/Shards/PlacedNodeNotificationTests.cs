@@ -36,7 +36,7 @@ public sealed class PlacedNodeNotificationTests : IDisposable
         Start(Sentinel);
         Start(1, new() { ["NOTIFY_SOCKET"] = path });
 
-        // Once without a place, and once with it.
+        // One start without a shard assignment, and one with it.
         for (int start = 0; start < 2; start++)
             Assert.Contains("READY=1\n", Encoding.UTF8.GetString(message, 0, await manager.ReceiveAsync(message, deadline.Token)));
     }

@@ -104,18 +104,18 @@ public sealed class SharedConnectionsTests(SharedShards shared)
             return clients.Split('\n').Any(client => client.Contains(" name= ") && client.Contains(" cmd=set user=app "));
         });
 
-        // Its password: who has logged in goes on.
+        // A changed password: logged-in clients continue.
         await RespConnection.OnceAsync(router, "ACL", "SETUSER", "app", "resetpass", ">new");
         Assert.Equal("1", (await second.CallAsync("GET", "b")).Text);
         Assert.StartsWith("WRONGPASS", (await RespConnection.OnceAsync(router, hello)).Text);
 
-        // Its rules: they hold from the next request on.
+        // Changed rules apply from the next request on.
         await RespConnection.OnceAsync(router, "ACL", "SETUSER", "app", "-get");
         Assert.StartsWith("NOPERM", (await first.CallAsync("GET", "b")).Text);
         Assert.StartsWith("NOPERM", (await second.CallAsync("GET", "b")).Text);
         Assert.Equal("OK", (await second.CallAsync("SET", "b", "2")).Text);
 
-        // Itself: nobody goes on.
+        // A deleted user: none of its clients continues.
         await RespConnection.OnceAsync(router, "ACL", "DELUSER", "app");
         await Assert.ThrowsAnyAsync<IOException>(() => first.CallAsync("SET", "b", "3"));
         await Assert.ThrowsAnyAsync<IOException>(() => second.CallAsync("SET", "b", "3"));

@@ -26,7 +26,7 @@ public sealed class SharedShards : IAsyncLifetime, ISharedServer
 
     /// <inheritdoc/>
     public async Task InitializeAsync() =>
-        // Every failover here is asked for: a machine that is busy with other tests must not cause one.
+        // All failovers here are planned; a busy machine must not cause others.
         _cluster = await LocalCluster.StartShardsAsync(Count, replicas: 1, "--set", "akkakv.sentinel.master-defaults.down-after=10s");
 
     /// <inheritdoc/>

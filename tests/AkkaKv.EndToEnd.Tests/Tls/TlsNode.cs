@@ -12,7 +12,7 @@ public sealed class TlsNode : IAsyncLifetime
     /// <summary>The certificates.</summary>
     public TestAuthority Authority { get; } = new();
 
-    /// <summary>The node; its plain port is for looking behind the scenes.</summary>
+    /// <summary>The node; tests inspect it through its plain port.</summary>
     public DataNode Node => _node ?? throw new InvalidOperationException("not started");
 
     /// <summary>The TLS port.</summary>

@@ -5,7 +5,7 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Tls;
 
-/// <summary>The TLS port of a data node: what goes through it, and who gets in.</summary>
+/// <summary>The TLS port of a data node: data transfer and client authentication.</summary>
 public sealed class TlsPortTests(TlsNode node) : IClassFixture<TlsNode>
 {
     [Fact]

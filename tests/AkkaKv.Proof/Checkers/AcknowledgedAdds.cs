@@ -2,15 +2,13 @@ using AkkaKv.Proof.Histories;
 
 namespace AkkaKv.Proof.Checkers;
 
-/// <summary>What became of the elements that were added to one list or set, each by one request.</summary>
+/// <summary>The result of checking the elements added to one list or set, each by one request.</summary>
 /// <param name="Acknowledged">How many additions were acknowledged.</param>
 /// <param name="LostAsAllowed">How many of them are missing and were acknowledged while the master was replaced.</param>
-/// <param name="Violations">What must not be.</param>
+/// <param name="Violations">The violations found.</param>
 public sealed record AddsAccount(int Acknowledged, int LostAsAllowed, IReadOnlyList<Violation> Violations);
 
-/// <summary>
-/// Accounts for every element: an acknowledged one is there, or its loss is allowed; a refused one is not there; none is there twice, and none that nobody added.
-/// </summary>
+/// <summary>Accounts for every element: an acknowledged one is present unless its loss is allowed, a refused one is absent, none appears twice, and none appears without having been added.</summary>
 public static class AcknowledgedAdds
 {
     private const string Check = "acknowledged writes";

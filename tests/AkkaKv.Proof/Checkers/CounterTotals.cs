@@ -3,10 +3,7 @@ using AkkaKv.Proof.Histories;
 
 namespace AkkaKv.Proof.Checkers;
 
-/// <summary>
-/// A counter that is only incremented by one ends between what was acknowledged for certain and what may have been done, and no two increments are answered with the same value
-/// while the master stays the same.
-/// </summary>
+/// <summary>Checks that a counter ends between the number of certain and of possible increments, and that no two increments return the same value under one master.</summary>
 public static class CounterTotals
 {
     private const string Check = "counters";
@@ -30,7 +27,7 @@ public static class CounterTotals
         var answered = new HashSet<(int Reign, long Value)>();
         foreach (Operation one in increments.Where(one => one.Outcome == Outcome.Acknowledged && !IsWithin(one, allowed)))
         {
-            // Increments that one disturbance lies between may be answered alike: the later master did not have the earlier ones.
+            // Increments separated by a failover may return the same value, because the new master may lack the earlier one.
             int reign = allowed.Count(disturbance => disturbance.ToUs < one.InvokedUs);
             if (!answered.Add((reign, long.Parse(one.Value!, CultureInfo.InvariantCulture))))
                 violations.Add(new Violation(Check, key, $"two increments of the same master were answered {one.Value}"));

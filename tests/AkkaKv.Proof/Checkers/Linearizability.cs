@@ -2,16 +2,13 @@ using AkkaKv.Proof.Histories;
 
 namespace AkkaKv.Proof.Checkers;
 
-/// <summary>What the check of one key found.</summary>
-/// <param name="Stretches">How many stretches of calm history were checked.</param>
-/// <param name="Undecided">How many of them were given up because the search had no end.</param>
+/// <summary>The result of checking one key.</summary>
+/// <param name="Stretches">How many stretches of history between failovers were checked.</param>
+/// <param name="Undecided">How many of them were abandoned at the search limit.</param>
 /// <param name="Violations">One for each stretch that no order explains.</param>
 public sealed record LinearizabilityResult(int Stretches, int Undecided, IReadOnlyList<Violation> Violations);
 
-/// <summary>
-/// A register or counter behaves, between two replacements of the master, as if there were one copy: each stretch of calm history has an order that explains every answer.
-/// Of what was under way at a stretch's borders only the effects count, which may be seen in it or not.
-/// </summary>
+/// <summary>Checks that a register or counter is linearizable between failovers: each stretch of history has an order that explains every reply. An operation in flight at the border of a stretch may or may not take effect in it, and its reply is ignored.</summary>
 public static class Linearizability
 {
     /// <summary>The bound of one search, in operations tried.</summary>
@@ -66,7 +63,7 @@ public static class Linearizability
             else if (operation.Kind != OperationKind.Read && (operation.Outcome == Outcome.Unknown || operation.CompletedUs >= fromUs))
                 stretch.Add(operation with { InvokedUs = Math.Max(operation.InvokedUs, fromUs), Outcome = Outcome.Unknown });
         }
-        // A write of unknown outcome that nobody read explains nothing; without it the search stays small.
+        // Drop writes of unknown outcome whose value was never read. They explain nothing, and enlarge the search.
         var read = stretch.Where(operation => operation.Kind == OperationKind.Read).Select(operation => operation.Value).ToHashSet();
         stretch.RemoveAll(operation => operation is { Kind: OperationKind.Write, Outcome: Outcome.Unknown } && !read.Contains(operation.Value));
         return [.. stretch];

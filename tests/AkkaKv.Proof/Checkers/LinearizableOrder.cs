@@ -36,7 +36,7 @@ public sealed class LinearizableOrder
         _operations = [.. operations.OrderBy(operation => operation.InvokedUs)];
         _isDone = new bool[_operations.Length];
         _mandatoryLeft = _operations.Count(operation => operation.Outcome == Outcome.Acknowledged);
-        // A set of done operations is told from others by the exclusive or of its members' marks.
+        // A set of completed operations is identified by the XOR of their random marks.
         var random = new Random(1);
         _marks = new UInt128[_operations.Length];
         for (int i = 0; i < _marks.Length; i++)
@@ -99,7 +99,7 @@ public sealed class LinearizableOrder
         _first = Math.Min(_first, operation);
     }
 
-    /// <summary>Who may be next: whoever began before the first of the others that must be in the order had ended. Those that end first are tried first.</summary>
+    /// <summary>The operations that may come next: those invoked before the earliest completion among the remaining required operations. Those that complete first are tried first.</summary>
     private List<int> Candidates()
     {
         long firstEnd = Never;
@@ -118,7 +118,7 @@ public sealed class LinearizableOrder
 
     private static long End(Operation operation) => operation.Outcome == Outcome.Acknowledged ? operation.CompletedUs : Never;
 
-    /// <summary>A configuration of the search: who may be next in it, and who was chosen to come to it.</summary>
+    /// <summary>A node of the search: the operations that may come next, and the operation that led to it.</summary>
     private sealed class Level(List<int> candidates, RegisterState state, int chosen)
     {
         public List<int> Candidates { get; } = candidates;

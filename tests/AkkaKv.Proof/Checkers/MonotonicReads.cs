@@ -3,10 +3,7 @@ using AkkaKv.Proof.Histories;
 
 namespace AkkaKv.Proof.Checkers;
 
-/// <summary>
-/// Who reads a counter that only grows, again and again on one connection, never sees it smaller than before, from a replica too. Only the loss of writes when a master
-/// is replaced explains a smaller value.
-/// </summary>
+/// <summary>Checks that reads of a growing counter on one connection never decrease, even at a replica. Only writes lost in a failover may explain a smaller value.</summary>
 public static class MonotonicReads
 {
     /// <summary>Checks all connections that read the key.</summary>

@@ -2,16 +2,14 @@ using AkkaKv.Proof.Histories;
 
 namespace AkkaKv.Proof.Checkers;
 
-/// <summary>
-/// Accounts for every element of a queue: each is taken once at most, and an acknowledged one that is neither left nor taken went to somebody who never heard his answer.
-/// </summary>
+/// <summary>Accounts for every element of a queue. Each is popped at most once, and an acknowledged element may only be missing if a pop got no reply.</summary>
 public static class QueueElements
 {
     private const string Check = "queues";
 
     /// <summary>Checks one queue.</summary>
     /// <param name="key">The key.</param>
-    /// <param name="history">Additions and takings.</param>
+    /// <param name="history">Pushes and pops.</param>
     /// <param name="left">What it holds at the end.</param>
     /// <param name="allowed">When acknowledged operations may be lost.</param>
     public static IReadOnlyList<Violation> Violations(string key, IEnumerable<Operation> history, IReadOnlyCollection<string> left, IReadOnlyList<Disturbance> allowed)
@@ -26,7 +24,7 @@ public static class QueueElements
             string element = taking.Value!;
             if (!added.Contains(element))
                 violations.Add(new Violation(Check, key, $"{element} was taken and never added"));
-            // A later master that did not hear of the taking may hand the element out again, or keep it.
+            // A new master that lacks the pop may return the element again, or keep it.
             bool mayReturn = MayBeLost(taking);
             if (!taken.Add(element) && !mayReturn && !takings.Any(other => other.Value == element && MayBeLost(other)))
                 violations.Add(new Violation(Check, key, $"{element} was taken twice"));

@@ -4,7 +4,7 @@ using AkkaKv.Proof.Histories;
 namespace AkkaKv.Proof.Checkers;
 
 /// <summary>What a key holds according to a sequential model of a register and counter: a value, nothing, or something that is not known yet.</summary>
-/// <param name="IsKnown">False at the beginning of a stretch of history whose start nobody saw.</param>
+/// <param name="IsKnown">False at the beginning of a stretch of history whose initial value was not observed.</param>
 /// <param name="Value">The value; null for none.</param>
 public readonly record struct RegisterState(bool IsKnown, string? Value)
 {
@@ -14,7 +14,7 @@ public readonly record struct RegisterState(bool IsKnown, string? Value)
     /// <summary>A key of which nothing is known: the first answer tells.</summary>
     public static readonly RegisterState Unseen = new(false, null);
 
-    /// <summary>The state after the operation; null if it cannot be answered so in this state.</summary>
+    /// <summary>The state after the operation; null if its reply is impossible in this state.</summary>
     public RegisterState? After(Operation operation)
     {
         switch (operation.Kind)

@@ -1,6 +1,6 @@
 namespace AkkaKv.Proof.Checkers;
 
-/// <summary>Something that must not be.</summary>
+/// <summary>A failed correctness check.</summary>
 /// <param name="Check">The name of the check.</param>
 /// <param name="Key">The key it was seen at; empty for none.</param>
 /// <param name="What">What was expected and what was seen.</param>

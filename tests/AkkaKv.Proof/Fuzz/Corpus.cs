@@ -1,6 +1,6 @@
 namespace AkkaKv.Proof.Fuzz;
 
-/// <summary>Inputs to begin with, a folder for each target: examples, and what once broke something. They are copied beside the program.</summary>
+/// <summary>Seed inputs, in one folder per target: examples and past failures. The build copies them next to the program.</summary>
 internal static class Corpus
 {
     /// <summary>The inputs of one target, in an order that is always the same.</summary>

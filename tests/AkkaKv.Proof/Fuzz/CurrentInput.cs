@@ -3,7 +3,7 @@ using System.IO.MemoryMappedFiles;
 
 namespace AkkaKv.Proof.Fuzz;
 
-/// <summary>The input that is being run, in a file that outlives the process: whoever watches reads there what it died of.</summary>
+/// <summary>Keeps the running input in a file, so that the supervisor can read it after a crash.</summary>
 internal sealed class CurrentInput : IDisposable
 {
     private const int HeaderBytes = 12;

@@ -13,7 +13,7 @@ internal sealed class FuzzInputs(IFuzzTarget target, int seed)
     /// <summary>How many inputs did something new.</summary>
     public int KeptCount => _kept.Count;
 
-    /// <summary>This input did something new: what is made of it may as well.</summary>
+    /// <summary>Keeps an input that reached new branches, because its mutations may do so too.</summary>
     public void Keep(byte[] input) => _kept.Add(input);
 
     /// <summary>The next input.</summary>
@@ -26,7 +26,7 @@ internal sealed class FuzzInputs(IFuzzTarget target, int seed)
             : _pool[_random.Next(_pool.Count)];
         if (_random.Next(5) != 0)
             input = Mutator.Mutate(input, _pool.Count == 0 ? [] : _pool[_random.Next(_pool.Count)], target.Words, _random);
-        // Some of what was made is changed further later.
+        // Keep some inputs for further mutation.
         if (_random.Next(20) == 0)
         {
             if (_pool.Count < PoolMax)
@@ -38,7 +38,7 @@ internal sealed class FuzzInputs(IFuzzTarget target, int seed)
         return input;
     }
 
-    /// <summary>Every second time one of the last: they have been changed least.</summary>
+    /// <summary>Half of the time picks a recent input, because those have been mutated least.</summary>
     private byte[] PickKept()
     {
         var from = _random.Next(2) == 0 ? 0 : Math.Max(0, _kept.Count - 32);

@@ -2,12 +2,12 @@ using AkkaKv.Proof.Fuzz.Coverage;
 
 namespace AkkaKv.Proof.Fuzz;
 
-/// <summary>What one input did that it must not do.</summary>
+/// <summary>A failure that one input caused.</summary>
 /// <param name="Input">The input, made as small as it could be made.</param>
 /// <param name="What">The exception, or how much memory it took.</param>
 internal sealed record FuzzFinding(byte[] Input, string What);
 
-/// <summary>Gives a target one input after another in this process. Hangs and crashes of the process are for whoever watches it.</summary>
+/// <summary>Runs inputs through a target in this process. The supervising process detects hangs and crashes.</summary>
 internal static class FuzzLoop
 {
     /// <summary>One input may not make the code allocate more than this, in bytes: all inputs are small.</summary>
@@ -37,7 +37,7 @@ internal static class FuzzLoop
         }
     }
 
-    /// <summary>Runs one input; what it did that it must not do, or null.</summary>
+    /// <summary>Runs one input; returns a description of the failure, or null.</summary>
     public static string? Try(IFuzzTarget target, byte[] input)
     {
         long before = GC.GetAllocatedBytesForCurrentThread();
@@ -73,7 +73,7 @@ internal static class FuzzLoop
         return new FuzzFinding(input, what);
     }
 
-    /// <summary>What two failures have in common if they are the same: the exception's type and where it was thrown.</summary>
+    /// <summary>Identifies a failure by the exception's type and origin.</summary>
     private static string Kind(string what)
     {
         string[] lines = what.Split('\n');

@@ -3,13 +3,10 @@ using AkkaKv.Proof.Fuzz.Coverage;
 
 namespace AkkaKv.Proof.Fuzz;
 
-/// <summary>
-/// Runs each target in a process of its own and watches it: one that dies, hangs at an input, or takes too much memory, is a finding as one that reports a finding is. The
-/// input is written to a file.
-/// </summary>
+/// <summary>Runs each target in its own process. A crash, a hang or excessive memory use counts as a finding, like one that the target reports. The input is written to a file.</summary>
 internal static class FuzzSupervisor
 {
-    /// <summary>What the process of a target answers when it has written a finding itself.</summary>
+    /// <summary>The exit code of a target's process that has written a finding itself.</summary>
     public const int ExitWithFinding = 3;
 
     private static readonly TimeSpan LookAgain = TimeSpan.FromMilliseconds(500);
@@ -37,7 +34,7 @@ internal static class FuzzSupervisor
         return isClean;
     }
 
-    /// <summary>Writes the input to a file; what is to be said about it, with the command that runs it again.</summary>
+    /// <summary>Writes the input to a file; returns a report with the command that reruns it.</summary>
     public static string Write(string folder, string target, FuzzFinding finding)
     {
         Directory.CreateDirectory(folder);

@@ -14,7 +14,7 @@ internal static class Mutator
     /// <param name="input">What to change.</param>
     /// <param name="other">Another input, from which parts may be taken.</param>
     /// <param name="words">What may be put in.</param>
-    /// <param name="random">Decides.</param>
+    /// <param name="random">The source of randomness.</param>
     public static byte[] Mutate(byte[] input, byte[] other, IReadOnlyList<string> words, Random random)
     {
         var bytes = new List<byte>(input);

@@ -3,13 +3,13 @@ namespace AkkaKv.Proof.Histories;
 /// <summary>What a client asked for.</summary>
 public enum OperationKind
 {
-    /// <summary>RPUSH or SADD of an element that nobody else adds.</summary>
+    /// <summary>RPUSH or SADD of a unique element.</summary>
     Add,
 
     /// <summary>INCR; the result is the counter's new value.</summary>
     Increment,
 
-    /// <summary>SET of a value that nobody else writes.</summary>
+    /// <summary>SET of a unique value.</summary>
     Write,
 
     /// <summary>GET; the result is the value, null if there was none.</summary>

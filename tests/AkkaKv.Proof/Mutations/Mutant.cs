@@ -1,9 +1,9 @@
 namespace AkkaKv.Proof.Mutations;
 
-/// <summary>A mistake that somebody could make in a core.</summary>
+/// <summary>A deliberate bug in a core, for mutation testing.</summary>
 /// <param name="Name">What is wrong, as a sentence.</param>
-/// <param name="Tests">The tests that should find it; null: only worlds do.</param>
-/// <param name="Worlds">What a random simulated cluster needs to find it, as for the simulator's <c>--with</c>; empty: nothing special; null: worlds are not expected to.</param>
+/// <param name="Tests">The tests that should detect it; null if only random simulations do.</param>
+/// <param name="Worlds">The features that a random simulation needs to detect it, as for the simulator's <c>--with</c>. Empty: none. Null: simulations are not expected to detect it.</param>
 /// <param name="Changes">The changes of the sources.</param>
 internal sealed record Mutant(string Name, TestSelection? Tests, string? Worlds, IReadOnlyList<SourceChange> Changes);
 
@@ -12,10 +12,10 @@ internal sealed record Mutant(string Name, TestSelection? Tests, string? Worlds,
 /// <param name="Filter">As for <c>dotnet test --filter</c>.</param>
 internal sealed record TestSelection(string Project, string Filter);
 
-/// <summary>A text in a source file that becomes another one.</summary>
+/// <summary>A text replacement in a source file.</summary>
 /// <param name="File">The file, from the root of the repository.</param>
 /// <param name="Before">The text, which the file has exactly once.</param>
-/// <param name="After">What takes its place.</param>
+/// <param name="After">The replacement.</param>
 internal sealed record SourceChange(string File, string Before, string After)
 {
     /// <summary>The file's text with the change.</summary>

@@ -3,10 +3,7 @@ using System.Text.RegularExpressions;
 
 namespace AkkaKv.Proof.Mutations;
 
-/// <summary>
-/// Gives each mutant to random simulated clusters, whatever test is listed for it. This measures the simulator: a fault that only a test written for it
-/// finds would not have been found before somebody thought of it.
-/// </summary>
+/// <summary>Runs each mutant in random simulated clusters, whatever test is listed for it. This measures how well the simulator finds bugs for which no test has been written.</summary>
 /// <param name="from">The first seed.</param>
 /// <param name="worlds">Worlds for each mutant before it counts as not found.</param>
 /// <param name="output">Gets the table, a row at a time.</param>

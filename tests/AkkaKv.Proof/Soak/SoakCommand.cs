@@ -6,7 +6,7 @@ namespace AkkaKv.Proof.Soak;
 /// <summary><c>soak</c>: the local topology under load with random faults; the exit code is the verdict.</summary>
 internal static class SoakCommand
 {
-    /// <summary>What it is called by.</summary>
+    /// <summary>The command's name.</summary>
     public const string Name = "soak";
 
     /// <summary>Describes the command.</summary>

@@ -1,6 +1,6 @@
 namespace AkkaKv.Proof.Soak;
 
-/// <summary>What <c>soak</c> was asked for.</summary>
+/// <summary>The options of <c>soak</c>.</summary>
 /// <param name="Duration">How long faults and load go on.</param>
 /// <param name="Seed">Decides which faults come, to whom, and when, and what the clients do.</param>
 /// <param name="Replicas">Number of replicas.</param>
@@ -14,6 +14,6 @@ namespace AkkaKv.Proof.Soak;
 internal sealed record SoakOptions(
     TimeSpan Duration, int Seed, int Replicas, int Sentinels, bool Links, IReadOnlyList<string> Faults, int PaceMs, int GapMaxMs, string Report, string Keep)
 {
-    /// <summary>Clients are answered at once, and not when a majority has what they wrote: a replaced master may take acknowledged writes with it.</summary>
+    /// <summary>Writes are acknowledged without waiting for a majority, so a failover may lose acknowledged writes.</summary>
     public bool IsAsynchronous { get; init; }
 }

@@ -78,7 +78,7 @@ internal static class SoakRun
 
     private static async Task LoadAsync(TopologyWatch watch, WorkloadClient[] clients, CancellationToken stop)
     {
-        // Before the first rest there is no master that a history could begin with.
+        // A history can only begin once the topology has first been stable.
         while (watch.CalmAtUs < 0 && !stop.IsCancellationRequested)
             await Task.Delay(50, CancellationToken.None);
         await Task.WhenAll(clients.Select(client => client.RunAsync(stop)));
@@ -88,7 +88,7 @@ internal static class SoakRun
 
     private static async Task<Examination?> ExamineAsync(ProofTopology topology, TopologyWatch watch, History history, bool isAsynchronous, List<Violation> violations)
     {
-        // Two calm samples after the last write: everybody has everything.
+        // After two stable samples since the last write, every node has all data.
         for (int i = 0; i < 2; i++)
         {
             long before = history.Clock.NowUs;
@@ -106,7 +106,7 @@ internal static class SoakRun
         foreach (NodeProcess node in topology.DataNodes)
             states[node.Name] = await FinalState.ReadAsync(node);
         violations.AddRange(FinalState.Differences(states, watch.Master.Name));
-        // With a quorum nothing may change because another node is the master.
+        // With a quorum, a failover excuses no lost write.
         var examination = Examination.Of(history.Operations(), states[watch.Master.Name], isAsynchronous ? watch.Disturbances() : []);
         violations.AddRange(examination.Violations);
         return examination;

@@ -11,9 +11,7 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Proof.Tests;
 
-/// <summary>
-/// The master's host is cut off from all others: nothing passes, nobody is told, and the master lives on with the clients on its side.
-/// </summary>
+/// <summary>The master's host is silently partitioned from all others. The master keeps running, with the clients on its side.</summary>
 public sealed class CutOffMasterTests
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);

@@ -3,7 +3,7 @@ using AkkaKv.Proof.Soak.Watching;
 
 namespace AkkaKv.Proof.Tests;
 
-/// <summary>What a soak checks beside the histories: each check sees what it is there for.</summary>
+/// <summary>The soak's checks other than those of histories: each must detect its fault.</summary>
 public sealed class SoakChecksTests
 {
     private static readonly FinalState State = new(

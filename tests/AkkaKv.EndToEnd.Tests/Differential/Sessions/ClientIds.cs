@@ -3,7 +3,7 @@ using System.Text;
 
 namespace AkkaKv.EndToEnd.Tests.Differential.Sessions;
 
-/// <summary>The ids that one server has told the clients of a session. The two servers count differently, so both are translated.</summary>
+/// <summary>The client ids that one server has reported in a session. The two servers number clients differently, so both are translated.</summary>
 internal sealed class ClientIds
 {
     private const long Unknown = 999_999_999;
@@ -22,7 +22,7 @@ internal sealed class ClientIds
         }
     }
 
-    /// <summary>The request with this server's ids in the place of <c>@0</c>, <c>@1</c> and so on.</summary>
+    /// <summary>The request with <c>@0</c>, <c>@1</c> and so on replaced by this server's ids.</summary>
     public Request Fill(Request request) => request.Name != "CLIENT" ? request : new Request([.. request.Arguments.Select(argument => argument is [(byte)'@', var digit]
         ? Encoding.ASCII.GetBytes(_latest.GetValueOrDefault(digit - '0', Unknown).ToString(CultureInfo.InvariantCulture))
         : argument)]);

@@ -121,7 +121,7 @@ internal sealed class DataStories(ArgumentPool pool, SessionOptions options)
         }
     }
 
-    /// <summary>One client waits, or gives another what it waits for. While masters change only one waits, because the order of several is not kept.</summary>
+    /// <summary>One client blocks, or unblocks another. While masters change only one blocks, because the order of blocked clients is not kept.</summary>
     public IEnumerable<SessionStep> Blocking(int client)
     {
         string tag = Tag();
@@ -165,7 +165,7 @@ internal sealed class DataStories(ArgumentPool pool, SessionOptions options)
         return new Request([.. request.Arguments.Select((argument, place) => keys.Contains(place) ? [.. ArgumentPool.Bytes(tag), .. argument] : argument)]);
     }
 
-    /// <summary>A key that is set with a time in the past stays until a server gets round to removing it.</summary>
+    /// <summary>A key that is set with a past expiry stays until the server removes it in the background.</summary>
     private static bool SetsTimeOfDay(Request request) =>
         request.Name is "SET" or "GETEX" && request.Arguments.Any(word => Encoding.Latin1.GetString(word).ToUpperInvariant() is "EXAT" or "PXAT");
 

@@ -5,12 +5,12 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.EndToEnd.Tests.Differential.Sessions;
 
-/// <summary>What becomes of a drawn request.</summary>
+/// <summary>How a generated request is treated.</summary>
 internal enum Treatment
 {
     Compared,
 
-    /// <summary>The router must answer with an error. The single server gets an unknown command in its place.</summary>
+    /// <summary>The router must answer with an error. The single server gets an unknown command instead.</summary>
     Refused,
 
     /// <summary>Neither gets it: its replies cannot be compared.</summary>
@@ -54,7 +54,7 @@ internal sealed class DocumentedDifferences(SessionOptions options)
     /// <summary>Whether WATCH was ever sent.</summary>
     public bool HasWatched { get; private set; }
 
-    /// <summary>Whether its connection may end with a master: it cannot be told to drop its cache, or its present user may not repeat its subscriptions.</summary>
+    /// <summary>Whether a failover may close its connection: it cannot be notified to drop its cache, or its current user may not repeat its subscriptions.</summary>
     public bool EndsWithMaster { get; private set; }
 
     public static bool MayBlock(Request request) =>

@@ -19,7 +19,7 @@ internal sealed class ExpectedPushes(SessionOptions options)
     /// <summary>After the router has invalidated everything by itself, it owes no invalidation for what was read before.</summary>
     private HashSet<string>? _invalidatedSinceFlush;
 
-    /// <summary>Something that has not come; null if everything has.</summary>
+    /// <summary>A push that has not arrived yet; null if all have.</summary>
     public string? Missing => _messages.Values.FirstOrDefault(queue => queue.Count > 0)?.Peek() ?? _due.Select(key => $"the invalidation of {key}").FirstOrDefault();
 
     public static bool IsPush(Frame frame) => frame.Value is { Kind: RespKind.Array or RespKind.Push, Items: [{ Kind: RespKind.Bulk } kind, _, ..] }

@@ -5,7 +5,7 @@ namespace AkkaKv.EndToEnd.Tests.Differential.Sessions;
 /// <summary>Stories about the beginning and the end of connections, and about users.</summary>
 internal sealed class LoginStories(ArgumentPool pool, SessionOptions options)
 {
-    /// <summary>What sessions set as the default user's password.</summary>
+    /// <summary>Passwords that sessions set for the default user.</summary>
     public static readonly string[] DefaultPasswords = ["first", "second"];
 
     /// <summary>The keys to which a client writes just before it closes.</summary>

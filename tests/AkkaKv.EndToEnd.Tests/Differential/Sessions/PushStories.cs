@@ -2,7 +2,7 @@ using static AkkaKv.EndToEnd.Tests.Differential.Sessions.SessionStep;
 
 namespace AkkaKv.EndToEnd.Tests.Differential.Sessions;
 
-/// <summary>Stories in which a server speaks unasked: pub/sub, keyspace events and client-side caching.</summary>
+/// <summary>Scenarios with server pushes: pub/sub, keyspace events and client-side caching.</summary>
 internal sealed class PushStories(ArgumentPool pool)
 {
     /// <summary>The beginning of the messages that must arrive in the order in which they were published.</summary>

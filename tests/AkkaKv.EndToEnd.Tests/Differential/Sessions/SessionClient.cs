@@ -1,8 +1,8 @@
 namespace AkkaKv.EndToEnd.Tests.Differential.Sessions;
 
-/// <summary>Where the router did not do what the single server did.</summary>
+/// <summary>A difference between the router and the single server.</summary>
 /// <param name="Kind">Stays the same when the session is shortened.</param>
-/// <param name="Text">For the reader.</param>
+/// <param name="Text">The description for the failure message.</param>
 /// <param name="IsDocumented">Whether docs/compatibility.md allows it. The session ends all the same, because the data may differ from here on.</param>
 internal sealed record SessionDifference(string Kind, string Text, bool IsDocumented = false);
 
@@ -22,7 +22,7 @@ internal sealed class SessionClient(int number, SessionSide single, SessionSide 
     /// <summary>Whether the single server has yet to answer a blocking command.</summary>
     public bool IsBlocked { get; set; }
 
-    /// <summary>What the router still owes; null if nothing. Pushes may be lost with a connection that ends.</summary>
+    /// <summary>The reply or push that the router has not sent yet; null if none. Pushes may be lost when a connection closes.</summary>
     public SessionDifference? Missing =>
         _replies.TryPeek(out var next) ? Difference($"no reply to {next.Request?.Name}", $"{next.Request}", next.Reply, "nothing")
         : AtSingle.IsClosed ? (AtRouter.IsClosed ? null : Difference("not closed", "the end of the connection", "closed", "open"))

@@ -15,11 +15,11 @@ internal enum Disturbance
     Crashes,
 }
 
-/// <summary>What the router and the single server of a comparison are like.</summary>
+/// <summary>The properties of the router and the single server in a comparison.</summary>
 /// <param name="HasShards">Whether the router has shards.</param>
 internal sealed record SessionOptions(bool HasShards)
 {
-    /// <summary>False if a data node stands in the router's place.</summary>
+    /// <summary>False if a data node is tested instead of a router.</summary>
     public bool HasRouter { get; init; } = true;
 
     public Disturbance Disturbance { get; init; }

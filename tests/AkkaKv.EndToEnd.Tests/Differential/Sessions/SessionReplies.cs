@@ -4,12 +4,12 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.EndToEnd.Tests.Differential.Sessions;
 
-/// <summary>Takes from a reply what belongs to one particular server: ids, addresses, versions and the order of its tables.</summary>
+/// <summary>Removes server-specific parts from a reply: ids, addresses, versions and hash table order.</summary>
 internal static class SessionReplies
 {
     private static readonly string[] ClientFields = ["name", "db", "sub", "psub", "ssub", "user", "resp"];
 
-    /// <summary>What must be the same at both servers.</summary>
+    /// <summary>The part of a reply that must be equal at both servers.</summary>
     public static string Essence(Request request, Frame reply, ClientIds ids)
     {
         RespValue value = reply.Value;

@@ -1,9 +1,6 @@
 namespace AkkaKv.EndToEnd.Tests.Differential.Sessions;
 
-/// <summary>
-/// Plays one session at a single server and at a router. The single server gets a turn first, request by request, which shows what each
-/// request brings about on every connection. Then the router gets the turn as one pipeline, and must bring about the same.
-/// </summary>
+/// <summary>Plays one session at a single server and at a router. The single server gets each turn first, request by request, which shows each request's effect on every connection. The router then gets the turn as one pipeline, and must have the same effects.</summary>
 internal sealed class SessionRun(ISessionServer singleServer, ISessionServer routerServer, SessionOptions options) : IDisposable
 {
     /// <summary>Broadcast invalidations leave at the end of a pipeline, and these commands decide whether they still reach a connection.</summary>
@@ -108,7 +105,7 @@ internal sealed class SessionRun(ISessionServer singleServer, ISessionServer rou
     {
         List<Request> sent = [];
 
-        // An id that is told in this turn is not known when the router's pipeline is written.
+        // An id returned in this turn is not yet known when the router's pipeline is written.
         foreach ((Request request, Request filled) in drawn.Select(request => (request, _single.Ids.Fill(request))).ToList())
         {
             Treatment treatment = client.Rules.Judge(request);

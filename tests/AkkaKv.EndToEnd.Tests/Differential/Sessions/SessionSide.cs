@@ -47,7 +47,7 @@ internal sealed class SessionSide(ISessionServer server, SessionOptions options)
         Ask("PING");
     }
 
-    /// <summary>What shows that a server has noticed the end of a connection or the beginning of a wait, for which no client gets a reply.</summary>
+    /// <summary>The server state that shows that it has noticed a closed connection or a blocked client, neither of which has a reply.</summary>
     public string Standing()
     {
         List<Frame> replies = Ask(

@@ -1,6 +1,6 @@
 namespace AkkaKv.EndToEnd.Tests.Differential.Sessions;
 
-/// <summary>What a client does with its connection behind the requests of a step.</summary>
+/// <summary>What a client does with its connection after the requests of a step.</summary>
 internal enum Ending
 {
     None,
@@ -16,7 +16,7 @@ internal enum Ending
 }
 
 /// <summary>Requests that stay together when a session is shortened.</summary>
-/// <param name="Requests">In a CLIENT command, <c>@2</c> stands for the id that client 2 was told last.</param>
+/// <param name="Requests">In a CLIENT command, <c>@2</c> stands for the latest id of client 2.</param>
 /// <param name="Ending">What follows them.</param>
 internal sealed record SessionStep(IReadOnlyList<Request> Requests, Ending Ending = Ending.None)
 {

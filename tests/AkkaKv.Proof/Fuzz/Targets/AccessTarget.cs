@@ -35,7 +35,7 @@ internal sealed class AccessTarget : IFuzzTarget
         string[] words = rules.Split(' ', StringSplitOptions.RemoveEmptyEntries);
         if (UserRules.ApplyAll(user, words, out _) is not null)
             return;
-        // A pattern that ends with a parenthesis cannot be described in a selector, whose end that is: in Redis neither.
+        // A pattern that ends with a parenthesis cannot be written in a selector, because it would close the selector. Redis has the same limit.
         if (user.Selectors.SelectMany(selector => selector.Keys.Select(keys => keys.Pattern).Concat(selector.Channels)).Any(pattern => pattern is [.., (byte)')']))
             return;
         string described = UserRules.Describe(user);

@@ -8,9 +8,7 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Proof.Fuzz.Targets;
 
-/// <summary>
-/// Files of commands as a start replays them, and manifests. A file that is whole up to somewhere gives the same keys when it was cut off there, and is then whole to its end.
-/// </summary>
+/// <summary>Append-only files as replayed at startup, and manifests. Truncating a file at the end of its valid prefix must give a valid file with the same keys.</summary>
 internal sealed class AofTarget : IFuzzTarget
 {
     public const string TargetName = "aof";
@@ -93,7 +91,7 @@ internal sealed class AofTarget : IFuzzTarget
         }
     }
 
-    /// <summary>Up to where the file is whole, and how many keys it gives; null if it is refused.</summary>
+    /// <summary>The length of the file's valid prefix and its number of keys; null if it is refused.</summary>
     private (long End, long Keys)? Replay(ReadOnlySpan<byte> input)
     {
         _file.SetLength(0);

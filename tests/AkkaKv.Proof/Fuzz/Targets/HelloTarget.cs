@@ -5,10 +5,7 @@ using AkkaKv.Sentinel;
 
 namespace AkkaKv.Proof.Fuzz.Targets;
 
-/// <summary>
-/// What sentinels tell each other, ours and those of Redis on <c>__sentinel__:hello</c>: decoded, or refused; what was decoded is encoded and decoded to the same. The first
-/// byte chooses the kind.
-/// </summary>
+/// <summary>Messages between sentinels, ours and Redis's on <c>__sentinel__:hello</c>. Each is refused, or decodes to a value that survives a round trip. The first byte chooses the kind.</summary>
 internal sealed class HelloTarget : IFuzzTarget
 {
     public const string TargetName = "hello";

@@ -14,7 +14,7 @@ internal sealed class LuaTarget : IFuzzTarget, IScriptHost
     private const long MemoryMax = 32 * 1024 * 1024;
     private const int TicksMax = 50;
 
-    /// <summary>Of the state: a new one is made after so many scripts, because scripts may rightly leave garbage.</summary>
+    /// <summary>The Lua state is recreated after this many scripts, because scripts may legitimately leave garbage.</summary>
     private const int ScriptsPerState = 200;
 
     private const string Check =

@@ -7,10 +7,7 @@ using AkkaKv.Node.Operations;
 
 namespace AkkaKv.Proof.Fuzz.Targets;
 
-/// <summary>
-/// What comes over remoting: bytes to the port of strangers, and messages of those who are let in. The first byte chooses: one of the layouts of messages, or the port.
-/// A message is decoded or refused with one of the exceptions that cost only that message; the port answers afterwards as before.
-/// </summary>
+/// <summary>Remoting input: raw bytes from unauthenticated peers, and messages from authenticated ones. The first byte chooses a message layout or the port. A message is decoded, or refused with an exception that drops only that message. The port must keep working afterwards.</summary>
 internal sealed class RemotingTarget : IFuzzTarget
 {
     public const string TargetName = "remoting";
@@ -35,7 +32,7 @@ internal sealed class RemotingTarget : IFuzzTarget
         int layout = random.Next(WireMessages.Layouts.Count + 1);
         if (layout == WireMessages.Layouts.Count)
         {
-            // A frame behind its length; the first one of a connection says who calls whom, and the next one proves that it knows the secret.
+            // A length-prefixed frame. A connection's first frame names both ends, and the second proves knowledge of the secret.
             byte[] hello = NodeHandshake.EncodeHello($"tcp://fuzz@127.0.0.1:{random.Next(10)}", $"tcp://fuzz@127.0.0.1:{(random.Next(2) == 0 ? _port : 1)}", new byte[32]);
             if (random.Next(2) == 0)
                 hello = hello[..random.Next(1, hello.Length)];
@@ -103,7 +100,7 @@ internal sealed class RemotingTarget : IFuzzTarget
         }
         catch (SocketException e) when (e.SocketErrorCode is SocketError.ConnectionReset or SocketError.Shutdown or SocketError.ConnectionAborted)
         {
-            // It hung up while we were still speaking.
+            // The peer disconnected while we were still sending.
         }
     }
 }

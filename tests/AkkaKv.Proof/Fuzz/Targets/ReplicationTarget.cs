@@ -47,7 +47,7 @@ internal sealed class ReplicationTarget : IFuzzTarget
     {
     }
 
-    /// <summary>What the link does with the bytes. Once it gave up the connection the rest is not for it.</summary>
+    /// <summary>Describes the link's effects for these bytes. Input after it drops the connection is ignored.</summary>
     private static string Feed(byte[] input, int piece)
     {
         var link = new UpstreamLink(new UpstreamSettings("h", 1, 2));
@@ -81,7 +81,7 @@ internal sealed class ReplicationTarget : IFuzzTarget
             if (link.State is UpstreamState.Waiting or UpstreamState.Streaming)
                 break;
         }
-        // How much of a broken conversation is swallowed depends on how it arrives; where the stream begins must not.
+        // How much invalid input is consumed depends on how it is split; the start of the stream must not.
         return link.State == UpstreamState.Waiting ? seen.ToString() : $"{seen}{loaded} then {link.State} at {at}";
     }
 

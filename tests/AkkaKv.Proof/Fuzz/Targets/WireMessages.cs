@@ -30,7 +30,7 @@ internal static class WireMessages
         }
         """;
 
-    /// <summary>What the layouts of the messages are called. The first byte of an input chooses one.</summary>
+    /// <summary>The serializer and manifest of each message layout. The first byte of an input chooses one.</summary>
     public static readonly IReadOnlyList<(int Serializer, string Manifest)> Layouts =
     [
         (7001, "node-announcement/1"), (7001, "data-node-status/1"), (7001, "master-changed/1"),

@@ -1,8 +1,8 @@
 namespace AkkaKv.Proof.Soak.Faults;
 
-/// <summary>Something that goes wrong for a while.</summary>
-/// <param name="Description">What, and to whom.</param>
-/// <param name="Begin">Makes it so.</param>
-/// <param name="Hold">How long it stays so.</param>
+/// <summary>A temporary injected fault.</summary>
+/// <param name="Description">The fault and its victim.</param>
+/// <param name="Begin">Injects the fault.</param>
+/// <param name="Hold">How long it lasts.</param>
 /// <param name="Heal">Ends it.</param>
 internal sealed record Fault(string Description, Func<Task> Begin, TimeSpan Hold, Func<Task> Heal);

@@ -10,8 +10,8 @@ using AkkaKv.Settings;
 namespace AkkaKv.Proof.Soak.Faults;
 
 /// <summary>Draws faults. Half of those that hit one process hit the master.</summary>
-/// <param name="topology">Who can be hit.</param>
-/// <param name="random">Decides everything.</param>
+/// <param name="topology">The processes that faults can hit.</param>
+/// <param name="random">The source of all random choices.</param>
 /// <param name="chosen">Names to draw from; empty for all that the topology allows.</param>
 /// <param name="hasQuorum">Data nodes keep what they have in their append-only files, so that most of them can be killed at once.</param>
 internal sealed class FaultMenu(ProofTopology topology, Random random, IReadOnlyList<string> chosen, bool hasQuorum)
@@ -74,7 +74,7 @@ internal sealed class FaultMenu(ProofTopology topology, Random random, IReadOnly
 
     private Fault Kill(NodeProcess victim)
     {
-        // Often it stays away until it has been replaced, sometimes it is back before anybody has noticed.
+        // The process often stays down until it is replaced, and sometimes returns before its failure is detected.
         TimeSpan away = Seconds(random.Next(4) == 0 ? 0.1 : 1, 6);
         return new Fault($"kill -9 {victim.Name}, started again after {away.TotalSeconds:0.0} s",
             () => topology.KillAsync(victim), away, () => Do(() => topology.Start(victim)));
@@ -165,7 +165,7 @@ internal sealed class FaultMenu(ProofTopology topology, Random random, IReadOnly
         }
         catch (Exception e) when (e is IOException or SocketException or OperationCanceledException)
         {
-            // An operator's request that gets no answer is a request that was not made.
+            // An operator's request that gets no reply is ignored.
         }
     }
 

@@ -4,17 +4,17 @@ using AkkaKv.Proof.Soak.Watching;
 
 namespace AkkaKv.Proof.Soak.Faults;
 
-/// <summary>Lets one fault follow another until the time is over. After each the topology must come to rest by itself.</summary>
+/// <summary>Injects one fault after another until the time is over. After each, the topology must recover by itself.</summary>
 internal sealed class FaultRunner(ProofTopology topology, FaultMenu menu, TopologyWatch watch, Timeline timeline, RunClock clock, Random random)
 {
-    /// <summary>How long it may take until there is one master with all others in step, after everything is well again. Generous: the machine may be busy.</summary>
+    /// <summary>Time limit, after a fault is healed, for one master with all replicas caught up. Generous, because the machine may be busy.</summary>
     public static readonly TimeSpan RestMax = TimeSpan.FromSeconds(60);
 
     private static readonly TimeSpan LookAgain = TimeSpan.FromMilliseconds(50);
 
     private readonly List<Violation> _violations = [];
 
-    /// <summary>What must not be: a topology that does not come to rest, a process that ended by itself.</summary>
+    /// <summary>The violations found: a topology that did not recover, or a process that exited by itself.</summary>
     public IReadOnlyList<Violation> Violations => _violations;
 
     /// <summary>How many faults there were.</summary>

@@ -12,7 +12,7 @@ internal sealed class LinkConnection(LinkRules rules, Socket near, Socket far, i
     private volatile bool _isBroken;
     private volatile string? _source;
 
-    /// <summary>The process that has opened it. Looked up only when somebody wants to know.</summary>
+    /// <summary>The process that opened the connection, looked up lazily.</summary>
     private string Source => _source ??= rules.Owner(sourcePort, _openedAt);
 
     /// <summary>True if these two are its ends.</summary>
@@ -62,7 +62,7 @@ internal sealed class LinkConnection(LinkRules rules, Socket near, Socket far, i
         }
         catch (Exception e) when (e is SocketException or ObjectDisposedException)
         {
-            // A process that died, or a broken link: the other side hears of it when the link lets it.
+            // A process died or the link broke. The other side learns of it only when the link passes traffic.
             await PassAsync(isOutward);
             Break();
         }

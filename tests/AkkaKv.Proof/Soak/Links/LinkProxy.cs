@@ -3,10 +3,7 @@ using System.Net.Sockets;
 
 namespace AkkaKv.Proof.Soak.Links;
 
-/// <summary>
-/// Stands before one port of a process on loopback. The system can tell which process each connection comes from, so that the rules can hurt the link between
-/// two processes and leave the others alone.
-/// </summary>
+/// <summary>A proxy for one loopback port of a process. It finds the process behind each connection, so that faults can affect the link between just two processes.</summary>
 internal sealed class LinkProxy(LinkRules rules, string target, int port, int targetPort)
 {
     private Socket? _listener;
@@ -27,7 +24,7 @@ internal sealed class LinkProxy(LinkRules rules, string target, int port, int ta
         _ = AcceptAsync(listener);
     }
 
-    /// <summary>Refuses connections; those that there are live on.</summary>
+    /// <summary>Refuses new connections; existing ones stay open.</summary>
     public void Close()
     {
         _listener?.Dispose();

@@ -3,23 +3,23 @@ using System.Collections.Concurrent;
 namespace AkkaKv.Proof.Soak.Links;
 
 /// <summary>What happens to bytes that one process sends to another.</summary>
-/// <param name="IsHeld">They do not arrive before the link is well again: what lost packets are to whoever uses TCP.</param>
-/// <param name="DelayMs">They arrive so much later.</param>
+/// <param name="IsHeld">The bytes are held until the link heals, which is how packet loss looks over TCP.</param>
+/// <param name="DelayMs">Added latency in milliseconds.</param>
 internal readonly record struct LinkState(bool IsHeld, int DelayMs);
 
-/// <summary>The state of every link, by direction, and the connections on them. Links that nobody hurt are well.</summary>
+/// <summary>The state of every link in each direction, and the connections on them. Links are healthy by default.</summary>
 internal sealed class LinkRules(SocketOwners owners)
 {
-    /// <summary>Stands for whoever is at the other end, clients too. It is looked at first, and then nobody needs to know who that is.</summary>
+    /// <summary>A wildcard for any peer, including clients. It is checked first, which avoids looking up the connection's owner.</summary>
     public const string Anybody = "*";
 
     private readonly ConcurrentDictionary<(string From, string To), LinkState> _states = new();
     private readonly ConcurrentDictionary<LinkConnection, byte> _connections = new();
 
-    /// <summary>False while all links are well.</summary>
+    /// <summary>Whether any link has a fault.</summary>
     public bool IsAnyHurt => !_states.IsEmpty;
 
-    /// <summary>Who has opened the connection that comes from this port; see <see cref="SocketOwners.Find"/>.</summary>
+    /// <summary>The process that opened the connection from this port; see <see cref="SocketOwners.Find"/>.</summary>
     public string Owner(int port, long sinceTimestamp) => owners.Find(port, sinceTimestamp);
 
     /// <summary>The state of the link in this direction.</summary>
@@ -28,7 +28,7 @@ internal sealed class LinkRules(SocketOwners owners)
     /// <summary>Makes the link hold or delay what is sent in this direction.</summary>
     public void Hurt(string from, string to, LinkState state) => _states[(from, to)] = state;
 
-    /// <summary>Makes all links well again; what was held arrives.</summary>
+    /// <summary>Heals all links, and delivers the held bytes.</summary>
     public void HealAll() => _states.Clear();
 
     /// <summary>Breaks all connections between the two.</summary>

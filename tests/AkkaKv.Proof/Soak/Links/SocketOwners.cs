@@ -5,14 +5,11 @@ using AkkaKv.Proof.Soak.Topology;
 
 namespace AkkaKv.Proof.Soak.Links;
 
-/// <summary>
-/// Whose loopback connections are, as Linux's /proc tells. Looking is expensive where many connections are, so all are looked up at once, and not often; it is only asked
-/// for while a link is hurt.
-/// </summary>
-/// <param name="nodes">Whose connections are looked for.</param>
+/// <summary>Finds the process that owns a loopback connection, from Linux's /proc. That is expensive with many connections, so all are looked up at once and cached. It is only needed while a link has a fault.</summary>
+/// <param name="nodes">The processes to search.</param>
 internal sealed class SocketOwners(Func<IEnumerable<NodeProcess>> nodes)
 {
-    /// <summary>The name of whoever is no process of the topology.</summary>
+    /// <summary>The owner's name for connections from outside the topology.</summary>
     public const string Clients = "clients";
 
     private const string SocketLink = "socket:[";
@@ -23,7 +20,7 @@ internal sealed class SocketOwners(Func<IEnumerable<NodeProcess>> nodes)
 
     /// <summary>The name of the process that has the socket with this local port.</summary>
     /// <param name="port">The port, which others may have had before.</param>
-    /// <param name="sinceTimestamp">The timestamp of a moment at which it had it already.</param>
+    /// <param name="sinceTimestamp">A timestamp at which the process already had the port.</param>
     public string Find(int port, long sinceTimestamp)
     {
         lock (_gate)

@@ -4,13 +4,13 @@ using AkkaKv.Proof.Soak.Workloads;
 
 namespace AkkaKv.Proof.Soak.Reporting;
 
-/// <summary>What the checks of the histories found.</summary>
+/// <summary>The results of the history checks.</summary>
 /// <param name="Acknowledged">Additions to lists and sets that were acknowledged.</param>
 /// <param name="Lost">Those of them that were lost while the master was replaced.</param>
 /// <param name="Safe">Additions that all replicas had when they were acknowledged; none of them may be lost.</param>
-/// <param name="Stretches">Stretches of calm history whose linearizability was checked.</param>
+/// <param name="Stretches">Stretches of history between failovers whose linearizability was checked.</param>
 /// <param name="Undecided">Those that were given up.</param>
-/// <param name="Violations">What must not be.</param>
+/// <param name="Violations">The violations found.</param>
 internal sealed record Examination(int Acknowledged, int Lost, int Safe, int Stretches, int Undecided, IReadOnlyList<Violation> Violations)
 {
     /// <summary>Checks everything that the clients of a run saw.</summary>

@@ -5,14 +5,14 @@ namespace AkkaKv.Proof.Soak.Reporting;
 /// <summary>A time without any acknowledged write.</summary>
 /// <param name="FromUs">The last acknowledgement before it.</param>
 /// <param name="ToUs">The first one after it, or the end of the load.</param>
-/// <param name="StoodStillUs">For how long of it the whole machine stood still.</param>
+/// <param name="StoodStillUs">For how much of the gap the whole machine was stalled.</param>
 internal readonly record struct Gap(long FromUs, long ToUs, long StoodStillUs = 0)
 {
-    /// <summary>Its length in milliseconds, as far as the machine was at work.</summary>
+    /// <summary>The gap's length in milliseconds, excluding machine stalls.</summary>
     public long Ms => (ToUs - FromUs - StoodStillUs) / 1000;
 }
 
-/// <summary>Finds when nobody could write.</summary>
+/// <summary>Finds the periods without any acknowledged write.</summary>
 internal static class Gaps
 {
     /// <summary>The longest gaps, the longest first.</summary>

@@ -3,21 +3,21 @@ using AkkaKv.Proof.Soak.Watching;
 
 namespace AkkaKv.Proof.Soak.Reporting;
 
-/// <summary>What one start of a process took, after it had warmed up and at the end.</summary>
+/// <summary>The resource use of one run of a process, after warm-up and at the end.</summary>
 internal sealed record ProcessGrowth(string Name, int Start, TimeSpan Age, long ResidentKbEarly, long ResidentKbLate, int HandlesEarly, int HandlesLate);
 
 /// <summary>Looks for memory and handles that only grow.</summary>
 internal static class Growth
 {
-    /// <summary>Handles that a process may have more at its end than after it had warmed up: connections come and go.</summary>
+    /// <summary>Allowed growth in handles after warm-up, because connections come and go.</summary>
     public const int HandlesMax = 100;
 
-    /// <summary>Memory that a process may have more, in kilobytes: the data, and what the runtime has not given back yet.</summary>
+    /// <summary>Allowed growth in memory, in kilobytes: the data, and memory that the runtime has not released yet.</summary>
     public const long ResidentKbMax = 200 * 1024;
 
     private const long WarmUs = 20_000_000;
 
-    /// <summary>One line for each start of a process that lived long enough to say something.</summary>
+    /// <summary>One entry for each run of a process that lasted long enough to be judged.</summary>
     public static IReadOnlyList<ProcessGrowth> Of(IEnumerable<ResourceSample> samples)
     {
         var growth = new List<ProcessGrowth>();
@@ -27,7 +27,7 @@ internal static class Growth
             ResourceSample[] warm = [.. all.Where(sample => sample.AtUs - all[0].AtUs >= WarmUs)];
             if (warm.Length < 2)
                 continue;
-            // Of each end the smallest of some samples: what is there for a moment is no growth.
+            // Use the minimum of several samples at each end, so that a brief peak does not count as growth.
             int few = Math.Min(5, warm.Length / 2);
             growth.Add(new ProcessGrowth(start.Key.Name, start.Key.Start, TimeSpan.FromMicroseconds(all[^1].AtUs - all[0].AtUs),
                 warm.Take(few).Min(sample => sample.ResidentKb), warm.TakeLast(few).Min(sample => sample.ResidentKb),
@@ -36,7 +36,7 @@ internal static class Growth
         return growth;
     }
 
-    /// <summary>What has grown beyond its limit.</summary>
+    /// <summary>A violation for each resource that grew beyond its limit.</summary>
     public static IEnumerable<Violation> Violations(IEnumerable<ProcessGrowth> growth)
     {
         foreach (ProcessGrowth process in growth)

@@ -5,7 +5,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Proof.Soak.Scaling;
 
-/// <summary>Counts with many keys, in as many slots, that nobody else touches: every answer is known beforehand.</summary>
+/// <summary>Increments many keys in different slots that no other client uses, so every reply is predictable.</summary>
 /// <param name="name">Goes into the names of its keys.</param>
 internal sealed class OwnCountersWorkload(string name) : IWorkload
 {
@@ -29,14 +29,14 @@ internal sealed class OwnCountersWorkload(string name) : IWorkload
             else
                 _isOpen = true;
         }
-        // It may have been counted or not. Whoever answers an increment by nothing is the master.
+        // The increment may or may not have been applied. INCRBY 0 reads the value, and only a master answers it.
         else if (await client.AskAsync("INCRBY", key, "0") is { IsError: false } found)
         {
             Next(client, found.Integer, found.Integer == _values[_at] || found.Integer == _values[_at] + 1);
         }
     }
 
-    /// <summary>Looks once more at all keys, after everything.</summary>
+    /// <summary>Checks all keys once more at the end of the run.</summary>
     public async Task LookAsync(WorkloadClient client)
     {
         for (int i = 0; i < KeyCount; i++)

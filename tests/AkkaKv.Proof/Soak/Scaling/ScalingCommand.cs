@@ -5,7 +5,7 @@ namespace AkkaKv.Proof.Soak.Scaling;
 /// <summary><c>scaling</c>: a cluster that grows, shrinks and loses processes while clients work; the exit code is the verdict.</summary>
 internal static class ScalingCommand
 {
-    /// <summary>What it is called by.</summary>
+    /// <summary>The command's name.</summary>
     public const string Name = "scaling";
 
     /// <summary>Describes the command.</summary>

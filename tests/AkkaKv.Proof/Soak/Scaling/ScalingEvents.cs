@@ -13,15 +13,15 @@ internal sealed class ScalingEvents(ScalingTopology topology, Timeline timeline,
 
     private readonly List<Violation> _violations = [];
 
-    /// <summary>What must not be: a node that does not leave, a process that ends by itself.</summary>
+    /// <summary>The violations found: a node that did not leave, or a process that exited by itself.</summary>
     public IReadOnlyList<Violation> Violations => _violations;
 
-    /// <summary>How often what happened.</summary>
+    /// <summary>The number of events of each kind.</summary>
     public Dictionary<string, int> Counts { get; } = [];
 
     private NodeProcess[] Running => [.. topology.DataNodes.Where(node => node.Id != 0)];
 
-    /// <summary>Lets one follow another until the time is over.</summary>
+    /// <summary>Runs one event after another until the time is over.</summary>
     public async Task RunAsync(TimeSpan duration, CancellationToken stop)
     {
         while (clock.NowUs < duration.TotalMicroseconds && !stop.IsCancellationRequested)

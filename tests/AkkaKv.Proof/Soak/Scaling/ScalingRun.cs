@@ -81,7 +81,7 @@ internal static class ScalingRun
         return violations.Length == 0;
     }
 
-    /// <summary>Waits until the router answers a write; what is wrong then shows in what follows.</summary>
+    /// <summary>Waits until the router answers a write. Later checks report a failure.</summary>
     private static async Task ServesAsync(WorkloadClient client, RunClock clock)
     {
         long from = clock.NowUs;

@@ -6,7 +6,7 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Proof.Soak.Scaling;
 
-/// <summary>Three sentinels, a router, and data nodes of which nobody says what they are for.</summary>
+/// <summary>Three sentinels, a router, and data nodes without declared shards.</summary>
 internal sealed class ScalingTopology : IDisposable
 {
     private const int SentinelCount = 3;
@@ -45,13 +45,13 @@ internal sealed class ScalingTopology : IDisposable
     /// <summary>The sentinels.</summary>
     public IReadOnlyList<NodeProcess> Sentinels { get; }
 
-    /// <summary>The one address of all data.</summary>
+    /// <summary>The router.</summary>
     public NodeProcess Router { get; }
 
     /// <summary>All data nodes, running or not.</summary>
     public IReadOnlyList<NodeProcess> DataNodes { get; }
 
-    /// <summary>Everybody.</summary>
+    /// <summary>All processes.</summary>
     public IEnumerable<NodeProcess> Nodes => [.. Sentinels, Router, .. DataNodes];
 
     /// <inheritdoc/>

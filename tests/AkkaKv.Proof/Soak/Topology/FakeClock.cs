@@ -4,7 +4,7 @@ using System.Runtime.InteropServices;
 namespace AkkaKv.Proof.Soak.Topology;
 
 /// <summary>A process's own time of day, by libfaketime where it is installed. The monotonic clock stays true, as it does when a real clock is set.</summary>
-/// <param name="file">Holds by how much the time is wrong; the process looks every second.</param>
+/// <param name="file">Holds the clock skew; the process rereads it every second.</param>
 internal sealed class FakeClock(string file)
 {
     private static readonly string? Library = new[] { "x86_64-linux-gnu", "aarch64-linux-gnu" }

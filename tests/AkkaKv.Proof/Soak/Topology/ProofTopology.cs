@@ -35,7 +35,7 @@ internal sealed class ProofTopology : IDisposable
                 var mounted = DataDisk.TryMount(disk);
                 if (mounted is not null)
                     files.Add(Write($"{process.Name}.disk.conf", $"akkakv.data-dir = \"{disk}\"\n"));
-                // Only for who asks: every look at the time costs a system call then.
+                // Only on request, because every clock read then costs a system call.
                 FakeClock? clock = FakeClock.IsPossible && options.Faults.Contains("clock") ? new FakeClock(Path.Combine(directory, $"{process.Name}.clock")) : null;
                 clock?.Skew(0);
                 return new NodeProcess(process, files, Path.Combine(directory, $"{process.Name}.log"), mounted, clock);
@@ -64,7 +64,7 @@ internal sealed class ProofTopology : IDisposable
     /// <summary>What the links between the processes do.</summary>
     public LinkRules Links { get; }
 
-    /// <summary>What is added to a process's port to come to where clients connect.</summary>
+    /// <summary>Offset from a process's own port to the port that clients connect to.</summary>
     public int ClientOffset { get; }
 
     /// <summary>The data nodes.</summary>
@@ -114,7 +114,7 @@ internal sealed class ProofTopology : IDisposable
             proxy.Close();
     }
 
-    /// <summary>What makes a process announce its proxies, and know the others by theirs.</summary>
+    /// <summary>The settings with which a process announces its proxies, and reaches its peers through theirs.</summary>
     private static string Announcements(PlannedProcess process, LocalPlan plan, PlannedProcess master, bool isAsynchronous)
     {
         string sentinels = string.Join(", ", plan.Processes.Where(one => one.Role == LocalRole.Sentinel).Select(one => $"\"127.0.0.1:{one.Address.Port + ProxyOffset}\""));

@@ -3,7 +3,7 @@ using AkkaKv.Server.Local;
 
 namespace AkkaKv.Proof.Soak.Watching;
 
-/// <summary>Hears all sentinels: everything goes to a file, what decides something to the timeline.</summary>
+/// <summary>Subscribes to the events of all sentinels. All are written to a file, and the decisive ones to the timeline.</summary>
 internal sealed class EventWatch(ProofTopology topology, RunClock clock, Timeline timeline, string file)
 {
     private const long SameUs = 3_000_000;

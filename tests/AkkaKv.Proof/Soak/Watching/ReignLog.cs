@@ -2,30 +2,28 @@ using AkkaKv.Proof.Histories;
 
 namespace AkkaKv.Proof.Soak.Watching;
 
-/// <summary>A time in which one node was seen as the only master with all others in step.</summary>
+/// <summary>A master's term: a period in which it was seen as the only master, with all replicas caught up.</summary>
 /// <param name="Master">Its name.</param>
 /// <param name="History">The run of the process and the replication id that it wrote under.</param>
 /// <param name="FromUs">When it was first seen so.</param>
 /// <param name="ToUs">When it was last seen so.</param>
 internal sealed record Reign(string Master, string History, long FromUs, long ToUs);
 
-/// <summary>
-/// Puts samples together to reigns. Between two of them acknowledged writes may be lost; while the same master goes on, whatever happened, they may not.
-/// </summary>
-/// <param name="nodes">The number of data nodes: it is calm only if all of them are in step.</param>
+/// <summary>Groups samples into master terms. Acknowledged writes may be lost between two terms, but never within one.</summary>
+/// <param name="nodes">The number of data nodes. A sample is stable only if all of them have caught up.</param>
 internal sealed class ReignLog(int nodes)
 {
-    /// <summary>What was acknowledged so shortly before the last calm sample may not have reached the others yet, in microseconds.</summary>
+    /// <summary>Writes acknowledged within this many microseconds before the last stable sample may not have reached the replicas.</summary>
     public const long SlackUs = 1_000_000;
 
     private readonly List<Reign> _reigns = [];
     private long _masterOffsetBefore = -1;
     private string _masterBefore = "";
 
-    /// <summary>All reigns in their order.</summary>
+    /// <summary>All terms in order.</summary>
     public IReadOnlyList<Reign> Reigns => _reigns;
 
-    /// <summary>Takes the next sample; true if it is calm: one master, and everybody has what it had in the sample before.</summary>
+    /// <summary>Adds a sample; true if it is stable: there is one master, and every replica has reached the master's offset of the previous sample.</summary>
     public bool Add(TopologySample sample)
     {
         NodeFacts[] masters = [.. sample.Nodes.Where(node => node.IsMaster)];
@@ -46,7 +44,7 @@ internal sealed class ReignLog(int nodes)
         return true;
     }
 
-    /// <summary>The times between reigns.</summary>
+    /// <summary>The periods between terms.</summary>
     public IReadOnlyList<Disturbance> Disturbances() =>
     [
         .. _reigns.Zip(_reigns.Skip(1), (one, next) => new Disturbance(one.ToUs - SlackUs, next.FromUs, $"{one.Master} replaced by {next.Master}")),

@@ -3,7 +3,7 @@ using AkkaKv.Proof.Soak.Topology;
 
 namespace AkkaKv.Proof.Soak.Watching;
 
-/// <summary>What one start of a process takes.</summary>
+/// <summary>The resource use of one run of a process at one moment.</summary>
 /// <param name="AtUs">When it was looked at.</param>
 /// <param name="Name">The process.</param>
 /// <param name="Start">Which of its starts.</param>
@@ -11,7 +11,7 @@ namespace AkkaKv.Proof.Soak.Watching;
 /// <param name="Handles">Open file descriptors.</param>
 internal readonly record struct ResourceSample(long AtUs, string Name, int Start, long ResidentKb, int Handles);
 
-/// <summary>Looks every few seconds at what every process takes. Nothing is seen where there is no /proc.</summary>
+/// <summary>Samples every process's resource use every few seconds. Needs /proc.</summary>
 internal sealed class ResourceWatch(ProofTopology topology, RunClock clock)
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(2);

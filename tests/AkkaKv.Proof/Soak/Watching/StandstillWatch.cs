@@ -1,14 +1,11 @@
 namespace AkkaKv.Proof.Soak.Watching;
 
-/// <summary>
-/// Notices when the machine itself stands still, as virtual ones do while their host is busy or copies them: for that time nobody could have served anything, and no gap in
-/// what was served says anything about the product.
-/// </summary>
+/// <summary>Detects stalls of the whole machine, as when a virtual machine's host is busy or copies it. A service gap during such a stall says nothing about the product.</summary>
 internal sealed class StandstillWatch : IDisposable
 {
     private const int PeriodMs = 50;
 
-    /// <summary>A thread that does nothing else wakes up earlier on any machine that works.</summary>
+    /// <summary>On a running machine, an idle thread never wakes up this late.</summary>
     private const long LateMinUs = 1_000_000;
 
     private readonly RunClock _clock;
@@ -59,6 +56,6 @@ internal sealed class StandstillWatch : IDisposable
 /// <summary>A time in which the machine did nothing.</summary>
 internal readonly record struct Standstill(long FromUs, long ToUs)
 {
-    /// <summary>How much of a time it takes up, in microseconds.</summary>
+    /// <summary>Its overlap with a period, in microseconds.</summary>
     public long Within(long fromUs, long toUs) => Math.Max(0, Math.Min(ToUs, toUs) - Math.Max(FromUs, fromUs));
 }

@@ -4,7 +4,7 @@ using AkkaKv.Proof.Soak.Topology;
 
 namespace AkkaKv.Proof.Soak.Watching;
 
-/// <summary>Asks all data nodes several times a second who they are, and knows who reigned when.</summary>
+/// <summary>Polls the roles of all data nodes several times a second, and records the master terms.</summary>
 internal sealed class TopologyWatch(ProofTopology topology, RunClock clock, Timeline timeline)
 {
     private static readonly TimeSpan Period = TimeSpan.FromMilliseconds(250);
@@ -14,7 +14,7 @@ internal sealed class TopologyWatch(ProofTopology topology, RunClock clock, Time
     private long _calmAtUs = -1;
     private string _shown = "";
 
-    /// <summary>The process that was last seen reigning; the one that starts as master before.</summary>
+    /// <summary>The last process seen as the stable master; at first, the one that starts as master.</summary>
     public NodeProcess Master
     {
         get
@@ -24,10 +24,10 @@ internal sealed class TopologyWatch(ProofTopology topology, RunClock clock, Time
         }
     }
 
-    /// <summary>When everything was last seen calm, in microseconds of the run's clock; negative for never.</summary>
+    /// <summary>When the topology was last seen stable, in microseconds of the run's clock; negative for never.</summary>
     public long CalmAtUs => Interlocked.Read(ref _calmAtUs);
 
-    /// <summary>All reigns so far.</summary>
+    /// <summary>All master terms so far.</summary>
     public IReadOnlyList<Reign> Reigns()
     {
         lock (_gate)

@@ -10,7 +10,7 @@ internal static class Answers
     private static readonly HashSet<string> Refusals =
         ["TRYAGAIN", "READONLY", "NOREPLICAS", "LOADING", "MASTERDOWN", "MISCONF", "OOM", "BUSY", "NOAUTH", "NOPERM", "WRONGTYPE"];
 
-    /// <summary>The disk failed behind a write that memory has, and that may be kept (<c>appendfsync always</c>).</summary>
+    /// <summary>The write was applied in memory and may survive, but the disk failed (<c>appendfsync always</c>).</summary>
     private const string Executed = "MISCONF The command was executed";
 
     /// <summary>The first word of an error; empty for all other replies.</summary>

@@ -4,7 +4,7 @@ using AkkaKv.Proof.Histories;
 
 namespace AkkaKv.Proof.Soak.Workloads;
 
-/// <summary>Takes what the clients did, and counts what went wrong for them.</summary>
+/// <summary>Records the clients' operations, and counts their errors.</summary>
 internal sealed class History(RunClock clock)
 {
     private readonly Lock _gate = new();
@@ -18,10 +18,10 @@ internal sealed class History(RunClock clock)
     /// <summary>Errors by kind: the first word of the reply, or how the connection failed.</summary>
     public IReadOnlyDictionary<string, int> Errors => _errors;
 
-    /// <summary>What clients saw that must not be.</summary>
+    /// <summary>The violations that clients observed.</summary>
     public IEnumerable<Violation> Violations => _violations;
 
-    /// <summary>How often clients found what they relied on, by promise.</summary>
+    /// <summary>How often each promise was checked and held.</summary>
     public IReadOnlyDictionary<string, int> Kept => _kept;
 
     /// <summary>The run's clock.</summary>
@@ -54,7 +54,7 @@ internal sealed class History(RunClock clock)
     /// <summary>Counts one error.</summary>
     public void Count(string kind) => _errors.AddOrUpdate(kind, 1, (_, count) => count + 1);
 
-    /// <summary>Takes something that must not be.</summary>
+    /// <summary>Records a violation.</summary>
     public void Violate(Violation violation) => _violations.Enqueue(violation);
 
     /// <summary>Counts a promise that was kept.</summary>

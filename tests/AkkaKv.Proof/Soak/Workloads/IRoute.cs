@@ -1,11 +1,11 @@
 namespace AkkaKv.Proof.Soak.Workloads;
 
-/// <summary>How a client finds whom to talk to.</summary>
+/// <summary>How a client finds its server.</summary>
 internal interface IRoute
 {
     /// <summary>For the report.</summary>
     string Name { get; }
 
-    /// <summary>The port to connect to now; null if nobody knows.</summary>
+    /// <summary>The port to connect to now; null if it is unknown.</summary>
     Task<int?> FindAsync(CancellationToken cancel);
 }

@@ -1,6 +1,6 @@
 namespace AkkaKv.Proof.Soak.Workloads;
 
-/// <summary>What single clients rely on, whoever is master. A run in which one of these was never tried has not shown anything about it.</summary>
+/// <summary>Guarantees to individual clients that must hold across failovers. A run that never exercised one proves nothing about it.</summary>
 internal static class Promises
 {
     public const string ScansAreWhole = "a scan finds what is there all the time";

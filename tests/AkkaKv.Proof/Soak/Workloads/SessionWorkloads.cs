@@ -5,9 +5,9 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Proof.Soak.Workloads;
 
-// Clients that rely on what a server knows of them, or has told them: whatever becomes of the master, either it holds or their connection ends.
+// Workloads that rely on session state. After a failover, either that state still holds or the connection is closed.
 
-/// <summary>Goes through a collection that nobody changes, in small steps, and on with the same cursor whoever is master by then: nothing may be missing in the end.</summary>
+/// <summary>Scans an unchanging collection in small steps, and keeps the cursor across failovers. No element may be missing at the end.</summary>
 /// <param name="scan">The command up to its cursor.</param>
 /// <param name="add">Adds one element.</param>
 /// <param name="replicas">How many must have the elements before the first scan.</param>
@@ -51,7 +51,7 @@ internal sealed class ScanWorkload(string[] scan, Func<string, string[]> add, in
     }
 }
 
-/// <summary>Logs in as somebody who may read next to nothing, and asks for what he may not read.</summary>
+/// <summary>Logs in as a restricted user, and tries to read a forbidden key.</summary>
 internal sealed class FewRightsWorkload : IWorkload
 {
     private int _loggedIn;
@@ -71,7 +71,7 @@ internal sealed class FewRightsWorkload : IWorkload
     }
 }
 
-/// <summary>Waits for work that seldom comes, as a worker does: one that hears "nothing" before its time is over would stop.</summary>
+/// <summary>Blocks for rare jobs, as a worker does. A nil reply before the timeout would stop such a worker.</summary>
 internal sealed class WaitingWorkload(string queue) : IWorkload
 {
     private const int Seconds = 3;
@@ -101,7 +101,7 @@ internal sealed class ScriptWorkload : IWorkload
     {
         if (_loadedOn != client.Connection)
         {
-            // Each connection has one of its own, so that nobody else's load stands in for it.
+            // Each connection has its own script, so that another client's SCRIPT LOAD cannot hide a lost one.
             string script = string.Create(CultureInfo.InvariantCulture, $"return redis.call('INCR', KEYS[1]) and {client.Connection}");
             if (await client.AskAsync("SCRIPT", "LOAD", script) is not { IsError: false } digest)
                 return;

@@ -8,13 +8,10 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Proof.Soak.Workloads;
 
-/// <summary>
-/// One client with one connection at a time: it does one operation after the other, notes what became of each, and connects anew when the connection breaks, when it gets
-/// no answer, or when it hears that it talks to a replica. It never repeats an operation.
-/// </summary>
-/// <param name="route">Whom it talks to.</param>
+/// <summary>A client that runs one operation at a time and records each outcome. It reconnects when the connection breaks, a reply times out, or the server is a replica. It never retries an operation.</summary>
+/// <param name="route">Finds its server.</param>
 /// <param name="workload">What it does.</param>
-/// <param name="history">Who takes what became of it.</param>
+/// <param name="history">Records the outcomes.</param>
 /// <param name="paceMs">Mean time between two operations in milliseconds.</param>
 /// <param name="random">Decides what it does and when.</param>
 internal sealed class WorkloadClient(IRoute route, IWorkload workload, History history, int paceMs, Random random) : IDisposable

@@ -3,7 +3,7 @@ using AkkaKv.Proof.Soak.Topology;
 
 namespace AkkaKv.Proof.Soak.Workloads;
 
-/// <summary>Who the clients of a run are, and which keys they use for what.</summary>
+/// <summary>The clients of a run and their keys.</summary>
 internal sealed class WorkloadPlan(ProofTopology topology, int replicas)
 {
     /// <summary>The route whose unavailability is measured.</summary>
@@ -49,9 +49,9 @@ internal sealed class WorkloadPlan(ProofTopology topology, int replicas)
         return clients.Select((client, i) => new WorkloadClient(client.Route, client.Workload, history, paceMs, new Random((seed * 1000) + i)));
     }
 
-    /// <summary>What is done by every way to the master.</summary>
-    /// <param name="route">The way.</param>
-    /// <param name="replicas">How many must have what a scan has to find.</param>
+    /// <summary>The workloads that run on every route to the master.</summary>
+    /// <param name="route">The route.</param>
+    /// <param name="replicas">How many replicas must have the elements before a scan.</param>
     public static IEnumerable<IWorkload> OfRoute(IRoute route, int replicas) =>
     [
         new CounterWorkload($"counter:{route.Name}"),
