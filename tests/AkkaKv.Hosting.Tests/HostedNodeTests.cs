@@ -38,7 +38,7 @@ public sealed class HostedNodeTests
     }
 
     [Fact]
-    public async Task The_log_is_the_applications()
+    public async Task The_node_logs_through_the_application()
     {
         using var lines = new Lines();
         var builder = Host.CreateEmptyApplicationBuilder(null);
@@ -54,7 +54,7 @@ public sealed class HostedNodeTests
     }
 
     [Fact]
-    public async Task The_meter_tells_what_clients_do()
+    public async Task The_meter_reports_client_activity()
     {
         await using var server = await AkkaKvServer.StartAsync();
         await using var client = await ConnectionMultiplexer.ConnectAsync(server.ConnectionString);

@@ -9,7 +9,7 @@ public sealed class PublicApiTests
 
     /// <summary>Applications are compiled against it. A change that is meant goes into src/AkkaKv.Hosting/PublicApi.txt, where a reviewer sees it.</summary>
     [Fact]
-    public void What_applications_can_use_is_what_PublicApi_lists()
+    public void The_public_API_matches_PublicApi_txt()
     {
         var api = new StringBuilder();
         foreach (var type in typeof(AkkaKvServer).Assembly.GetExportedTypes().OrderBy(type => type.FullName, StringComparer.Ordinal))

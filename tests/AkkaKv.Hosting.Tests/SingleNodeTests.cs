@@ -113,7 +113,7 @@ public sealed class SingleNodeTests
     }
 
     [Fact]
-    public async Task A_password_is_asked_for_and_stands_in_the_connection_string()
+    public async Task A_password_is_required_and_is_in_the_connection_string()
     {
         await using var server = await AkkaKvServer.StartAsync(new AkkaKvOptions { Password = "open sesame" });
         await Assert.ThrowsAsync<RedisConnectionException>(() => ConnectionMultiplexer.ConnectAsync(server.EndPoint.ToString()));
@@ -133,7 +133,7 @@ public sealed class SingleNodeTests
     }
 
     [Fact]
-    public async Task What_is_wrong_with_the_options_is_named()
+    public async Task Invalid_options_are_reported()
     {
         Assert.Contains("AkkaKvOptions.Port: akkakv.gateway.port", await ProblemOf(new AkkaKvOptions { Port = 70_000 }));
         Assert.Contains("did you mean akkakv.gateway.port?", await ProblemOf(new AkkaKvOptions { Settings = { ["akkakv.gateway.prt"] = "1" } }));

@@ -50,5 +50,5 @@ public sealed class LibrariesAtWorkTests(WorkThroughChanges work) : IClassFixtur
 
     [LibraryTheory]
     [InlineData("router")]
-    public void Nobodys_rights_grow_whatever_happens_to_the_master(string way) => Assert.True(work.GrownRights.Count == 0, $"through the {way}: {string.Join(", ", work.GrownRights)}");
+    public void No_user_gains_permissions_in_a_failover(string way) => Assert.True(work.GrownRights.Count == 0, $"through the {way}: {string.Join(", ", work.GrownRights)}");
 }

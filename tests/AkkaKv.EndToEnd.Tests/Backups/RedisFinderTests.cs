@@ -26,7 +26,7 @@ public sealed class RedisFinderTests : IDisposable
     [InlineData(Peer.Redis70Server)]
     [InlineData(Peer.Redis88Server)]
     [InlineData(Peer.ValkeyServer)]
-    public async Task A_stranger_at_the_address_of_a_dead_master_is_passed_over_for_the_promoted_replica(string server)
+    public async Task An_unrelated_server_at_the_address_of_a_dead_master_is_skipped_for_the_promoted_replica(string server)
     {
         var master = await StartPairAsync(server);
         ClusterFinder[] finders = [FinderAt(_port), FinderAt(_port + 1)];
@@ -45,7 +45,7 @@ public sealed class RedisFinderTests : IDisposable
     }
 
     [RequiresProgram(Peer.Redis70Server)]
-    public async Task A_detached_replica_succeeds_its_master_only_when_that_follows_it()
+    public async Task A_detached_replica_counts_as_the_new_master_only_when_the_old_master_follows_it()
     {
         var master = await StartPairAsync(Peer.Redis70Server);
         var finder = FinderAt(_port);
@@ -86,7 +86,7 @@ public sealed class RedisFinderTests : IDisposable
 
     [RequiresProgram(Peer.Redis70Server)]
     [Trait(Suites.Name, Suites.Long)]
-    public async Task A_sentinel_that_was_heard_at_the_master_overrules_that_master()
+    public async Task A_sentinel_discovered_through_the_master_overrules_that_master()
     {
         await StartPairAsync(Peer.Redis70Server);
         await CallAsync(_port, "ACL", "SETUSER", "default", "-slaveof", "-replicaof");

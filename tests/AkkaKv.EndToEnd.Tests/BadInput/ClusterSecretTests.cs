@@ -6,7 +6,7 @@ namespace AkkaKv.EndToEnd.Tests.BadInput;
 public sealed class ClusterSecretTests
 {
     [Fact]
-    public async Task A_node_with_the_wrong_secret_is_refused_by_name_of_the_reason_and_disturbs_nobody()
+    public async Task A_node_with_the_wrong_secret_is_refused_with_the_reason_and_the_cluster_is_unaffected()
     {
         int port = FreePorts.Block(4);
         using var directory = new TestDirectory();

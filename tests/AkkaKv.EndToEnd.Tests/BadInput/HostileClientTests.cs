@@ -28,7 +28,7 @@ public sealed class HostileClientTests(HostileClientTests.Victim victim) : IClas
     }
 
     [Fact]
-    public async Task What_came_before_the_error_is_still_answered()
+    public async Task Requests_before_a_protocol_error_are_still_answered()
     {
         using RespConnection client = await victim.Node.ConnectAsync();
         await client.SendRawAsync("PING\r\n*1\r\n$4\r\nPING\r\n*2147483648\r\n");
@@ -58,7 +58,7 @@ public sealed class HostileClientTests(HostileClientTests.Victim victim) : IClas
     }
 
     [Fact]
-    public async Task Garbage_of_many_seeds_harms_nobody()
+    public async Task Random_garbage_does_not_affect_other_clients()
     {
         long before = ResidentMemory.Of(victim.Node.Process.Id);
         for (var seed = 0; seed < 200; seed++)
@@ -117,7 +117,7 @@ public sealed class HostileClientTests(HostileClientTests.Victim victim) : IClas
     }
 
     [Fact]
-    public async Task Somebody_who_never_reads_is_cut_off_and_delays_nobody()
+    public async Task A_client_that_never_reads_is_disconnected_and_delays_no_others()
     {
         await victim.Node.CallAsync("CONFIG", "SET", "client-output-buffer-limit", "normal 4194304 0 0");
         await victim.Node.CallAsync("SET", "victim:large", new string('x', 100_000));

@@ -9,13 +9,13 @@ public sealed class HungUpClientTests(HungUpClientTests.Nodes nodes) : IClassFix
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public Task Who_hangs_up_while_it_waits_for_an_element_gets_none(bool withTls) => HangUpAsync(nodes, withTls);
+    public Task A_blocked_client_that_disconnects_consumes_no_element(bool withTls) => HangUpAsync(nodes, withTls);
 
     /// <summary>The sockets of macOS and Windows, on any system.</summary>
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Who_hangs_up_while_it_waits_for_an_element_gets_none_on_other_systems_either(bool withTls)
+    public async Task A_blocked_client_that_disconnects_consumes_no_element_with_portable_sockets(bool withTls)
     {
         var portable = new Nodes { Environment = new Dictionary<string, string> { ["DOTNET_AKKAKV_PORTABLE_SOCKETS"] = "1" } };
         await portable.InitializeAsync();
@@ -30,7 +30,7 @@ public sealed class HungUpClientTests(HungUpClientTests.Nodes nodes) : IClassFix
     }
 
     [Fact]
-    public async Task What_was_sent_behind_a_command_that_waits_is_executed_after_it_on_every_system()
+    public async Task Requests_pipelined_after_a_blocking_command_run_after_it_on_every_system()
     {
         using DataNode node = await DataNode.StartAsync(new Dictionary<string, string> { ["DOTNET_AKKAKV_PORTABLE_SOCKETS"] = "1" });
         using RespConnection client = await node.ConnectAsync();
@@ -66,7 +66,7 @@ public sealed class HungUpClientTests(HungUpClientTests.Nodes nodes) : IClassFix
     }
 
     [Fact]
-    public async Task Who_sends_no_more_still_reads_its_replies()
+    public async Task A_client_that_half_closes_still_gets_its_replies()
     {
         using RespConnection client = await nodes.ConnectAsync(withTls: false);
         await client.SendRawAsync("SET hung-up:half 1\r\nGET hung-up:half\r\n");

@@ -13,7 +13,7 @@ public sealed class RedisBenchmarkTests(SharedNode node)
     [RequiresProgramTheory("redis-benchmark")]
     [InlineData(1)]
     [InlineData(16)]
-    public async Task Every_test_of_ours_runs_without_errors(int pipeline)
+    public async Task Every_supported_test_runs_without_errors(int pipeline)
     {
         await node.CallAsync("FLUSHALL");
         await node.CallAsync("CONFIG", "RESETSTAT");

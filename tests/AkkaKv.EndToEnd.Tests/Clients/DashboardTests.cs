@@ -68,12 +68,12 @@ public abstract class DashboardTests(ISharedServer server)
     [InlineData("COMMAND DOCS get")]
     [InlineData("FUNCTION LIST")]
     [InlineData("PUBSUB CHANNELS")]
-    public async Task What_they_ask_is_answered(string line) => await server.CallAsync(line.Split(' '));
+    public async Task The_commands_of_dashboards_are_answered(string line) => await server.CallAsync(line.Split(' '));
 
     [Theory]
     [InlineData("SENTINEL MASTERS", "ERR unknown command 'SENTINEL'")]
     [InlineData("CLUSTER INFO", "ERR This instance has cluster support disabled")]
-    public async Task Probes_for_what_this_server_is_not_are_errors_that_keep_the_connection(string line, string error)
+    public async Task Probes_for_missing_features_get_an_error_and_keep_the_connection(string line, string error)
     {
         using RespConnection connection = await RespConnection.OpenAsync(server.Port);
         RespValue reply = await connection.CallAsync(line.Split(' '));

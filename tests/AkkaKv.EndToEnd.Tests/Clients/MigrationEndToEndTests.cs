@@ -42,7 +42,7 @@ public sealed class MigrationEndToEndTests
     }
 
     [Fact]
-    public async Task A_target_that_does_not_answer_holds_up_nobody_else()
+    public async Task A_target_that_does_not_answer_delays_no_other_client()
     {
         using DataNode node = await DataNode.StartAsync();
         using var silent = new TcpListener(IPAddress.Loopback, 0);
@@ -65,7 +65,7 @@ public sealed class MigrationEndToEndTests
     }
 
     [Fact]
-    public async Task A_target_that_is_not_there_or_wants_a_password_is_told()
+    public async Task An_unreachable_target_or_a_missing_password_is_reported()
     {
         using DataNode node = await DataNode.StartAsync();
         using DataNode secured = await DataNode.StartAsync();

@@ -30,7 +30,7 @@ public abstract class RedisCliModesTests(ISharedServer server)
     }
 
     [RequiresProgram("redis-cli")]
-    public async Task Hotkeys_finds_what_is_used_most()
+    public async Task Hotkeys_finds_the_most_used_keys()
     {
         await server.CallAsync("FLUSHALL");
         await server.CallAsync("CONFIG", "SET", "maxmemory-policy", "allkeys-lfu");

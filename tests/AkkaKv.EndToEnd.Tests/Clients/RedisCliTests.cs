@@ -133,7 +133,7 @@ public abstract class RedisCliTests(ISharedServer server)
         }
 
         [RequiresProgram("redis-cli")]
-        public async Task Monitor_shows_what_others_do()
+        public async Task Monitor_shows_the_commands_of_other_clients()
         {
             using TestProcess monitor = TestProcess.Start("redis-cli", Arguments("MONITOR"));
             await monitor.LineAsync("OK");

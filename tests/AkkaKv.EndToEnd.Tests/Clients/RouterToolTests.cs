@@ -19,7 +19,7 @@ public sealed class RouterToolTests(SharedCluster shared)
     }
 
     [Fact]
-    public async Task A_replica_that_is_pointed_at_the_router_hears_why_it_cannot_follow_it()
+    public async Task A_replica_that_is_pointed_at_the_router_is_refused_with_the_reason()
     {
         using DataNode replica = await DataNode.StartAsync($"akkakv.replication.replicaof=127.0.0.1:{shared.Cluster.RouterPort}");
         await replica.Process.LineAsync("A replica cannot follow a router");

@@ -26,7 +26,7 @@ public abstract class StackExchangeRedisTests(ISharedServer server) : IAsyncLife
     }
 
     [Fact]
-    public async Task It_connects_and_knows_what_it_talks_to()
+    public async Task It_connects_and_identifies_the_server()
     {
         Assert.True(Connection.IsConnected);
         Assert.Equal(ServerType.Standalone, Server.ServerType);
@@ -73,7 +73,7 @@ public abstract class StackExchangeRedisTests(ISharedServer server) : IAsyncLife
     }
 
     [Fact]
-    public async Task A_lock_is_held_by_one()
+    public async Task A_lock_has_one_owner_at_a_time()
     {
         await Database.KeyDeleteAsync("ser:lock");
         Assert.True(await Database.LockTakeAsync("ser:lock", "me", TimeSpan.FromMinutes(1)));

@@ -29,7 +29,7 @@ public sealed class CommandLineTests : IDisposable
     }
 
     [Fact]
-    public async Task Check_prints_what_the_configuration_amounts_to()
+    public async Task Check_prints_the_effective_configuration()
     {
         string file = _directory.Write("node.conf", "akkakv.gateway.port = 7001");
         using TestProcess process = TestProcess.AkkaKv("check", file);
@@ -38,7 +38,7 @@ public sealed class CommandLineTests : IDisposable
     }
 
     [Fact]
-    public async Task Check_names_what_is_wrong_by_line_and_path()
+    public async Task Check_reports_errors_by_line_and_path()
     {
         string file = _directory.Write("node.conf", "akkakv {\n  gateway.port = abc\n}");
         using TestProcess process = TestProcess.AkkaKv("check", file);
@@ -62,7 +62,7 @@ public sealed class CommandLineTests : IDisposable
     [InlineData("--replicas", "10", "--replicas: expected a whole number from 0 to 9, found '10'")]
     [InlineData("--sentinels", "0", "--sentinels: expected a whole number from 1 to 9, found '0'")]
     [InlineData("--set", "akkakv.sentinel.prot=1", "akkakv.sentinel.prot: is not a setting")]
-    public async Task Local_refuses_what_it_cannot_do(string option, string value, string expected)
+    public async Task Local_refuses_invalid_options(string option, string value, string expected)
     {
         using TestProcess process = TestProcess.AkkaKv("local", "--base-port", $"{FreePorts.Block(60)}", option, value);
         Assert.NotEqual(0, await process.EndAsync());
@@ -70,7 +70,7 @@ public sealed class CommandLineTests : IDisposable
     }
 
     [Fact]
-    public async Task Ping_fails_where_nobody_listens()
+    public async Task Ping_fails_on_a_closed_port()
     {
         using TestProcess process = TestProcess.AkkaKv("ping", $"127.0.0.1:{FreePorts.One()}");
         Assert.Equal(1, await process.EndAsync());

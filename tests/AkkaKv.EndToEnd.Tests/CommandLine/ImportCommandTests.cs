@@ -68,13 +68,13 @@ public sealed class ImportCommandTests : IDisposable
     [InlineData("include missing.conf", "missing.conf")]
     [InlineData("loadmodule redisbloom.so INITIAL_SIZE 0", "redis.conf:1: Invalid argument 'INITIAL_SIZE': argument must be between 1 and")]
     [InlineData("loadmodule redisbloom.so ERROR_RATE", "redis.conf:1: Invalid argument 'ERROR_RATE': it needs a value")]
-    public void What_is_wrong_is_named_by_its_line(string line, string expected) => Assert.Contains(expected, Import(line).Notes);
+    public void An_error_is_reported_with_its_line(string line, string expected) => Assert.Contains(expected, Import(line).Notes);
 
     [Theory]
     [InlineData("loadmodule /a.so", "No module can be loaded here")]
     [InlineData("loadmodule /lib/redisbloom.so NONSENSE 1", "does not take the argument 'NONSENSE'")]
     [InlineData("sentinel monitor mymaster 127.0.0.1 6380 1\naclfile /users.acl", "A sentinel has its users in its own file")]
-    public void What_is_missing_here_is_named_and_the_rest_is_translated(string lines, string expected)
+    public void Unsupported_directives_are_reported_and_the_rest_is_translated(string lines, string expected)
     {
         var (code, text, notes) = Import($"port 6385\n{lines}");
         Assert.Equal(0, code);
@@ -89,7 +89,7 @@ public sealed class ImportCommandTests : IDisposable
     [InlineData("user a.b on nopass +get ~*", "\"a.b\" {")]
     [InlineData("loadmodule ./modules/redisjson/rejson.so\nloadmodule /lib/modules//redisbloom.so\nloadmodule libjson.so\nloadmodule /lib/redisearch.so\nport 6385", "port = 6385")]
     [InlineData("loadmodule redisbloom.so ERROR_RATE 0.001 initial_size 400", "bf-initial-size = 400")]
-    public void A_rare_line_is_taken(string line, string expected)
+    public void A_rare_directive_is_imported(string line, string expected)
     {
         var (code, text, notes) = Import(line);
         Assert.Equal((0, ""), (code, notes));

@@ -20,7 +20,7 @@ public sealed class RandomRedisConfTests : IDisposable
 
     [RequiresProgramTheory("redis-server")]
     [MemberData(nameof(Seeds))]
-    public async Task A_file_means_what_it_means_to_redis_server(int seed)
+    public async Task A_file_has_the_same_effect_as_in_redis_server(int seed)
     {
         var drawn = new RandomRedisConf(seed, _directory.Write("included.conf", "maxmemory 5mb\n\nSlave-Priority 7\n"), FreePorts.One());
         StartOutcome theirs = await StartAsync(drawn, "theirs", arguments => TestProcess.Start("redis-server", arguments));

@@ -36,7 +36,7 @@ public sealed class RedisProgramTests : IDisposable
     [InlineData("valkey-server", "primaryauth hush hush")]
     [InlineData("redis-server", "user ann on >hush\nuser ann on >hush")]
     [InlineData("redis-sentinel", "sentinel monitor m 127.0.0.1 1 1\nsentinel auth-pass m hush hush")]
-    public async Task What_it_refuses_it_repeats_without_its_password(string program, string lines)
+    public async Task A_refused_line_is_quoted_without_its_password(string program, string lines)
     {
         (int code, string said) = await RunAsync(program, _directory.Write("wrong.conf", lines + "\n"));
         Assert.Equal(1, code);
@@ -45,7 +45,7 @@ public sealed class RedisProgramTests : IDisposable
     }
 
     [RequiresProgram("redis-server")]
-    public async Task CONFIG_GET_shows_what_it_shows_at_a_redis_server_with_the_same_file_and_options()
+    public async Task CONFIG_GET_matches_a_redis_server_with_the_same_file_and_options()
     {
         string file = _directory.Write("redis.conf", """
             bind 127.0.0.1
@@ -68,7 +68,7 @@ public sealed class RedisProgramTests : IDisposable
     }
 
     [Fact]
-    public async Task A_daemon_leaves_the_terminal_writes_its_log_and_its_number_and_is_there_when_the_command_returns()
+    public async Task A_daemon_detaches_writes_its_log_and_pid_file_and_is_running_when_the_command_returns()
     {
         int port = FreePorts.One();
         string folder = _directory.FullName;
@@ -86,7 +86,7 @@ public sealed class RedisProgramTests : IDisposable
     }
 
     [RequiresProgram("redis-server")]
-    public async Task It_finds_the_files_of_the_redis_server_in_whose_place_it_is()
+    public async Task It_finds_the_files_of_the_redis_server_that_it_replaces()
     {
         int port = FreePorts.One();
         string[] options = ["--port", $"{port}", "--bind", "127.0.0.1", "--dir", _directory.FullName, "--appendonly", "yes"];
@@ -132,7 +132,7 @@ public sealed class RedisProgramTests : IDisposable
     }
 
     [Fact]
-    public async Task Lines_of_old_files_that_ask_for_nothing_do_no_harm()
+    public async Task Obsolete_directives_without_effect_are_accepted()
     {
         string[] shown = ["loglevel verbose", "tcp-backlog 0", "unixsocketperm 700", "rdbchecksum no", "tls-cert-file /gone/redis.crt", "tls-ca-cert-file /gone/ca.crt", "tls-ciphers HIGH:!aNULL", "tls-protocols TLSv1.1"];
         int port = FreePorts.One();
@@ -155,7 +155,7 @@ public sealed class RedisProgramTests : IDisposable
     }
 
     [Fact]
-    public async Task A_signal_that_is_to_end_the_server_in_any_case_does_so_though_the_data_cannot_be_saved()
+    public async Task A_signal_configured_to_force_shutdown_stops_the_server_even_if_saving_fails()
     {
         using TestProcess node = await StartServingAsync("shutdown-on-sigterm force");
         // A file cannot replace a directory, so the save fails.

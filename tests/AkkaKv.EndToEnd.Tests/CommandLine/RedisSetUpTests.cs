@@ -16,7 +16,7 @@ public sealed class RedisSetUpTests : IDisposable
     }
 
     [Fact]
-    public async Task Three_servers_and_three_sentinels_replace_a_master_and_write_into_their_files_what_they_have_learned()
+    public async Task Three_servers_and_three_sentinels_replace_a_master_and_update_their_files()
     {
         int first = FreePorts.Block(6);
         int[] ports = [.. Enumerable.Range(first, 6)];

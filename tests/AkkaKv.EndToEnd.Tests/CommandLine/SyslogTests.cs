@@ -12,7 +12,7 @@ public sealed class SyslogTests : IDisposable
     public void Dispose() => _directory.Dispose();
 
     [SystemLogFact]
-    public async Task The_systems_log_gets_what_the_log_gets_with_its_priority_name_and_facility()
+    public async Task Syslog_gets_each_log_line_with_its_priority_name_and_facility()
     {
         using var log = new SystemLog();
         int port = FreePorts.One();
@@ -31,7 +31,7 @@ public sealed class SyslogTests : IDisposable
     }
 
     [SystemLogFact]
-    public async Task A_sentinel_writes_there_too()
+    public async Task A_sentinel_writes_to_syslog_too()
     {
         using var log = new SystemLog();
         using TestProcess sentinel = log.Run(Executable, "redis-sentinel", Write(FreePorts.One(), "syslog-enabled yes\nsentinel monitor mymaster 127.0.0.1 1 1\n"));
@@ -39,7 +39,7 @@ public sealed class SyslogTests : IDisposable
     }
 
     [SystemLogFact]
-    public async Task A_system_without_a_log_is_said_once()
+    public async Task A_missing_syslog_is_reported_once()
     {
         using var log = new SystemLog(listens: false);
         using TestProcess node = log.Run(Executable, "redis-server", Write(FreePorts.One(), "syslog-enabled yes\n"));

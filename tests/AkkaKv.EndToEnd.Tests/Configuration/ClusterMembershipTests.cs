@@ -36,7 +36,7 @@ public sealed class ClusterMembershipTests : IDisposable
     }
 
     [Fact]
-    public void What_it_needs_to_know_follows_from_the_nodes()
+    public void Its_settings_are_derived_from_the_recorded_nodes()
     {
         string file = _directory.Write("nodes.conf", Nodes);
         NodeSettings settings = Load(out string problem)!;
@@ -58,7 +58,7 @@ public sealed class ClusterMembershipTests : IDisposable
     [InlineData("{", "is damaged")]
     [InlineData("{\"format\":\"1\"}", "is damaged")]
     [InlineData("{\"format\":\"2\"}", "was written by another version")]
-    public void A_file_that_says_something_else_is_named(string text, string expected)
+    public void An_invalid_cluster_file_is_reported(string text, string expected)
     {
         _directory.Write("nodes.conf", text);
         Assert.Null(Load(out string problem));

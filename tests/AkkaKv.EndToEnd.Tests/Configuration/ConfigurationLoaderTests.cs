@@ -17,7 +17,7 @@ public sealed class ConfigurationLoaderTests : IDisposable
     public void Dispose() => _directory.Dispose();
 
     [Fact]
-    public void Nothing_given_is_a_standalone_data_node()
+    public void The_default_is_a_standalone_data_node()
     {
         NodeSettings settings = Valid(Load());
         Assert.Equal(RoleSet.Data, settings.Roles);
@@ -52,7 +52,7 @@ public sealed class ConfigurationLoaderTests : IDisposable
     }
 
     [Fact]
-    public void A_data_node_without_declared_shards_has_the_place_that_it_was_given()
+    public void A_data_node_without_declared_shards_keeps_its_shard_assignment()
     {
         string file = Write("node.conf", $$"""
             akkakv {
@@ -90,14 +90,14 @@ public sealed class ConfigurationLoaderTests : IDisposable
     [InlineData("replication.quorum.nodes = [\"10.0.0.1:6379\", \"127.0.0.1:6379\", \"10.0.0.3:6379\"]", "akkakv.replication.quorum.nodes")]
     [InlineData("nodes-per-shard = 1, replication.quorum.nodes = [\"*\"]", "akkakv.nodes-per-shard")]
     [InlineData("cluster.port = 0", "akkakv.shards")]
-    public void What_the_sentinels_arrange_is_not_declared_as_well(string setting, string named)
+    public void Settings_that_the_sentinels_assign_cannot_also_be_declared(string setting, string named)
     {
         string file = Write("node.conf", $$"""akkakv { shards = ["*"], cluster { port = 7100, secret = "long enough" }, {{setting}} }""");
         Assert.Contains($" {named}: ", Assert.Single(Load([file]).Problems), StringComparison.Ordinal);
     }
 
     [Fact]
-    public void An_address_is_announced_by_itself()
+    public void An_address_is_announced_automatically()
     {
         string file = Write("node.conf", """
             akkakv {
@@ -110,7 +110,7 @@ public sealed class ConfigurationLoaderTests : IDisposable
     }
 
     [Fact]
-    public void What_CONFIG_REWRITE_kept_stands_until_the_configuration_is_changed()
+    public void A_value_saved_by_CONFIG_REWRITE_applies_until_the_configuration_is_changed()
     {
         string file = Write("node.conf", "akkakv.gateway.backlog = 11, akkakv.gateway.max-clients = 12");
         string[] sets = [$"akkakv.data-dir={_directory.FullName}"];
@@ -176,7 +176,7 @@ public sealed class ConfigurationLoaderTests : IDisposable
     [InlineData("akkakv.roles = [gateway]", "akkakv.router.sentinels: expected at least one host:port, because this process has the role router")]
     [InlineData("akkakv { roles = [data, gateway], router { port = 6379, sentinels = [\"a:1\"] } }",
         "FILE:1: akkakv.router.port: expected another port than akkakv.gateway.port, found 6379 in both")]
-    public void What_is_wrong_is_named_by_line_path_and_expectation(string hocon, string expected)
+    public void An_error_is_reported_with_line_path_and_expectation(string hocon, string expected)
     {
         string file = Write("wrong.conf", hocon);
         LoadedConfiguration loaded = Load([file]);
@@ -257,7 +257,7 @@ public sealed class ConfigurationLoaderTests : IDisposable
     }
 
     [Fact]
-    public void A_watched_master_takes_what_it_does_not_say_from_the_defaults()
+    public void A_watched_master_takes_omitted_settings_from_the_defaults()
     {
         string file = Write("sentinel.conf", """
             akkakv {
@@ -277,7 +277,7 @@ public sealed class ConfigurationLoaderTests : IDisposable
     }
 
     [Fact]
-    public void What_a_sentinel_conf_has_learned_can_be_declared_and_needs_neither_names_of_voters_nor_a_cluster()
+    public void The_learned_state_of_a_sentinel_conf_can_be_declared_without_voter_names_or_a_cluster()
     {
         (string id, string second, string third) = (new('a', 40), new('b', 40), new('c', 40));
         string file = Write("sentinel.conf", $$"""
@@ -315,7 +315,7 @@ public sealed class ConfigurationLoaderTests : IDisposable
     [InlineData("shards = [\"127.0.0.1:6379 127.0.0.1\"]", "akkakv.shards: expected host:port of each data node once, with blanks between those of a shard, found '127.0.0.1'")]
     [InlineData("shards = [\"127.0.0.1:6379\", \"127.0.0.1:6379\"]", "akkakv.shards: expected host:port of each data node once")]
     [InlineData("replication.quorum.nodes = [\"*\"]", "akkakv.replication.quorum.nodes: expected a list of host:port, because akkakv.shards is empty")]
-    public void Shards_that_make_no_sense_are_named(string hocon, string expected)
+    public void Invalid_shards_are_reported(string hocon, string expected)
     {
         string file = Write("node.conf", $"akkakv {{ cluster {{ port = 1000, secret = 12345678 }}\n{hocon} }}");
         Assert.Contains(expected, string.Join('\n', Load([file]).Problems), StringComparison.Ordinal);
@@ -326,7 +326,7 @@ public sealed class ConfigurationLoaderTests : IDisposable
         Assert.Contains("akkakv.shards: expected nothing, because without akkakv.cluster.port", string.Join('\n', Load(sets: ["akkakv.shards=127.0.0.1:6379,127.0.0.1:6380"]).Problems), StringComparison.Ordinal);
 
     [Fact]
-    public void A_name_with_dots_stands_in_quotes_and_is_one_name_everywhere()
+    public void A_name_with_dots_is_quoted_and_is_one_name_everywhere()
     {
         string file = Write("node.conf", """
             akkakv {
@@ -363,7 +363,7 @@ public sealed class ConfigurationLoaderTests : IDisposable
     }
 
     [Fact]
-    public void A_file_that_includes_itself_is_an_error_that_names_the_way()
+    public void A_file_that_includes_itself_is_an_error_that_shows_the_cycle()
     {
         string file = Write("node.conf", "akkakv {\n  include \"shared.conf\"\n}");
         Write("shared.conf", "include \"node.conf\"");
@@ -372,7 +372,7 @@ public sealed class ConfigurationLoaderTests : IDisposable
     }
 
     [Fact]
-    public void Values_of_ones_own_can_be_referred_to()
+    public void User_defined_values_can_be_substituted()
     {
         string file = Write("node.conf", "define.password = geheim\nakkakv { gateway.password = ${define.password}, replication.master-password = ${define.password} }");
         Assert.Equal("geheim", Valid(Load([file])).Get(Setting.MasterPassword));

@@ -20,7 +20,7 @@ public sealed class ListenSettingsTests : IDisposable
     [InlineData("[\"10.0.0.11\", \"-::1\"]", "10.0.0.11 -::1")]
     [InlineData("\"10.0.0.11,-::1\"", "10.0.0.11 -::1")]
     [InlineData("10.0.0.11", "10.0.0.11")]
-    public void Several_addresses_are_a_text_or_a_list_and_the_first_one_is_told_to_others(string hocon, string shown)
+    public void Several_addresses_are_a_text_or_a_list_and_the_first_one_is_announced(string hocon, string shown)
     {
         var settings = Valid($"akkakv {{ roles = [data, sentinel, gateway], router.sentinels = [\"a:1\"], gateway.host = {hocon}, sentinel.host = {hocon}, router.host = {hocon} }}");
         Assert.Equal(("10.0.0.11", "10.0.0.11", "10.0.0.11"), (settings.Gateway.ReachableHost, settings.Sentinel.ReachableHost, settings.Router.ReachableHost));
@@ -48,7 +48,7 @@ public sealed class ListenSettingsTests : IDisposable
     [InlineData("gateway.unix-socket-permissions = 7770", "akkakv.gateway.unix-socket-permissions: expected octal permissions such as 770, found '7770'")]
     [InlineData("gateway { unix-socket = a.sock, port = 0 }, cluster { port = 7021, secret = 12345678 }", "akkakv.gateway.port: expected a port, because akkakv.cluster.port is set")]
     [InlineData("gateway.host = \"* -::*\", cluster { port = 7021, secret = 12345678 }", "akkakv.gateway.announce-host: expected the address that others connect to")]
-    public void What_cannot_be_is_named(string hocon, string expected) =>
+    public void Invalid_settings_are_reported(string hocon, string expected) =>
         Assert.Contains(expected, Assert.Single(Load($"akkakv {{ {hocon} }}").Problems));
 
     private static string Shown(NodeSettings settings, string parameter) => ConfigTable.Find(parameter)!.Show(EngineConfiguration.Of(settings));

@@ -79,7 +79,7 @@ public sealed class NewerParametersTests : IDisposable
     [Theory]
     [InlineData("master")]
     [InlineData("primary")]
-    public void The_period_after_a_reboot_may_be_zero_and_is_rewritten_in_its_place(string word)
+    public void The_period_after_a_reboot_may_be_zero_and_its_line_is_rewritten(string word)
     {
         string line = $"sentinel {word}-reboot-down-after-period m";
         TranslatedSettings translated = Translate($"{Monitor}{line} 0", isSentinel: true);

@@ -35,7 +35,7 @@ public sealed class ParameterRoundTripTests : IDisposable
 
     [Theory]
     [MemberData(nameof(Parameters))]
-    public void What_CONFIG_SET_takes_the_next_start_takes_and_shows(string name)
+    public void Values_accepted_by_CONFIG_SET_are_accepted_and_shown_after_a_restart(string name)
     {
         var parameter = ConfigTable.Find(name)!;
         string[] values = name == "replicaof" ? ["db1 6379", "::1 65535", "db1 0", "a b 7"] : Extremes;

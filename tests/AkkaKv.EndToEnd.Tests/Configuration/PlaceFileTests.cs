@@ -32,7 +32,7 @@ public sealed class PlaceFileTests : IDisposable
     }
 
     [Fact]
-    public void A_data_node_without_a_sentinel_forgets_its_cluster_with_its_place()
+    public void A_data_node_without_a_sentinel_forgets_its_cluster_with_its_shard_assignment()
     {
         LosePlace("data", "cluster.json");
 
@@ -40,7 +40,7 @@ public sealed class PlaceFileTests : IDisposable
     }
 
     [Fact]
-    public void Losing_another_place_keeps_the_files_of_the_earlier_ones()
+    public void Losing_another_shard_assignment_keeps_the_files_of_the_earlier_ones()
     {
         foreach (string content in (string[])["first", "second", "third"])
             LosePlace(content, "dump.rdb");

@@ -18,11 +18,11 @@ public sealed partial class BlockingDifferentialTests
 
     [RequiresProgramTheory("redis-server")]
     [MemberData(nameof(Seeds))]
-    public void Every_connection_is_served_when_and_what_redis_server_serves_it(int seed, int respVersion) => Compare(Peer.Redis70, seed, respVersion);
+    public void Every_connection_gets_the_same_replies_at_the_same_steps_as_from_redis_server(int seed, int respVersion) => Compare(Peer.Redis70, seed, respVersion);
 
     [RequiresProgramTheory(Peer.Redis88Server)]
     [MemberData(nameof(Seeds))]
-    public void Every_connection_is_served_when_and_what_redis_8_serves_it(int seed, int respVersion) => Compare(Peer.Redis88, seed, respVersion);
+    public void Every_connection_gets_the_same_replies_at_the_same_steps_as_from_redis_8(int seed, int respVersion) => Compare(Peer.Redis88, seed, respVersion);
 
     private static void Compare(Peer peer, int seed, int respVersion)
     {
@@ -103,7 +103,7 @@ public sealed partial class BlockingDifferentialTests
     [InlineData("BLMOVE k k2 LEFT LEFT 1e-3")]
     [InlineData("BRPOPLPUSH k k2 0x1p-7")]
     [InlineData("BLMPOP .01 2 k k2 LEFT")]
-    public void When_the_time_is_over_the_answer_is_that_of_redis_server(string line)
+    public void The_reply_after_a_timeout_is_that_of_redis_server(string line)
     {
         foreach (int version in (int[])[2, 3])
         {

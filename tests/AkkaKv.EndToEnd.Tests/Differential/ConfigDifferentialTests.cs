@@ -75,7 +75,7 @@ public sealed class ConfigDifferentialTests
     [RequiresProgramTheory(Peer.Redis70Server, Peer.Redis88Server)]
     [InlineData(Peer.Redis70Server)]
     [InlineData(Peer.Redis88Server)]
-    public void What_redis_server_refuses_as_a_value_is_refused_in_its_words(string server)
+    public void Values_that_redis_server_refuses_are_refused_with_the_same_error(string server)
     {
         using TestNode node = new(new ServerSettings { RedisVersion = Peer.Of(server).Version });
         using RealRedis redis = new(Peer.Of(server));

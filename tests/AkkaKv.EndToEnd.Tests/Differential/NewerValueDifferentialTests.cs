@@ -60,7 +60,7 @@ public sealed class NewerValueDifferentialTests
             Peer.Valkey, seed, respVersion, CommandsPerSeed, [.. ValkeyOptions, pool => [pool.Word("SET"), pool.Key(), pool.Value()], pool => [pool.Word("DEL"), pool.Key()]], Readers);
 
     [RequiresProgram(Peer.Redis70Server)]
-    public void Redis_7_executes_what_the_newer_options_propagate_and_ends_with_the_same_data()
+    public void Redis_7_executes_the_stream_of_the_newer_options_and_ends_with_the_same_data()
     {
         using RealRedis redis = new();
         using RawConnection connection = redis.Connect();

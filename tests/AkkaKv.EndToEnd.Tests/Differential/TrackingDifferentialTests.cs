@@ -20,7 +20,7 @@ public sealed class TrackingDifferentialTests
     [InlineData(2)]
     [InlineData(3)]
     [InlineData(4)]
-    public void Every_connection_hears_what_it_would_hear_from_redis_server(int seed)
+    public void Every_connection_gets_the_same_replies_and_pushes_as_from_redis_server(int seed)
     {
         using RealRedis redis = new();
         using TestNode node = new();

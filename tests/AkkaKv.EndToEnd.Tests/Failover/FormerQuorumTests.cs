@@ -6,7 +6,7 @@ namespace AkkaKv.EndToEnd.Tests.Failover;
 public sealed class FormerQuorumTests
 {
     [Fact]
-    public async Task What_a_node_wrote_down_as_a_member_of_a_former_quorum_says_nothing_about_its_data_now()
+    public async Task Member_state_from_a_former_quorum_does_not_apply_to_the_current_data()
     {
         using DataNode node = await DataNode.StartAsync("akkakv.persistence.appendonly=on");
         string former = new('f', 40);

@@ -12,7 +12,7 @@ public sealed class SecondClusterTests : IDisposable
 
     [Fact]
     [Trait(Suites.Name, Suites.Long)]
-    public async Task A_node_that_is_alone_in_its_cluster_goes_over_to_the_one_that_others_are_in()
+    public async Task A_node_that_is_alone_in_its_cluster_joins_the_cluster_of_the_others()
     {
         using TestProcess alone = Node("sentinel", 0, seeds: [0, 1]);
         await FoundedAsync(alone);
@@ -27,7 +27,7 @@ public sealed class SecondClusterTests : IDisposable
     }
 
     [Fact]
-    public async Task A_node_with_data_goes_over_too_and_keeps_what_is_in_its_memory()
+    public async Task A_node_with_data_joins_too_and_keeps_its_data_in_memory()
     {
         using TestProcess alone = Node("data", 0, seeds: [0, 1]);
         await FoundedAsync(alone);

@@ -13,7 +13,7 @@ public sealed class RollingUpdateHealthTests
     [InlineData("a:1", true, true)]
     [InlineData("a:1", false, false)]
     [InlineData("outsider:1", false, true)]
-    public void A_member_of_a_quorum_is_ready_only_when_it_counts(string name, bool isWhole, bool isReady)
+    public void A_member_of_a_quorum_is_ready_only_when_it_counts_towards_the_majority(string name, bool isWhole, bool isReady)
     {
         var info = $"loading:0\r\nrole:slave\r\nmaster_link_status:up\r\nquorum_standing:{new QuorumReport(name, 1, isWhole, ["a:1", "b:1", "c:1"])}\r\n";
 

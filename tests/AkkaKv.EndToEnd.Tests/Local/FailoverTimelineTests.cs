@@ -27,7 +27,7 @@ public sealed class FailoverTimelineTests
     }
 
     [Fact]
-    public void Messages_that_overtake_each_other_do_not_turn_the_steps_around()
+    public void Messages_that_arrive_out_of_order_do_not_reorder_the_steps()
     {
         _timeline.ProcessEnded(1000);
         _timeline.Observe(1004, "+odown", Master);
@@ -36,14 +36,14 @@ public sealed class FailoverTimelineTests
     }
 
     [Fact]
-    public void The_same_switch_told_by_the_other_sentinels_is_not_shown_again()
+    public void The_same_switch_reported_by_the_other_sentinels_is_not_shown_again()
     {
         Assert.NotNull(_timeline.Observe(10, "+switch-master", Switch));
         Assert.Null(_timeline.Observe(12, "+switch-master", Switch));
     }
 
     [Fact]
-    public void A_replica_that_is_down_begins_nothing()
+    public void A_replica_that_is_down_starts_no_timeline()
     {
         Assert.Null(_timeline.Observe(5, "+sdown", "slave 127.0.0.1:7003 127.0.0.1 7003 @ mymaster 127.0.0.1 7001"));
         Assert.Equal("master is now 127.0.0.1:7002 (it was 127.0.0.1:7001)", _timeline.Observe(900, "+switch-master", Switch));

@@ -36,7 +36,7 @@ public sealed class LocalTopologyTests
     [Theory]
     [InlineData("TERM")]
     [InlineData("INT")]
-    public async Task A_signal_ends_all_of_it(string signal)
+    public async Task A_signal_stops_all_processes(string signal)
     {
         using LocalCluster cluster = await LocalCluster.StartAsync(replicas: 1, sentinels: 1);
         int[] children = await ChildrenAsync(cluster);

@@ -6,7 +6,7 @@ namespace AkkaKv.EndToEnd.Tests.Node;
 public sealed class ConfigRewriteTests
 {
     [Fact]
-    public async Task What_was_set_at_run_time_is_there_after_a_restart_once_it_was_kept()
+    public async Task Run_time_settings_survive_a_restart_after_CONFIG_REWRITE()
     {
         using var node = await DataNode.StartAsync("akkakv.persistence.save=");
         await OkAsync(node, "CONFIG", "SET", "maxmemory", "100mb", "notify-keyspace-events", "KEx", "timeout", "77", "client-output-buffer-limit", "replica 64mb 32mb 5");
@@ -39,7 +39,7 @@ public sealed class ConfigRewriteTests
     }
 
     [Fact]
-    public async Task An_append_only_file_that_was_switched_on_and_kept_is_what_the_next_start_loads()
+    public async Task An_append_only_file_enabled_before_CONFIG_REWRITE_is_loaded_at_the_next_start()
     {
         using var node = await DataNode.StartAsync("akkakv.persistence.save=");
         await OkAsync(node, "CONFIG", "SET", "appendonly", "yes", "appendfsync", "always");
@@ -53,7 +53,7 @@ public sealed class ConfigRewriteTests
     }
 
     [Fact]
-    public async Task Whom_a_node_without_a_cluster_follows_is_kept()
+    public async Task The_master_of_a_standalone_replica_is_saved()
     {
         using var master = await DataNode.StartAsync();
         using var node = await DataNode.StartAsync();

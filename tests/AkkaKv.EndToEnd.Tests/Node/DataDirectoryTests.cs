@@ -89,7 +89,7 @@ public sealed class DataDirectoryTests : IDisposable
     }
 
     [Fact]
-    public async Task A_backup_beside_a_node_that_has_data_is_named_with_where_it_belongs()
+    public async Task A_backup_beside_a_node_that_has_data_is_reported_with_its_correct_location()
     {
         var port = FreePorts.One();
         await WriteAndStopAsync("own", await DataNode.StartAtAsync(port, DataDir));
@@ -101,7 +101,7 @@ public sealed class DataDirectoryTests : IDisposable
     }
 
     [Fact]
-    public async Task An_append_only_file_that_the_settings_do_not_want_is_named()
+    public async Task An_existing_append_only_file_is_reported_when_the_settings_disable_it()
     {
         var port = FreePorts.One();
         await WriteAndStopAsync("first", await DataNode.StartAtAsync(port, DataDir, "akkakv.persistence.appendonly=on", "akkakv.persistence.save="));
@@ -110,7 +110,7 @@ public sealed class DataDirectoryTests : IDisposable
     }
 
     [RequiresProgram("setpriv", "chown")]
-    public async Task Who_may_not_write_it_is_told_whose_it_is_and_what_a_container_needs()
+    public async Task An_unwritable_directory_is_reported_with_its_owner_and_advice_for_containers()
     {
         // Root can write anywhere unless that capability is dropped; other users are given a directory that root owns.
         var isRoot = Environment.UserName == "root";

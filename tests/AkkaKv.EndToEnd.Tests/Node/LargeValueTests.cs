@@ -57,7 +57,7 @@ public sealed class LargeValueTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_reply_has_the_value_of_its_moment_whatever_comes_behind_it(bool isPortable)
+    public async Task A_reply_keeps_its_value_whatever_later_requests_do(bool isPortable)
     {
         Dictionary<string, string> environment = isPortable ? new() { ["DOTNET_AKKAKV_PORTABLE_SOCKETS"] = "1" } : [];
         using DataNode node = await DataNode.StartAsync(environment);
@@ -89,7 +89,7 @@ public sealed class LargeValueTests
     }
 
     [Fact]
-    public async Task Who_leaves_in_the_middle_of_a_value_leaves_no_memory_behind()
+    public async Task A_client_that_disconnects_in_the_middle_of_a_value_leaks_no_memory()
     {
         using DataNode node = await DataNode.StartAsync("akkakv.persistence.save=");
         using RespConnection client = await node.ConnectAsync();

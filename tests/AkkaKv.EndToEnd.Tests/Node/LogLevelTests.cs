@@ -6,7 +6,7 @@ namespace AkkaKv.EndToEnd.Tests.Node;
 public sealed class LogLevelTests
 {
     [Fact]
-    public async Task What_is_logged_changes_while_the_node_runs()
+    public async Task The_log_level_changes_at_run_time()
     {
         using var node = await DataNode.StartAsync("akkakv.persistence.save=");
         await LogAsync(node, "LOG_DEBUG", "first");

@@ -44,7 +44,7 @@ public sealed class MemoryTests
     }
 
     [Fact]
-    public async Task What_was_kept_for_a_replica_that_is_cut_off_goes_back_to_the_system()
+    public async Task The_buffer_of_a_disconnected_replica_is_returned_to_the_system()
     {
         using DataNode node = await DataNode.StartAsync("akkakv.persistence.save=");
         using RespConnection client = await node.ConnectAsync();
@@ -66,7 +66,7 @@ public sealed class MemoryTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Who_never_reads_is_disconnected_by_the_soft_limit(bool listens)
+    public async Task A_client_that_never_reads_is_disconnected_by_the_soft_limit(bool listens)
     {
         using DataNode node = await DataNode.StartAsync("akkakv.persistence.save=");
         using RespConnection client = await node.ConnectAsync();
@@ -120,7 +120,7 @@ public sealed class MemoryTests
     }
 
     [Fact]
-    public async Task A_long_tcp_keepalive_keeps_nobody_out()
+    public async Task Clients_can_connect_with_a_long_tcp_keepalive()
     {
         using DataNode node = await DataNode.StartAsync("akkakv.persistence.save=");
         Assert.Equal("OK", (await node.CallAsync("CONFIG", "SET", "tcp-keepalive", "40000")).Text);

@@ -48,7 +48,7 @@ public sealed class NodeProcessTests : IDisposable
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Systemd_is_told_when_it_is_ready_and_when_it_stops(bool isAbstract)
+    public async Task Systemd_is_notified_when_it_is_ready_and_when_it_stops(bool isAbstract)
     {
         if (!OperatingSystem.IsLinux())
             return;

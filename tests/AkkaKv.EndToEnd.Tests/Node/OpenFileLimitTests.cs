@@ -10,7 +10,7 @@ public sealed class OpenFileLimitTests : IDisposable
     public void Dispose() => _directory.Dispose();
 
     [RequiresProgram("setpriv")]
-    public async Task Maxclients_is_lowered_to_what_the_limit_lets_in_and_cannot_be_raised_above_it()
+    public async Task Maxclients_is_lowered_to_fit_the_limit_and_cannot_be_raised_above_it()
     {
         int port = FreePorts.One();
         using TestProcess process = Start(openFiles: 500, port);

@@ -75,7 +75,7 @@ public sealed class DataNodePortTests : IDisposable
     }
 
     [Fact]
-    public async Task Only_pages_that_there_are_can_be_read_and_nothing_be_sent()
+    public async Task Only_existing_pages_can_be_read_and_nothing_can_be_posted()
     {
         int port = FreePorts.One();
         using DataNode node = await DataNode.StartAsync($"akkakv.http.port={port}");

@@ -32,7 +32,7 @@ public sealed class HttpRequestTests
     [InlineData("GET / HTTP/1.1\r\n folded: line\r\n\r\n")]
     [InlineData("POST / HTTP/1.1\r\nContent-Length: 5\r\n\r\nhello")]
     [InlineData("POST / HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n")]
-    public void What_is_no_request_for_a_page_is_refused(string text) =>
+    public void Anything_but_a_page_request_is_refused(string text) =>
         Assert.Equal(HttpReadStatus.Refused, HttpRequest.TryRead(Encoding.Latin1.GetBytes(text), out _, out _));
 
     [Fact]

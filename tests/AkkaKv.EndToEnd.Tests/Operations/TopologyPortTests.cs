@@ -16,7 +16,7 @@ public sealed class TopologyPortTests(SharedCluster shared) : IDisposable
     public void Dispose() => _http.Dispose();
 
     [Fact]
-    public async Task Every_node_shows_what_the_sentinels_see()
+    public async Task Every_node_shows_the_view_of_the_sentinels()
     {
         int before = await shared.Cluster.MasterPortAsync();
         int master = await shared.FailOverAsync();

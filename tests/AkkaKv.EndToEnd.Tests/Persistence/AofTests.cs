@@ -26,7 +26,7 @@ public sealed class AofTests
     }
 
     [Fact]
-    public async Task A_rewrite_has_the_data_of_its_beginning_and_the_increment_what_came_since()
+    public async Task A_rewrite_has_the_data_of_its_start_and_the_increment_has_later_writes()
     {
         using var node = await DataNode.StartAsync(On);
         await node.CallAsync("DEBUG", "POPULATE", "100000", "key", "50");
@@ -147,7 +147,7 @@ public sealed class AofTests
     }
 
     [Fact]
-    public async Task Where_there_is_none_yet_it_begins_with_the_data_of_the_RDB_file()
+    public async Task The_first_append_only_file_begins_with_the_data_of_the_RDB_file()
     {
         using var node = await DataNode.StartAsync(Always);
         await node.CallAsync("SET", "key", "value");
@@ -163,7 +163,7 @@ public sealed class AofTests
     }
 
     [Fact]
-    public async Task What_an_interrupted_write_has_left_is_cut_off_or_refused()
+    public async Task A_partial_write_is_truncated_or_refused()
     {
         using var node = await DataNode.StartAsync(Always);
         await node.CallAsync("SET", "key", "value");
@@ -264,7 +264,7 @@ public sealed class AofTests
     }
 
     [Fact]
-    public async Task A_replica_writes_one_too_and_anew_after_a_full_resynchronisation()
+    public async Task A_replica_writes_an_append_only_file_and_rewrites_it_after_a_full_resynchronisation()
     {
         using var master = await DataNode.StartAsync("akkakv.persistence.save=");
         await AofFolder.WriteAllTypesAsync(master.Port, seed: 4);

@@ -6,7 +6,7 @@ namespace AkkaKv.EndToEnd.Tests.Persistence;
 public sealed class DebugReloadTests
 {
     [Fact]
-    public async Task The_file_takes_the_place_of_the_data_or_is_merged_with_them()
+    public async Task The_file_replaces_the_data_or_is_merged_with_them()
     {
         using var node = await DataNode.StartAsync("akkakv.persistence.save=");
         await node.CallAsync("MSET", "both", "file", "file", "file");

@@ -103,7 +103,7 @@ public sealed class FailingDiskStateTests : IDisposable
     }
 
     [FailingDiskFact]
-    public async Task A_node_that_cannot_write_its_place_or_its_cluster_file_does_not_start_and_keeps_the_cluster_file()
+    public async Task A_node_that_cannot_write_its_shard_assignment_or_its_cluster_file_does_not_start_and_keeps_the_cluster_file()
     {
         using var disk = await FailingDisk.CreateAsync();
         var ports = FreePorts.Block(4);

@@ -37,7 +37,7 @@ public sealed class FailingDiskTests
     }
 
     [FailingDiskFact]
-    public async Task With_always_no_write_is_acknowledged_while_the_increment_cannot_be_written_or_forced()
+    public async Task With_always_no_write_is_acknowledged_while_the_increment_cannot_be_written_or_fsynced()
     {
         using var disk = await FailingDisk.CreateAsync();
         using var node = await DataNode.StartAsync(disk.Environment, [.. AppendOnly, "akkakv.persistence.appendfsync=always"]);

@@ -6,7 +6,7 @@ namespace AkkaKv.EndToEnd.Tests.Persistence;
 public sealed class RdbFileTests
 {
     [Fact]
-    public async Task What_was_saved_is_there_after_a_kill()
+    public async Task Saved_data_survive_a_kill()
     {
         using var node = await DataNode.StartAsync("akkakv.persistence.save=");
         await node.CallAsync("SET", "saved", "yes", "EX", "10000");
@@ -22,7 +22,7 @@ public sealed class RdbFileTests
     }
 
     [Fact]
-    public async Task A_background_save_has_the_data_of_its_beginning_and_says_how_it_goes()
+    public async Task A_background_save_has_the_data_of_its_start_and_reports_its_progress()
     {
         using var node = await DataNode.StartAsync("akkakv.persistence.save=");
         await node.CallAsync("DEBUG", "POPULATE", "200000", "key", "50");
@@ -130,7 +130,7 @@ public sealed class RdbFileTests
     }
 
     [Fact]
-    public async Task Where_the_file_is_cannot_be_changed_by_a_client()
+    public async Task A_client_cannot_change_the_path_of_the_file()
     {
         using var node = await DataNode.StartAsync();
         Assert.Equal("ERR CONFIG SET failed (possibly related to argument 'dir') - can't set protected config", (await node.CallAsync("CONFIG", "SET", "dir", "/tmp")).Text);

@@ -23,7 +23,7 @@ public sealed class StopWithoutSavingTests
     }
 
     [Fact]
-    public async Task What_can_be_saved_again_when_the_second_signal_comes_is_saved()
+    public async Task The_second_signal_saves_the_data_if_saving_works_again()
     {
         using var node = await DataNode.StartAsync("akkakv.persistence.save=3600 1");
         await node.CallAsync("SET", "key", "value");

@@ -158,7 +158,7 @@ public sealed class DialectTests
     }
 
     [RequiresProgram(Peer.Redis88Server, Peer.ValkeyServer)]
-    public async Task What_is_restored_reaches_a_Valkey_replica()
+    public async Task Restored_keys_reach_a_Valkey_replica()
     {
         await using var master = await InProcessNode.StartAsync();
         using var valkey = new RealRedis(Peer.Valkey, "--replicaof", "127.0.0.1", $"{master.Port}");

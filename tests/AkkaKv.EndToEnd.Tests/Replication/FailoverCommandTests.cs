@@ -65,7 +65,7 @@ public sealed class FailoverCommandTests
     }
 
     [RequiresProgram("redis-server")]
-    public async Task Writes_wait_for_a_replica_that_stands_still_until_the_failover_is_given_up()
+    public async Task Writes_wait_for_a_frozen_replica_until_the_failover_is_given_up()
     {
         await using var master = await InProcessNode.StartAsync();
         using var replica = await RedisPeer.StartAsync();
@@ -96,7 +96,7 @@ public sealed class FailoverCommandTests
     }
 
     [RequiresProgram("redis-server")]
-    public async Task With_FORCE_a_target_that_stands_still_takes_over_with_what_it_has_and_ABORT_takes_the_role_back_before()
+    public async Task With_FORCE_a_frozen_target_takes_over_with_its_data_and_an_earlier_ABORT_restores_the_master()
     {
         await using var master = await InProcessNode.StartAsync();
         using var replica = await RedisPeer.StartAsync();

@@ -40,7 +40,7 @@ public sealed class FleetTests
     }
 
     [Fact]
-    public async Task One_that_takes_nothing_of_a_snapshot_that_grows_is_dropped()
+    public async Task A_replica_that_does_not_read_a_growing_snapshot_is_dropped()
     {
         await using var master = await InProcessNode.StartAsync();
         using var client = await RespConnection.OpenAsync(master.Port);

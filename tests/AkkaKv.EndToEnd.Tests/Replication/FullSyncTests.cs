@@ -12,7 +12,7 @@ public sealed class FullSyncTests
     private const int KeyCount = 40_000;
 
     [Fact]
-    public async Task Replicas_that_attach_while_everything_changes_have_what_the_master_has()
+    public async Task Replicas_that_attach_while_everything_changes_get_the_data_of_the_master()
     {
         await using var master = await InProcessNode.StartAsync();
         await FillAsync(master);
@@ -30,7 +30,7 @@ public sealed class FullSyncTests
     }
 
     [RequiresProgram("redis-server")]
-    public async Task A_redis_that_attaches_while_everything_changes_has_what_we_have()
+    public async Task A_redis_that_attaches_while_everything_changes_gets_our_data()
     {
         await using var master = await InProcessNode.StartAsync();
         await FillAsync(master);
@@ -44,7 +44,7 @@ public sealed class FullSyncTests
     }
 
     [Fact]
-    public async Task A_replica_that_does_not_read_its_snapshot_stops_the_walk_and_gets_it_right_later()
+    public async Task A_replica_that_does_not_read_pauses_its_snapshot_and_gets_it_intact_later()
     {
         await using var master = await InProcessNode.StartAsync();
         using var client = await RespConnection.OpenAsync(master.Port);

@@ -56,7 +56,7 @@ public sealed class HostileMasterTests
     [InlineData("+CONTINUE ID\r\n*1\r\n$7\r\nMONITOR\r\n*2\r\n$9\r\nSUBSCRIBE\r\n$1\r\nc\r\n*3\r\n$5\r\nBLPOP\r\n$1\r\nq\r\n$1\r\n0\r\n")]
     [InlineData("\n\n\n\n\n\n\n\n-LOADING\r\n")]
     [InlineData("$5\r\nhello\r\n")]
-    public async Task Answers_that_make_no_sense_cost_nothing_but_the_link(string answer)
+    public async Task Invalid_replies_only_break_the_link(string answer)
     {
         var snapshot = Encoding.Latin1.GetString((await Transcript.Value).Snapshot);
         using var replica = await DataNode.StartAsync();

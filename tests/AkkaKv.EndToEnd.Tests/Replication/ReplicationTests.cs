@@ -92,7 +92,7 @@ public sealed class ReplicationTests
     }
 
     [Fact]
-    public async Task A_replica_that_reads_nothing_holds_up_nobody_and_is_dropped_at_its_limit()
+    public async Task A_replica_that_reads_nothing_delays_no_client_and_is_dropped_at_its_limit()
     {
         await using var master = await InProcessNode.StartAsync(
             "akkakv.replication.backlog-size=64kb",
@@ -114,7 +114,7 @@ public sealed class ReplicationTests
     }
 
     [Fact]
-    public async Task A_snapshot_that_breaks_off_leaves_the_replica_with_what_it_had()
+    public async Task An_interrupted_snapshot_leaves_the_replica_with_its_old_data()
     {
         await using var master = await InProcessNode.StartAsync();
         await using var replica = await InProcessNode.StartAsync();

@@ -6,14 +6,14 @@ namespace AkkaKv.EndToEnd.Tests.Replication;
 public sealed class ReturningMasterTests
 {
     [Fact]
-    public async Task Behind_one_of_ours_it_continues()
+    public async Task It_resynchronises_partially_from_an_AkkaKv_master()
     {
         await using var successor = await InProcessNode.StartAsync();
         await ReturnAsync(successor);
     }
 
     [RequiresProgram("redis-server")]
-    public async Task Behind_a_redis_it_continues()
+    public async Task It_resynchronises_partially_from_a_Redis_master()
     {
         using var successor = await RedisPeer.StartAsync("--enable-debug-command", "yes", "--repl-backlog-size", "16mb");
         await ReturnAsync(successor);

@@ -109,7 +109,7 @@ public sealed class SettingsTests
     }
 
     [Fact]
-    public async Task What_a_replica_announces_is_changed_at_its_next_attempt()
+    public async Task A_changed_announcement_applies_when_the_replica_next_connects()
     {
         await using var master = await InProcessNode.StartAsync();
         await using var replica = await InProcessNode.StartAsync();

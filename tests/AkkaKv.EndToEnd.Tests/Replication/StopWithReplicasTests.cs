@@ -29,7 +29,7 @@ public sealed class StopWithReplicasTests
     }
 
     [Fact]
-    public async Task Who_asks_twice_does_not_wait()
+    public async Task A_second_signal_stops_the_master_without_waiting()
     {
         using DataNode master = await DataNode.StartAsync("akkakv.parameters.shutdown-timeout=1000");
         using DataNode replica = await DataNode.StartReplicaAsync(master.Port);

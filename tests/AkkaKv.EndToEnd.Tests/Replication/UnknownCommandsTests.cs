@@ -10,7 +10,7 @@ public sealed class UnknownCommandsTests
     private const string EndMarker = "the end";
 
     [Fact]
-    public async Task A_replica_that_cannot_execute_everything_counts_it_and_says_so_until_it_gets_everything_anew()
+    public async Task A_replica_counts_and_reports_commands_that_it_cannot_execute_until_a_full_resynchronisation()
     {
         using var replica = await DataNode.StartAsync();
         using var master = new HostileMaster();

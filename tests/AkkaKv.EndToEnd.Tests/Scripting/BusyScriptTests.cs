@@ -79,7 +79,7 @@ public sealed class BusyScriptTests
     }
 
     [Fact]
-    public async Task What_the_disk_does_not_have_is_told_to_nobody_while_a_script_runs()
+    public async Task No_client_sees_a_write_that_is_not_on_the_disk_while_a_script_runs()
     {
         using DataNode node = await StartAsync("akkakv.persistence.appendonly=on", "akkakv.persistence.appendfsync=always");
         using RespConnection waiting = await node.ConnectAsync();

@@ -6,7 +6,7 @@ namespace AkkaKv.EndToEnd.Tests.Sentinel;
 public sealed class PlainSentinelsTests
 {
     [Fact]
-    public async Task Three_of_ours_that_know_only_the_master_find_each_other_replace_it_and_forget_nobody()
+    public async Task Three_of_ours_that_know_only_the_master_find_each_other_replace_it_and_remember_their_peers()
     {
         using var servers = await WatchedServers.StartAsync(areOurs: true);
         using var sentinels = new PlainSentinels(servers.MasterPort, ours: 3, redis: 0);
@@ -32,7 +32,7 @@ public sealed class PlainSentinelsTests
     }
 
     [Fact]
-    public async Task What_a_sentinel_conf_says_is_known_at_the_first_start_and_only_then()
+    public async Task The_state_in_a_sentinel_conf_is_used_only_at_the_first_start()
     {
         using var master = await WatchedServers.StartAsync(areOurs: true, count: 1);
         var (id, second, third) = (new string('a', 40), new string('b', 40), new string('c', 40));

@@ -11,7 +11,7 @@ public sealed class UnwritableStateTests : IDisposable
     public void Dispose() => _directory.Dispose();
 
     [Fact]
-    public async Task Who_changes_something_gets_an_error_and_who_asks_gets_an_answer()
+    public async Task Changes_get_an_error_and_queries_get_an_answer()
     {
         using var sentinel = TestProcess.AkkaKv(
         [

@@ -6,7 +6,7 @@ namespace AkkaKv.EndToEnd.Tests.Shards;
 public sealed class ClusterAdministrationTests
 {
     [Fact]
-    public async Task An_operator_is_told_first_and_then_pins_pauses_moves_and_drains()
+    public async Task An_operator_gets_a_preview_and_then_pins_pauses_moves_and_drains()
     {
         using LocalCluster cluster = await LocalCluster.StartShardsAsync(shards: 2, replicas: 1, "--set", "akkakv.sentinel.master-defaults.down-after=10s");
         (int first, int second) = (cluster.BasePort + 1, cluster.BasePort + 1 + LocalCluster.ShardOffset);
@@ -43,10 +43,10 @@ public sealed class ClusterAdministrationTests
     [InlineData("16384")]
     [InlineData("99999999999")]
     [InlineData("all")]
-    public Task What_is_no_slot_is_named(string slots) => SaysAsync(1, $"found '{slots}'", "move", At(FreePorts.Block(1)), slots);
+    public Task An_invalid_slot_is_reported(string slots) => SaysAsync(1, $"found '{slots}'", "move", At(FreePorts.Block(1)), slots);
 
     [Fact]
-    public async Task A_node_that_is_not_what_the_command_needs_says_so_after_the_login()
+    public async Task A_node_of_the_wrong_kind_for_the_command_is_reported_after_the_login()
     {
         using DataNode node = await DataNode.StartAsync();
         await SaysAsync(1, "is not a sentinel", "pause", At(node.Port));

@@ -42,7 +42,7 @@ public sealed class ClusterClientTests(SharedShards shared)
     }
 
     [Fact]
-    public async Task What_is_published_at_a_master_reaches_a_listener_at_each_node_once()
+    public async Task A_message_published_at_a_master_reaches_a_subscriber_at_each_node_once()
     {
         int master = await shared.MasterPortAsync("shard1");
         foreach (int port in shared.SeedPorts.SelectMany(first => (int[])[first + 1, first]))

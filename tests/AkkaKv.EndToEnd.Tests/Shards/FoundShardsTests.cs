@@ -105,7 +105,7 @@ public sealed class FoundShardsTests : IDisposable
 
     [RequiresProgram("redis-cli")]
     [Trait(Suites.Name, Suites.Long)]
-    public async Task An_operator_puts_a_node_where_he_wants_it()
+    public async Task An_operator_assigns_a_node_to_a_chosen_shard()
     {
         StartData(1, 2, 3);
         await Eventually.TrueAsync("three nodes in the shard", async () => (await NodesAsync()).Count == 3, Patience);

@@ -50,7 +50,7 @@ public sealed class RouterOfShardsTests(SharedShards shared)
     }
 
     [Fact]
-    public async Task What_one_publishes_everybody_hears_once_wherever_he_listens()
+    public async Task Every_subscriber_gets_a_message_once_wherever_it_is_connected()
     {
         using RespConnection atRouter = await RespConnection.OpenAsync(shared.Cluster.RouterPort);
         using RespConnection atNode = await RespConnection.OpenAsync(shared.SeedPorts.Last());

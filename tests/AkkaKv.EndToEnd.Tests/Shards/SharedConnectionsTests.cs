@@ -11,7 +11,7 @@ public sealed class SharedConnectionsTests(SharedShards shared)
     private const int Requests = 150;
 
     [Fact]
-    public async Task Who_reads_does_not_wait_for_the_writes_of_others()
+    public async Task A_reader_does_not_wait_for_the_writes_of_other_clients()
     {
         using RespConnection reader = await OpenSharingAsync("b");
         using RespConnection writer = await OpenSharingAsync("b");
@@ -38,7 +38,7 @@ public sealed class SharedConnectionsTests(SharedShards shared)
     }
 
     [Fact]
-    public async Task Who_does_not_read_a_long_value_is_in_nobodys_way()
+    public async Task A_client_that_does_not_read_a_long_value_blocks_no_others()
     {
         string value = new('v', 8 * 1024 * 1024);
         using RespConnection other = await OpenSharingAsync("b");
@@ -86,7 +86,7 @@ public sealed class SharedConnectionsTests(SharedShards shared)
     }
 
     [Fact]
-    public async Task What_happens_to_a_user_happens_to_those_who_share_a_connection_as_that_user()
+    public async Task Changes_to_a_user_apply_to_its_clients_on_a_shared_connection()
     {
         int router = shared.Cluster.RouterPort;
         Assert.Equal("OK", (await RespConnection.OnceAsync(router, "ACL", "SETUSER", "app", "on", ">old", "~*", "+@all")).Text);

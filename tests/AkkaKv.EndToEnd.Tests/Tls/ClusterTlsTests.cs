@@ -6,7 +6,7 @@ namespace AkkaKv.EndToEnd.Tests.Tls;
 public sealed class ClusterTlsTests
 {
     [Fact]
-    public async Task A_node_with_a_certificate_of_another_authority_is_refused_and_disturbs_nobody()
+    public async Task A_node_with_a_certificate_of_another_authority_is_refused_and_the_cluster_is_unaffected()
     {
         int port = FreePorts.Block(6);
         using var directory = new TestDirectory();

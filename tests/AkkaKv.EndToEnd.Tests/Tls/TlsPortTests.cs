@@ -120,7 +120,7 @@ public sealed class TlsPortTests(TlsNode node) : IClassFixture<TlsNode>
     [InlineData("GET / HTTP/1.1\r\n\r\n")]
     [InlineData("\u0016\u0003\u0001\u00ff\u00ffgarbage")]
     [InlineData("\u0080\u002e\u0001\0\u0002")]
-    public async Task Bytes_that_are_no_TLS_harm_nobody(string bytes)
+    public async Task Bytes_that_are_not_TLS_do_not_affect_other_clients(string bytes)
     {
         using (var plain = await RespConnection.OpenAsync(node.Port))
         {
@@ -160,7 +160,7 @@ public sealed class TlsPortTests(TlsNode node) : IClassFixture<TlsNode>
     }
 
     [Fact]
-    public async Task The_end_of_a_connection_is_told_and_not_a_cut()
+    public async Task QUIT_ends_the_connection_cleanly()
     {
         using var connection = await node.ConnectAsync();
         Assert.Equal("OK", (await connection.CallAsync("QUIT")).Text);

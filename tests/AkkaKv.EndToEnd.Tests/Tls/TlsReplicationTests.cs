@@ -14,7 +14,7 @@ public sealed class TlsReplicationTests : IDisposable
     public void Dispose() => _authority.Dispose();
 
     [Fact]
-    public async Task Ours_follows_ours_in_full_and_in_part()
+    public async Task Our_replica_resynchronises_fully_and_partially_from_our_master()
     {
         await using var master = await OursAsync(_masterPort);
         await using var replica = await OursAsync(_replicaPort);
@@ -26,7 +26,7 @@ public sealed class TlsReplicationTests : IDisposable
     }
 
     [RequiresProgram("redis-server")]
-    public async Task Ours_follows_a_redis_in_full_and_in_part()
+    public async Task Our_replica_resynchronises_fully_and_partially_from_a_redis()
     {
         using var master = await RedisAsync(_masterPort);
         await using var replica = await OursAsync(_replicaPort);
@@ -37,7 +37,7 @@ public sealed class TlsReplicationTests : IDisposable
     }
 
     [RequiresProgram("redis-server")]
-    public async Task A_redis_follows_ours_in_full_and_in_part()
+    public async Task A_redis_resynchronises_fully_and_partially_from_our_master()
     {
         await using var master = await OursAsync(_masterPort);
         using var replica = await RedisAsync(_replicaPort);

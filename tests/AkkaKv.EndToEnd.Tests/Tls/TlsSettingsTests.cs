@@ -12,7 +12,7 @@ public sealed class TlsSettingsTests : IDisposable
     public void Dispose() => _authority.Dispose();
 
     [Fact]
-    public async Task CONFIG_GET_tells_what_is_in_force_but_no_password()
+    public async Task CONFIG_GET_shows_the_current_settings_but_no_password()
     {
         var encrypted = _authority.Issue("encrypted", "the-key-password");
         using var node = await DataNode.StartAsync(
@@ -34,7 +34,7 @@ public sealed class TlsSettingsTests : IDisposable
     }
 
     [Fact]
-    public async Task A_new_certificate_is_shown_to_new_connections_and_a_bad_one_to_nobody()
+    public async Task A_new_certificate_is_used_for_new_connections_and_a_bad_one_is_never_used()
     {
         using var node = await DataNode.StartAsync(_authority.Settings(_port, "akkakv.tls.auth-clients=optional", "akkakv.gateway.users.default.rules=on nopass ~* &* +@all"));
         using var before = await RespConnection.OpenAsync(_port, _authority.Client());

@@ -7,7 +7,7 @@ namespace AkkaKv.Proof.Tests;
 public sealed class AcknowledgedAddsTests
 {
     [Fact]
-    public void What_was_acknowledged_and_is_there_is_well() =>
+    public void Acknowledged_elements_that_are_present_pass() =>
         Assert.Empty(Account([Add("a", 0, 1), Add("b", 2, 3, Outcome.Unknown), Add("c", 4, 5, Outcome.Refused)], ["a", "b"]).Violations);
 
     [Fact]
@@ -23,7 +23,7 @@ public sealed class AcknowledgedAddsTests
     }
 
     [Fact]
-    public void A_loss_beside_the_time_of_a_replacement_is_found() =>
+    public void A_loss_outside_a_failover_is_found() =>
         Assert.Single(Account([Add("a", 30, 31)], [], Replaced(5, 20)).Violations);
 
     [Fact]
@@ -35,7 +35,7 @@ public sealed class AcknowledgedAddsTests
         Assert.Contains("twice", Assert.Single(Account([Add("a", 10, 11)], ["a", "a"], Replaced(5, 20)).Violations).What);
 
     [Fact]
-    public void An_element_that_nobody_added_is_found() =>
+    public void An_element_that_was_never_added_is_found() =>
         Assert.Contains("never added", Assert.Single(Account([], ["a"]).Violations).What);
 
     private static AddsAccount Account(Operation[] history, string[] content, params Disturbance[] allowed) =>

@@ -9,7 +9,7 @@ public sealed class CounterTotalsTests
     [Theory]
     [InlineData(2)]
     [InlineData(3)]
-    public void A_total_between_the_certain_and_the_possible_is_well(long final) => Assert.Empty(CounterTotals.Violations(
+    public void A_total_between_the_certain_and_the_possible_increments_passes(long final) => Assert.Empty(CounterTotals.Violations(
         Key, [Increment("1", 0, 1), Increment("2", 2, 3), Increment(null, 4, 5, Outcome.Unknown), Increment(null, 6, 7, Outcome.Refused)], final, []));
 
     [Fact]

@@ -10,7 +10,7 @@ public sealed class DeletedKeysTests
     private static readonly HashSet<string> TheKey = [Key];
 
     [Fact]
-    public void A_key_that_stays_deleted_is_well() =>
+    public void A_key_that_stays_deleted_passes() =>
         Assert.Empty(DeletedKeys.Violations([Write("a", 0, 1), Read("a", 2, 3), Delete(4, 5), Read(null, 6, 7)], Nothing, []));
 
     [Fact]
@@ -22,7 +22,7 @@ public sealed class DeletedKeysTests
         Assert.Contains("read at", Assert.Single(DeletedKeys.Violations([Write("a", 0, 1), Delete(4, 5), Read("a", 6, 7)], Nothing, [])).What);
 
     [Fact]
-    public void A_read_that_ran_beside_the_deletion_is_well() =>
+    public void A_read_concurrent_with_the_deletion_passes() =>
         Assert.Empty(DeletedKeys.Violations([Write("a", 0, 1), Delete(4, 7), Read("a", 5, 8)], Nothing, []));
 
     [Fact]

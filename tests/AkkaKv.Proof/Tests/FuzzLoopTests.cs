@@ -43,7 +43,7 @@ public sealed class FuzzLoopTests
     }
 
     [Fact]
-    public void What_a_process_was_at_when_it_died_can_be_read()
+    public void The_last_input_of_a_dead_process_can_be_read()
     {
         string file = Path.GetTempFileName();
         using (var current = new CurrentInput(file))

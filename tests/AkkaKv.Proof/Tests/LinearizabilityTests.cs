@@ -7,7 +7,7 @@ namespace AkkaKv.Proof.Tests;
 public sealed class LinearizabilityTests
 {
     [Fact]
-    public void Operations_one_after_another_are_well() => Well([Read(null, 0, 1), Write("a", 2, 3), Read("a", 4, 5), Delete(6, 7), Read(null, 8, 9)]);
+    public void Sequential_operations_pass() => Well([Read(null, 0, 1), Write("a", 2, 3), Read("a", 4, 5), Delete(6, 7), Read(null, 8, 9)]);
 
     [Fact]
     public void Two_writes_at_the_same_time_may_be_in_either_order()
@@ -24,10 +24,10 @@ public sealed class LinearizabilityTests
         Violated([Write("a", 0, 10), Write("b", 0, 10), Read("a", 11, 12), Read("b", 13, 14)]);
 
     [Fact]
-    public void A_read_of_what_nobody_wrote_is_found() => Violated([Write("a", 0, 1), Read("z", 2, 3)]);
+    public void A_read_of_a_value_that_was_never_written_is_found() => Violated([Write("a", 0, 1), Read("z", 2, 3)]);
 
     [Fact]
-    public void A_read_that_ran_beside_a_write_may_see_either() => Well([Write("a", 0, 1), Write("b", 2, 9), Read("a", 3, 4), Read("b", 5, 6)]);
+    public void A_read_concurrent_with_a_write_may_see_either_value() => Well([Write("a", 0, 1), Write("b", 2, 9), Read("a", 3, 4), Read("b", 5, 6)]);
 
     [Fact]
     public void A_new_value_that_becomes_old_again_is_found() => Violated([Write("a", 0, 1), Write("b", 2, 9), Read("b", 3, 4), Read("a", 5, 6)]);
@@ -53,7 +53,7 @@ public sealed class LinearizabilityTests
     }
 
     [Fact]
-    public void Behind_a_replacement_of_the_master_an_older_value_may_stand() =>
+    public void An_older_value_may_be_read_after_a_failover() =>
         Assert.Empty(Linearizability.Examine(Key, [Write("a", 0, 1), Write("b", 2, 3), Read("a", 30, 31)], [Replaced(5, 20)]).Violations);
 
     [Fact]

@@ -6,7 +6,7 @@ namespace AkkaKv.Proof.Tests;
 public sealed class MonotonicReadsTests
 {
     [Fact]
-    public void Growing_and_equal_values_are_well() =>
+    public void Growing_and_equal_values_pass() =>
         Assert.Empty(MonotonicReads.Violations(Key, [Read(null, 0, 1), Read("1", 2, 3), Read("1", 4, 5), Read("7", 6, 7)], []));
 
     [Fact]

@@ -6,7 +6,7 @@ public sealed class MutantListTests
 {
     /// <summary>When a quoted source line changes, change it in the lists of tests/AkkaKv.Proof/Mutations, too.</summary>
     [Fact]
-    public void Every_mistake_can_still_be_made()
+    public void Every_mutant_still_applies_to_the_sources()
     {
         var root = SourceCopy.FindRoot().FullName;
         var mutants = MutantList.Read();
@@ -23,7 +23,7 @@ public sealed class MutantListTests
     }
 
     [Fact]
-    public void A_mutant_can_change_several_places()
+    public void A_mutant_can_have_several_changes()
     {
         var mutant = Assert.Single(MutantList.Parse(["# wrong twice", "tests Name~One", "worlds shards,drain", "@ a.cs", "< one", "< two", "> 1", "< three", "> 3", "@ b.cs", "< four", "> 4"]));
         Assert.Equal(("wrong twice", new TestSelection("AkkaKv.Tests", "Name~One"), "shards,drain"), (mutant.Name, mutant.Tests, mutant.Worlds));

@@ -7,11 +7,11 @@ namespace AkkaKv.Proof.Tests;
 public sealed class QueueElementsTests
 {
     [Fact]
-    public void What_was_added_is_left_or_taken_once() => Assert.Empty(QueueElements.Violations(
+    public void An_added_element_remains_or_is_popped_once() => Assert.Empty(QueueElements.Violations(
         Key, [Add("a", 0, 1), Add("b", 2, 3), Take("a", 4, 5), Take(null, 6, 7), Add("c", 8, 9, Outcome.Refused)], ["b"], []));
 
     [Fact]
-    public void An_unanswered_client_can_have_taken_one() => Assert.Empty(QueueElements.Violations(
+    public void A_pop_without_a_reply_may_have_taken_an_element() => Assert.Empty(QueueElements.Violations(
         Key, [Add("a", 0, 1), Take(null, 2, 3, Outcome.Unknown)], [], []));
 
     [Fact]
@@ -27,7 +27,7 @@ public sealed class QueueElementsTests
         Assert.Equal("a was taken and is there", Assert.Single(QueueElements.Violations(Key, [Add("a", 0, 1), Take("a", 2, 3)], ["a"], [])).What);
 
     [Fact]
-    public void An_element_that_nobody_added_is_found() =>
+    public void An_element_that_was_never_added_is_found() =>
         Assert.Equal("x was taken and never added", Assert.Single(QueueElements.Violations(Key, [Take("x", 2, 3)], [], [])).What);
 
     [Fact]

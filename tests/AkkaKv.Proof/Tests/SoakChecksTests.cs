@@ -39,7 +39,7 @@ public sealed class SoakChecksTests
     }
 
     [Fact]
-    public void While_the_machine_stood_still_nobody_could_write()
+    public void A_machine_stall_does_not_count_towards_a_gap()
     {
         var gaps = Gaps.Longest([1_000_000, 9_000_000, 12_000_000], endUs: 12_000_000, [new Standstill(500_000, 3_000_000), new Standstill(4_000_000, 8_000_000)], count: 2);
 
@@ -47,7 +47,7 @@ public sealed class SoakChecksTests
     }
 
     [Fact]
-    public void It_is_calm_only_with_one_master_that_all_others_have_caught_up_with()
+    public void The_topology_is_stable_only_with_one_master_and_all_replicas_caught_up()
     {
         var log = new ReignLog(nodes: 2);
         Assert.False(log.Add(Sample(1, (true, "id", 10), (false, "id", 10))));
