@@ -24,12 +24,12 @@ internal sealed class NodeMeter : IDisposable
         _node = node;
         _tags = [new("server.address", endPoint.Address.ToString()), new("server.port", endPoint.Port)];
         _meter.CreateObservableUpDownCounter("akkakv.clients", () => Read("connected_clients"), "{client}", "Connected clients");
-        _meter.CreateObservableUpDownCounter("akkakv.memory.used", () => Read("used_memory"), "By", "Memory that data and clients take");
+        _meter.CreateObservableUpDownCounter("akkakv.memory.used", () => Read("used_memory"), "By", "Memory used by data and clients");
         _meter.CreateObservableCounter("akkakv.commands", () => Read("total_commands_processed"), "{command}", "Commands executed");
-        _meter.CreateObservableCounter("akkakv.keyspace.hits", () => Read("keyspace_hits"), "{hit}", "Keys that were looked for and found");
-        _meter.CreateObservableCounter("akkakv.keyspace.misses", () => Read("keyspace_misses"), "{miss}", "Keys that were looked for and not there");
+        _meter.CreateObservableCounter("akkakv.keyspace.hits", () => Read("keyspace_hits"), "{hit}", "Key lookups that found the key");
+        _meter.CreateObservableCounter("akkakv.keyspace.misses", () => Read("keyspace_misses"), "{miss}", "Key lookups that did not find the key");
         _meter.CreateObservableUpDownCounter("akkakv.replicas", () => Read("connected_slaves"), "{replica}", "Attached replicas");
-        _meter.CreateObservableGauge("akkakv.replication.offset", () => Read("master_repl_offset"), "By", "Place in the stream of writes that master and replicas share");
+        _meter.CreateObservableGauge("akkakv.replication.offset", () => Read("master_repl_offset"), "By", "Offset in the replication stream");
     }
 
     /// <inheritdoc/>

@@ -140,7 +140,7 @@ internal static class InfoMetrics
     private static void WriteInstance(InfoLines info, PrometheusText text)
     {
         string[] shown = ["role", "redis_version", "redis_build_id", "redis_mode", "os", "maxmemory_policy", "tcp_port", "run_id", "process_id", "master_replid", "akkakv_version"];
-        text.Gauge("redis_instance_info", "What this server is", 1, [.. shown.Select(name => (name, info[name]))]);
+        text.Gauge("redis_instance_info", "Information about this server, in labels", 1, [.. shown.Select(name => (name, info[name]))]);
         text.Gauge("redis_start_time_seconds", "When the process started, Unix time", DateTimeOffset.UtcNow.ToUnixTimeSeconds() - info.Number("uptime_in_seconds"));
         if (info["maxmemory"].Length == 0)
             return;
@@ -161,7 +161,7 @@ internal static class InfoMetrics
         if (info["latency_percentiles_usec_" + command] is { Length: > 0 } percentiles)
         {
             text.Summary(
-                "redis_latency_percentiles_usec", "How long each command takes",
+                "redis_latency_percentiles_usec", "Latency percentiles by command, in microseconds",
                 InfoLines.Parts(percentiles).Select(part => (part.Key[1..], InfoLines.NumberOf(part.Value))), microseconds, calls, label);
         }
     }
@@ -183,6 +183,6 @@ internal static class InfoMetrics
         (string, string) label = ("db", database);
         text.Gauge("redis_db_keys", KeysHelp, InfoLines.NumberOf(parts["keys"]), label);
         text.Gauge("redis_db_keys_expiring", ExpiringHelp, InfoLines.NumberOf(parts["expires"]), label);
-        text.Gauge("redis_db_avg_ttl_seconds", "Mean remaining time of keys with an expiry", InfoLines.NumberOf(parts["avg_ttl"]) / 1000, label);
+        text.Gauge("redis_db_avg_ttl_seconds", "Mean time to live of keys with an expiry", InfoLines.NumberOf(parts["avg_ttl"]) / 1000, label);
     }
 }

@@ -12,9 +12,9 @@ internal static class ReplicationMetrics
             WriteLink(info, text);
         if (info["quorum_nodes_present"] is { Length: > 0 } present)
         {
-            text.Gauge("akkakv_quorum_nodes_present", "Data nodes that count and are there, as the master sees them", InfoLines.NumberOf(present.Split('/')[0]));
-            text.Gauge("akkakv_quorum_nodes", "Data nodes that count", InfoLines.NumberOf(present.Split('/')[^1]));
-            text.Gauge("akkakv_quorum_serving", "Whether the master has everything and answers", info.Number("quorum_serving"));
+            text.Gauge("akkakv_quorum_nodes_present", "Quorum members that the master sees as present", InfoLines.NumberOf(present.Split('/')[0]));
+            text.Gauge("akkakv_quorum_nodes", "Data nodes that are members of the shard's quorum", InfoLines.NumberOf(present.Split('/')[^1]));
+            text.Gauge("akkakv_quorum_serving", "Whether the master has every acknowledged write and serves clients", info.Number("quorum_serving"));
         }
 
         foreach ((_, string name, string value) in info.Lines)
@@ -24,18 +24,18 @@ internal static class ReplicationMetrics
                 continue;
             Dictionary<string, string> replica = InfoLines.Parts(value);
             (string, string)[] labels = [("slave_ip", replica["ip"]), ("slave_port", replica["port"]), ("slave_state", replica["state"])];
-            text.Gauge("redis_connected_slave_offset_bytes", "What each replica has acknowledged", InfoLines.NumberOf(replica["offset"]), labels);
-            text.Gauge("redis_connected_slave_lag_seconds", "Since each replica's last acknowledgement", InfoLines.NumberOf(replica["lag"]), labels);
+            text.Gauge("redis_connected_slave_offset_bytes", "Replication offset that each replica has confirmed", InfoLines.NumberOf(replica["offset"]), labels);
+            text.Gauge("redis_connected_slave_lag_seconds", "Seconds since each replica last confirmed its offset", InfoLines.NumberOf(replica["lag"]), labels);
         }
     }
 
     private static void WriteLink(InfoLines info, PrometheusText text)
     {
         (string, string)[] master = [("master_host", info["master_host"]), ("master_port", info["master_port"])];
-        text.Gauge("redis_slave_info", "What this replica follows", 1, [.. master, ("read_only", info["slave_read_only"])]);
+        text.Gauge("redis_slave_info", "The master of this replica, in labels", 1, [.. master, ("read_only", info["slave_read_only"])]);
         text.Gauge("redis_master_link_up", "Whether the link to the master is up", info.Number("master_link_status"), master);
-        text.Gauge("redis_master_last_io_seconds_ago", "Since the master was heard last", info.Number("master_last_io_seconds_ago"), master);
-        text.Gauge("redis_master_sync_in_progress", "Whether everything is being copied from the master", info.Number("master_sync_in_progress"), master);
-        text.Gauge("redis_slave_repl_offset", "How far this replica is", info.Number("slave_repl_offset"), master);
+        text.Gauge("redis_master_last_io_seconds_ago", "Seconds since the last data from the master", info.Number("master_last_io_seconds_ago"), master);
+        text.Gauge("redis_master_sync_in_progress", "Whether a full resynchronisation is in progress", info.Number("master_sync_in_progress"), master);
+        text.Gauge("redis_slave_repl_offset", "Replication offset of this replica", info.Number("slave_repl_offset"), master);
     }
 }

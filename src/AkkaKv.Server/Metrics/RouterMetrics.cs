@@ -15,11 +15,11 @@ internal static class RouterMetrics
     {
         text.Gauge("akkakv_router_ready", "Whether the router can serve new clients", NodeHealth.RouterProblem(router, isStopping) is null ? 1 : 0);
         foreach ((string name, HostPort? master) in router.Masters)
-            text.Gauge("akkakv_router_master_known", "Whether the router knows where to forward", master is null ? 0 : 1, ("master_name", name));
-        text.Gauge("akkakv_router_connected_clients", "The router's clients", router.Clients);
-        text.Gauge("akkakv_router_max_clients", "The most clients that it takes", router.MaxClients);
-        text.Counter("akkakv_router_received_bytes_total", "Bytes from clients and masters", router.BytesReceived);
-        text.Counter("akkakv_router_sent_bytes_total", "Bytes to clients and masters", router.BytesSent);
+            text.Gauge("akkakv_router_master_known", "Whether the router knows the master's address", master is null ? 0 : 1, ("master_name", name));
+        text.Gauge("akkakv_router_connected_clients", "Clients connected to the router", router.Clients);
+        text.Gauge("akkakv_router_max_clients", "Maximum number of clients of the router", router.MaxClients);
+        text.Counter("akkakv_router_received_bytes_total", "Bytes received from clients and masters", router.BytesReceived);
+        text.Counter("akkakv_router_sent_bytes_total", "Bytes sent to clients and masters", router.BytesSent);
         Write(router.Statistics, text);
     }
 
@@ -35,7 +35,7 @@ internal static class RouterMetrics
         text.Gauge("akkakv_router_requests_in_flight", "Requests that masters have not answered yet", statistics.RequestsInFlight);
         text.Gauge("akkakv_router_buffered_bytes", "Bytes of requests and replies that the router holds", statistics.BufferedBytes);
         text.Histogram(
-            "akkakv_router_request_duration_seconds", "From the arrival of a request to its reply, without blocking commands", statistics.Latencies,
+            "akkakv_router_request_duration_seconds", "Time from the arrival of a request to its reply, excluding blocking commands", statistics.Latencies,
             bucket => RouterStatistics.BoundNanoseconds(bucket) / NanosecondsPerSecond, statistics.LatencySumNanoseconds / NanosecondsPerSecond);
     }
 }
