@@ -1,5 +1,5 @@
 // dotnet tool restore && dotnet cake --target=Test
-// One target per world; each does its work with the same commands that a developer would type.
+// Each target runs the same commands that a developer would type.
 
 var target = Argument("target", "Test");
 var configuration = Argument("configuration", "Release");

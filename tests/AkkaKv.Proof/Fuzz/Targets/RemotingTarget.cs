@@ -71,7 +71,7 @@ internal sealed class RemotingTarget : IFuzzTarget
     {
         try
         {
-            // What Hyperion has made must be fit for the page.
+            // The status page must be able to render whatever Hyperion decoded.
             if (_system.Serialization.Deserialize(bytes, layout.Serializer, layout.Manifest) is SentinelOutlook outlook)
                 SentinelViewWriter.Write(outlook);
         }
