@@ -71,7 +71,7 @@ internal static class SearchProbe
         Goal.SelectiveQuery.Record([.. SelectiveQueries.Select(one => (one.Name, Compare(one.Name, small, large, index => index.MeasureQuery(one.Query), rounds)))]);
     }
 
-    /// <summary>Prints a row, and returns the median of the second's times over the first's.</summary>
+    /// <summary>Prints a row, and returns the median ratio of the second time to the first.</summary>
     private static double Compare(string name, SampleIndex first, SampleIndex second, Func<SampleIndex, double> measure, int rounds)
     {
         first.Server.WarmUp(() => measure(first));

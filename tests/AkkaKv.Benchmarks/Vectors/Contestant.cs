@@ -12,7 +12,7 @@ internal abstract class Contestant(ServerProcess server, float[][] queries) : ID
     private const double RecallGoal = 0.95;
     private const int EfMax = 2000;
 
-    // A collection of so many comes first, so that what a process takes once, above all to optimize code, does not count as the memory of vectors.
+    // Size of a warm-up collection, so that one-off allocations, mainly for optimising code, do not count as the memory of vectors.
     private const int WarmUpCount = 3000;
 
     private int _ef;
@@ -122,7 +122,7 @@ internal sealed class IndexContestant(ServerProcess server, float[][] queries) :
         Connection.Call($"FT.CREATE {name} PREFIX 1 {name}: SCHEMA v VECTOR HNSW 6 TYPE FLOAT32 DIM {vectors[0].Length} DISTANCE_METRIC COSINE");
         Connection.SendMany(vectors.Length, (request, index) => request.Add("HSET"u8).Add($"{name}:{index}").Add("v"u8).Add(Bytes(vectors[index])));
 
-        // A server without requests gives all its time to the linking, so it is done when the server rests.
+        // A server without requests spends all its time on linking, so linking is done when the server is idle.
         var busyUntil = clock.Elapsed;
         for (var quietGlances = 0; quietGlances < quietGlancesMin;)
         {

@@ -41,7 +41,7 @@ public sealed class ImportCommandTests : IDisposable
     }
 
     [Fact]
-    public void A_sentinel_of_the_notes_becomes_a_sentinel()
+    public void A_tutorial_sentinel_conf_is_imported_as_a_sentinel()
     {
         var (code, text, notes) = Import("""
             port 26380

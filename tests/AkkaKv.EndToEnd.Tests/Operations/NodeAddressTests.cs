@@ -29,6 +29,6 @@ public sealed class NodeAddressTests
     }
 
     [Fact]
-    public void A_replica_that_is_not_ready_names_its_master_so() =>
+    public void An_unready_replica_names_its_IPv6_master_in_brackets() =>
         Assert.Equal("has no link to its master [fd00::1]:7001", NodeHealth.Problem(Replica));
 }

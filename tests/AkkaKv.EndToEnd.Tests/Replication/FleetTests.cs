@@ -59,7 +59,7 @@ public sealed class FleetTests
     }
 
     [RequiresProgram("redis-server")]
-    public async Task A_replica_that_stands_still_delays_nobody_and_is_dropped_at_its_limit()
+    public async Task A_frozen_replica_delays_no_client_and_is_dropped_at_its_limit()
     {
         await using var master = await InProcessNode.StartAsync("akkakv.replication.backlog-size=1mb");
         Assert.Equal("OK", await master.CallAsync("CONFIG", "SET", "client-output-buffer-limit", "replica 8mb 0 0"));

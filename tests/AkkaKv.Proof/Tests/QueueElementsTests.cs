@@ -31,6 +31,6 @@ public sealed class QueueElementsTests
         Assert.Equal("x was taken and never added", Assert.Single(QueueElements.Violations(Key, [Take("x", 2, 3)], [], [])).What);
 
     [Fact]
-    public void A_later_master_that_did_not_hear_of_it_may_hand_it_out_again() => Assert.Empty(QueueElements.Violations(
+    public void A_new_master_that_lacks_the_pop_may_return_the_element_again() => Assert.Empty(QueueElements.Violations(
         Key, [Add("a", 0, 1), Take("a", 10, 11), Take("a", 30, 31)], [], [Replaced(5, 20)]));
 }
