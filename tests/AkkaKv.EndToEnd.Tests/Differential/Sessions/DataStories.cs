@@ -4,7 +4,7 @@ using static AkkaKv.EndToEnd.Tests.Differential.Sessions.SessionStep;
 
 namespace AkkaKv.EndToEnd.Tests.Differential.Sessions;
 
-/// <summary>Stories about keys: plain commands of all types, transactions, scripts and blocking commands.</summary>
+/// <summary>Scenarios about keys: plain commands of all types, transactions, scripts and blocking commands.</summary>
 internal sealed class DataStories(ArgumentPool pool, SessionOptions options)
 {
     /// <summary>The timeout of blocking commands that are meant to time out, in seconds.</summary>
@@ -73,7 +73,7 @@ internal sealed class DataStories(ArgumentPool pool, SessionOptions options)
             yield return Of(pool.Pick($"GET {Counter(tag)}", $"GET {Counter(tag)}", $"INCR {Counter()}", $"INCR {Counter(tag)}", "UNWATCH", "SELECT 1"));
         }
 
-        // The router knows a script when its EVAL is queued, and brings it to a shard when its EVALSHA is. Other stories must not come between.
+        // The router knows a script when its EVAL is queued, and brings it to a shard when its EVALSHA is. Other scenarios must not come between.
         string script = $"return(redis.call('incrby',KEYS[1],{pool.Random.Next(1_000_000)}))";
         bool isLoaded = pool.Chance(30);
         if (isLoaded)

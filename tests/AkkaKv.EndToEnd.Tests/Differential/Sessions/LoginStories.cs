@@ -2,7 +2,7 @@ using static AkkaKv.EndToEnd.Tests.Differential.Sessions.SessionStep;
 
 namespace AkkaKv.EndToEnd.Tests.Differential.Sessions;
 
-/// <summary>Stories about the beginning and the end of connections, and about users.</summary>
+/// <summary>Scenarios about the beginning and the end of connections, and about users.</summary>
 internal sealed class LoginStories(ArgumentPool pool, SessionOptions options)
 {
     /// <summary>Passwords that sessions set for the default user.</summary>

@@ -3,7 +3,7 @@ using static AkkaKv.EndToEnd.Tests.Differential.Sessions.SessionStep;
 
 namespace AkkaKv.EndToEnd.Tests.Differential.Sessions;
 
-/// <summary>Stories about the server and the connection themselves, and requests that every server refuses.</summary>
+/// <summary>Scenarios about the server and the connection themselves, and requests that every server refuses.</summary>
 internal sealed class ServerStories(ArgumentPool pool, SessionOptions options)
 {
     /// <summary>Requests whose replies describe a particular server, so that only their type is compared.</summary>

@@ -1,8 +1,8 @@
 namespace AkkaKv.EndToEnd.Tests.Differential.Sessions;
 
 /// <summary>
-/// Draws a session of several clients. Each client goes through stories, such as a transaction or a login, whose steps are cut into
-/// pipelines anywhere and interleaved with those of the others. A seed leaves out some kinds of stories, so that the rest meet often.
+/// Draws a session of several clients. Each client goes through scenarios, such as a transaction or a login, whose steps are cut into
+/// pipelines anywhere and interleaved with those of the others. A seed leaves out some kinds of scenarios, so that the rest meet often.
 /// </summary>
 internal static class SessionGenerator
 {
