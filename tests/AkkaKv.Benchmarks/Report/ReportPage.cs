@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using System.Text;
@@ -19,7 +18,7 @@ internal sealed class ReportPage
         var program = Path.GetDirectoryName(options.AkkaKvProgram)!;
         Setup =
             $"""
-            - AkkaKv: commit {CommitOf(program)}, on {RuntimeInformation.FrameworkDescription}.
+            - AkkaKv on {RuntimeInformation.FrameworkDescription}.
             - Peers: {string.Join(", ", ((string[])[Peers.Redis, Peers.Valkey, Peers.Garnet]).Select(VersionOf))}. `redis-server` in a table is the first.
             - Machine: {Environment.ProcessorCount} processors ({ProcessorModel()}), which servers and clients share; Linux {Environment.OSVersion.Version.ToString(2)}.
             """;
@@ -54,13 +53,6 @@ internal sealed class ReportPage
         File.WriteAllText(_options.Output, page.ToString());
     }
 
-    /// <summary>The build stamps its commit into the version of each library; the working tree may have moved on since.</summary>
-    private static string CommitOf(string directory)
-    {
-        var assembly = Path.Combine(directory, "AkkaKv.Keyspace.dll");
-        return File.Exists(assembly) && FileVersionInfo.GetVersionInfo(assembly).ProductVersion?.Split('+') is [_, { Length: >= 8 } commit] ? commit[..8] : "unknown";
-    }
-
     private static string VersionOf(string peer)
     {
         if (Peers.Find(peer) is null)
@@ -75,7 +67,7 @@ internal sealed class ReportPage
 
     private string TextOf(Section section) => Kept(section) is { } result
         ? $"`BENCH {result.Command}`{(result.IsComplete ? "" : " **did not finish.**")}\n\n{result.Output}".TrimEnd()
-        : $"`BENCH {section.Command(_options.IsSmoke)}` was not run on this commit.";
+        : $"`BENCH {section.Command(_options.IsSmoke)}` was not run on this build.";
 
     private string FileOf(Section section) => Path.Combine(_directory, $"{section.Name}.json");
 }
