@@ -26,6 +26,10 @@ internal sealed class DocumentReader(Database database, IndexDefinition definiti
     private const int ValueOverheadBytes = 64;
     private const int LookupUnits = 8;
 
+    // About two milliseconds. The document's size adds the steps for a few passes over it.
+    private const int PathStepsBase = 1 << 16;
+    private const int PrintedBytesPerPathStep = 8;
+
     private static readonly byte[] RootName = "$"u8.ToArray();
 
     // The writer has a pinned buffer, which is too costly to allocate for each query. It holds nothing between two reads.
@@ -59,7 +63,15 @@ internal sealed class DocumentReader(Database database, IndexDefinition definiti
             return FieldValue.Of(Copy(_entry.Key));
         }
 
-        return definition.On == DocumentType.Json ? ReadPath(source.Path) : ReadHashField(source);
+        if (definition.On != DocumentType.Json)
+        {
+            return ReadHashField(source);
+        }
+
+        // Printing counts too, or many paths that each select the whole document would be cheap.
+        long bytesBefore = _bytesLeft;
+        FieldValue value = ReadPath(source.Path);
+        return !_hasBegunPaths || _paths!.TrySpend((bytesBefore - _bytesLeft) / PrintedBytesPerPathStep) ? value : throw TooManySteps();
     }
 
     /// <summary>All of the open key: the fields of a hash as they are stored, or a JSON document under the name <c>$</c>.</summary>
@@ -83,6 +95,9 @@ internal sealed class DocumentReader(Database database, IndexDefinition definiti
 
     private static SearchException TooLarge() =>
         new($"A document in the result has more than {DocumentBytesMax} bytes: name fewer of its fields");
+
+    private static SearchException TooManySteps() =>
+        new("The JSON paths take too many steps or have too many matches in a document of the result: name fewer or simpler paths");
 
     private FieldValue ReadHashField(FieldSource source)
     {
@@ -119,14 +134,14 @@ internal sealed class DocumentReader(Database database, IndexDefinition definiti
         if (!_hasBegunPaths)
         {
             // All paths in one document share one budget, as those of one JSON.GET do.
-            _paths.Begin(database.ReadJson(_entry));
+            _paths.Begin(database.ReadJson(_entry), stepsBase: PathStepsBase);
             _hasBegunPaths = true;
         }
 
         long stepsBefore = _paths.StepsSpent;
         if (!_paths.TrySelect(path, withLocations: false))
         {
-            throw new SearchException("A JSON path takes too many steps or has too many matches in a document of the result");
+            throw TooManySteps();
         }
 
         meter?.Add(_paths.StepsSpent - stepsBefore);

@@ -35,10 +35,11 @@ public sealed class JsonPathEvaluator
     /// <summary>Turns to the first document of a command. All paths that follow share one budget of steps.</summary>
     /// <param name="document">Its root.</param>
     /// <param name="isLimited">False for paths that another server has accepted, and which must therefore be evaluated whatever they cost.</param>
-    public void Begin(JsonValue document, bool isLimited = true)
+    /// <param name="stepsBase">The steps beside those that the document's size allows.</param>
+    public void Begin(JsonValue document, bool isLimited = true, long stepsBase = JsonPathLimits.StepsBase)
     {
         _document = document;
-        _budget.Begin(document, isLimited);
+        _budget.Begin(document, isLimited, stepsBase);
         _comparison.Begin();
     }
 

@@ -21,6 +21,7 @@ internal sealed class PathBudget
 {
     private JsonValue _document;
     private long _textSize;
+    private long _stepsBase;
     private long _stepsLeft;
     private bool _isMeasured;
 
@@ -30,13 +31,13 @@ internal sealed class PathBudget
 
     public bool HasFailed => Failure != JsonPathFailure.None;
 
-    /// <summary>The steps of a limited evaluation so far, counted up to <see cref="JsonPathLimits.StepsBase"/>.</summary>
-    public long StepsSpent => _isMeasured ? JsonPathLimits.StepsBase : JsonPathLimits.StepsBase - _stepsLeft;
+    /// <summary>The steps of a limited evaluation so far, counted up to those that it has in any document.</summary>
+    public long StepsSpent => _isMeasured ? _stepsBase : _stepsBase - _stepsLeft;
 
-    public void Begin(JsonValue document, bool isLimited)
+    public void Begin(JsonValue document, bool isLimited, long stepsBase)
     {
         (_document, IsLimited, _isMeasured, _textSize, Failure) = (document, isLimited, false, 0, JsonPathFailure.None);
-        _stepsLeft = isLimited ? JsonPathLimits.StepsBase : long.MaxValue;
+        (_stepsBase, _stepsLeft) = (stepsBase, isLimited ? stepsBase : long.MaxValue);
     }
 
     /// <summary>Turns to another document with the steps that are left.</summary>
