@@ -14,6 +14,7 @@ internal sealed unsafe class GraphMaintenance
 
     private readonly GraphRoot* _graph;
     private readonly GraphEditor _editor;
+    private readonly VectorCopies _copies;
     private readonly int _ef;
     private readonly GraphWalk _walk = new();
     private readonly int[] _orphans = new int[GraphRoot.LinksMax];
@@ -31,10 +32,11 @@ internal sealed unsafe class GraphMaintenance
     private int _candidateCount;
     private int _triedCount;
 
-    public GraphMaintenance(GraphRoot* graph, GraphEditor editor, int ef)
+    public GraphMaintenance(GraphRoot* graph, GraphEditor editor, VectorCopies copies, int ef)
     {
         _graph = graph;
         _editor = editor;
+        _copies = copies;
         _ef = Math.Clamp(ef, graph->RoomIn(1), EfMax);
         _candidates = new long[Math.Max(_ef, GraphRoot.LinksMax)];
         _work = Work();
@@ -82,6 +84,8 @@ internal sealed unsafe class GraphMaintenance
             {
                 for (BeginSearch(); !Search();)
                     yield return default;
+                if (_layer == 0)
+                    NoteCopies();
                 while (!Link())
                     yield return default;
             }
@@ -116,6 +120,20 @@ internal sealed unsafe class GraphMaintenance
     {
         _subject = Node;
         _walk.Begin(_graph->Entry, _layer, _ef);
+    }
+
+    private void NoteCopies()
+    {
+        var distance = _graph->Distance(Node, Node);
+        var count = 0;
+        for (var index = 0; index < _candidateCount && count < VectorCopies.LinkedMax; index++)
+        {
+            if (Candidate.DistanceOf(_candidates[index]) == distance && _graph->VectorOf(_graph->Nodes[Candidate.IdOf(_candidates[index])]).SequenceEqual(_graph->VectorOf(Node)))
+                count++;
+        }
+
+        if (count == VectorCopies.LinkedMax)
+            _copies.Open(_graph->VectorOf(Node));
     }
 
     private void Detach() => _orphanCount = Linker.Detach(Node, _orphans);

@@ -8,4 +8,8 @@ internal readonly record struct VectorHit(int Document, double Distance);
 /// <param name="TieOrder">Orders documents of the same distance. It is also asked about documents that were removed during the search.</param>
 /// <param name="EfRuntime">Replaces the field's value.</param>
 /// <param name="IsExact">The graph is not used.</param>
-internal sealed record NearestRequest(int Count, Comparison<int> TieOrder, int? EfRuntime = null, bool IsExact = false);
+internal sealed record NearestRequest(int Count, Comparison<int> TieOrder, int? EfRuntime = null, bool IsExact = false)
+{
+    /// <summary>The documents that were written since the search began, if the caller knows them. A walk misses a vector that is replaced ahead of it.</summary>
+    public IEnumerable<int>? Written { get; init; }
+}

@@ -63,7 +63,7 @@ internal sealed class NearestSearch(VectorQuery query, NearestRequest request, F
         {
             _hits = new NearestHits(count, count, request.TieOrder);
             var ef = Math.Max(count, _index.EfOf(request));
-            foreach (var step in SearchGraph(ef))
+            foreach (var step in SearchGraph(ef).Concat(ConsiderAll(request.Written ?? [])).Concat(ConsiderAll(query.CopiesWithin(() => _hits.DistanceMax))))
                 yield return step;
             if (_hits.IsFull && memory.Walk.FoundCount == ef)
                 yield break;
@@ -97,6 +97,16 @@ internal sealed class NearestSearch(VectorQuery query, NearestRequest request, F
         _filtersWalk = true;
         foreach (var step in Walk(ef))
             yield return step;
+    }
+
+    private IEnumerable<Step> ConsiderAll(IEnumerable<int> documents)
+    {
+        foreach (var document in documents)
+        {
+            Consider(document);
+            if (_budget.IsSpent())
+                yield return default;
+        }
     }
 
     private IEnumerable<Step> Walk(int ef)

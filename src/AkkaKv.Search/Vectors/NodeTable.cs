@@ -58,6 +58,15 @@ internal sealed unsafe class NodeTable(NativeHeap heap)
         page->Slots = null;
     }
 
+    /// <summary>Takes a node out of a table without gaps whose nodes have their numbers as ids. The last one takes its place.</summary>
+    public void FillGapOf(GraphNode* node)
+    {
+        var last = this[Count - 1];
+        last->Id = node->Id;
+        Put(last->Id, last);
+        Clear(Count - 1);
+    }
+
     private void Grow(int pageCount)
     {
         var pages = (Page*)heap.Allocate((long)pageCount * sizeof(Page), out var sizeClass);

@@ -31,6 +31,13 @@ internal sealed class RangeSearch(VectorQuery query, double radius, Func<int, bo
                     yield return default;
             }
 
+            foreach (var document in query.CopiesWithin(() => _radius).TakeWhile(_ => !_isStopped))
+            {
+                Consider(document);
+                if (_budget.IsSpent())
+                    yield return default;
+            }
+
             foreach (var step in query.Walk(memory.Walk, Ef, reach, this).TakeWhile(_ => !_isStopped))
                 yield return step;
             if (memory.Walk.FoundCount == Ef)

@@ -30,6 +30,7 @@ internal sealed unsafe class VectorIndex
         _heap = heap;
         _byDocument = new NodeTable(heap);
         _backlog = new NodeTable(heap);
+        Copies = new VectorCopies(heap);
         Graph = (GraphRoot*)heap.Allocate(sizeof(GraphRoot), out _);
 
         // With fewer links a graph falls apart.
@@ -57,6 +58,9 @@ internal sealed unsafe class VectorIndex
     public int ComparisonsPerStep { get; }
 
     public GraphRoot* Graph { get; }
+
+    /// <summary>Vectors come here from the backlog in the place of the graph, so a search reads the backlog first.</summary>
+    public VectorCopies Copies { get; }
 
     /// <summary>The working memory of the last search, for the next one.</summary>
     public SearchMemory? SpareMemory { get; set; }
@@ -136,10 +140,18 @@ internal sealed unsafe class VectorIndex
     {
         if (_maintenance is not { IsBusy: true } && _removed == null && _backlog.Count == 0)
             return false;
-        _maintenance ??= new GraphMaintenance(Graph, Editor, Field.EfConstruction);
+        _maintenance ??= new GraphMaintenance(Graph, Editor, Copies, Field.EfConstruction);
         var budget = ComparisonsPerStep;
-        while (budget > 0 && (_maintenance.IsBusy || TryBeginNext(_maintenance)))
-            _maintenance.Advance(ref budget);
+        while (budget > 0)
+        {
+            if (!_maintenance.IsBusy && TrySetCopyAside())
+                budget -= 2;
+            else if (_maintenance.IsBusy || TryBeginNext(_maintenance))
+                _maintenance.Advance(ref budget);
+            else
+                break;
+        }
+
         return true;
     }
 
@@ -159,7 +171,7 @@ internal sealed unsafe class VectorIndex
     {
         const int nodesMin = 1000;
         const long nodesPerKeptNodeMin = 8;
-        var linked = Math.Min(GraphCount, Count - UnlinkedCount);
+        var linked = Math.Min(GraphCount, Count - UnlinkedCount - Copies.Count);
         return linked > Math.Max(nodesMin, nodesPerKeptNodeMin * ef) && linked > UnlinkedCount;
     }
 
@@ -172,6 +184,15 @@ internal sealed unsafe class VectorIndex
         hash = (hash ^ (hash >> 30)) * 0xBF58476D1CE4E5B9;
         hash = (hash ^ (hash >> 27)) * 0x94D049BB133111EB;
         return hash ^ (hash >> 31);
+    }
+
+    private bool TrySetCopyAside()
+    {
+        var last = _backlog.Count - 1;
+        if (last < 0 || !Copies.TryAdd(_backlog[last], Graph->VectorOf(_backlog[last])))
+            return false;
+        _backlog.Clear(last);
+        return true;
     }
 
     /// <summary>Removals come first, so that the graph never has more nodes than the field once had vectors.</summary>
@@ -202,14 +223,8 @@ internal sealed unsafe class VectorIndex
             return;
         }
 
-        if (node->Id >= 0)
-        {
-            var last = _backlog[_backlog.Count - 1];
-            last->Id = node->Id;
-            _backlog.Put(last->Id, last);
-            _backlog.Clear(_backlog.Count - 1);
-        }
-
+        if (node->Id >= 0 && !Copies.TryRemove(node))
+            _backlog.FillGapOf(node);
         Editor.Free(node);
     }
 }

@@ -46,6 +46,19 @@ internal sealed unsafe class VectorQuery
     public IEnumerable<Step> Within(double radius, double? epsilon, Func<int, bool>? filter, Func<VectorHit, bool> accept) =>
         new RangeSearch(this, radius, filter, accept).Run(epsilon ?? Index.Field.Epsilon);
 
+    /// <summary>The documents in those groups of <see cref="VectorIndex.Copies"/> that are within a distance, which may shrink meanwhile.</summary>
+    public IEnumerable<int> CopiesWithin(Func<double> distanceMax)
+    {
+        var copies = Index.Copies;
+        for (var group = 0; group < copies.GroupCount; group++)
+        {
+            if (DistanceTo(copies.DocumentAt(group, 0)) > distanceMax())
+                continue;
+            for (var position = copies.CountOf(group) - 1; position >= 0; position--)
+                yield return copies.DocumentAt(group, position);
+        }
+    }
+
     /// <summary>
     /// Walks through the graph. Afterwards the walk has <paramref name="ef"/> nodes, or else all documents must be compared: the graph did not lead to enough of
     /// them, or the walk has given up because few nodes pass its filter or many are in its range.

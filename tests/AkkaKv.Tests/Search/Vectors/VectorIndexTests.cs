@@ -116,8 +116,9 @@ public sealed class VectorIndexTests
     {
         field.LinkAll();
         var graph = field.Index.Graph;
-        Assert.Equal(field.Documents.Count, graph->Count);
-        foreach (var document in field.Documents)
+        var copies = field.Query().CopiesWithin(() => double.PositiveInfinity).ToList();
+        Assert.Equal((field.Documents.Count - copies.Count, copies.Count), (graph->Count, field.Index.Copies.Count));
+        foreach (var document in field.Documents.Except(copies))
         {
             var node = field.Index.NodeOf(document);
             Assert.True(graph->Nodes[node->Id] == node);

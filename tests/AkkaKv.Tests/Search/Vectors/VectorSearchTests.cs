@@ -44,6 +44,25 @@ public sealed class VectorSearchTests
     }
 
     [Fact]
+    public void Many_copies_of_a_vector_are_found_but_stay_out_of_the_graph()
+    {
+        using var field = new SampleField(Hnsw());
+        for (var document = 0; document < 1800; document++)
+            field.Set(document, document % 3 == 0 ? new double[8] : null);
+        field.LinkAll();
+        field.Remove(3);
+        field.Set(6);
+        field.Set(7, new double[8]);
+        field.LinkAll();
+        var query = field.Query(new double[8]);
+        Assert.InRange(field.Index.GraphCount, 1200, 1220);
+        Assert.Equal((1799, true), (field.Index.GraphCount + field.Index.Copies.Count, field.Index.SuitsGraph(64)));
+        Assert.InRange(field.Recall(ef: 30), 0.96, 1);
+        Assert.Equal([0, 0, 0, 0, 0, 0, 0, 0], Run(accept => query.Nearest(Request(8), null, accept)).Select(hit => hit.Distance));
+        Assert.Equal(599, Run(accept => query.Within(0, null, null, accept)).Count);
+    }
+
+    [Fact]
     public void A_filter_gets_k_results_however_few_documents_pass_it()
     {
         using var field = new SampleField(Hnsw());
