@@ -20,8 +20,8 @@ public sealed unsafe class DocumentTable
 
     private readonly NameTable<Row> _rows;
 
-    // The numbers of the running queries, oldest first.
-    private readonly LinkedList<long> _readers = [];
+    // The running queries, oldest first.
+    private readonly LinkedList<Reader> _readers = [];
     private long _lastReader;
     private int _openBatch = None;
     private int _closedBatch = None;
@@ -87,22 +87,25 @@ public sealed unsafe class DocumentTable
         return hasExpired || scope.Slots?.Invoke(KeySlot.Of(_rows.NameOf(document))) == false ? default : row.Record;
     }
 
+    /// <summary>Whether a document, which must exist, is a hash with a field that expires. That field need not be in the schema.</summary>
+    internal bool HasExpiringFields(int document) => _rows[document].HasExpiringFields;
+
     /// <summary>Gives an id to a key that has none. <see cref="Set"/> or <see cref="Remove"/> must follow.</summary>
     internal int Add(ReadOnlySpan<byte> key) => _rows.Add(key);
 
     /// <summary>The caller frees the former record.</summary>
-    internal void Set(int document, DocumentRecord record, long expireAtMs)
+    internal void Set(int document, DocumentRecord record, long expireAtMs, bool hasExpiringFields)
     {
         ref Row row = ref _rows[document];
         Tally(row.Record, -1);
         Tally(record, 1);
-        (row.Record, row.ExpireAtMs, row.Version) = (record, expireAtMs, ++_lastVersion);
+        (row.Record, row.ExpireAtMs, row.HasExpiringFields, row.Version) = (record, expireAtMs, hasExpiringFields, ++_lastVersion);
     }
 
     /// <summary>The caller frees the record.</summary>
     internal void Remove(int document)
     {
-        Set(document, default, Database.NoExpiry);
+        Set(document, default, Database.NoExpiry, hasExpiringFields: false);
         ref Row row = ref _rows[document];
         if (row.Retirement != Retirement.None)
         {
@@ -118,11 +121,20 @@ public sealed unsafe class DocumentTable
         }
     }
 
-    /// <summary>Keeps all ids and keys until <see cref="EndReading"/>.</summary>
-    internal LinkedListNode<long> BeginReading() => _readers.AddLast(++_lastReader);
+    /// <summary>Keeps all ids and keys until <see cref="EndReading"/>, and adds the documents that are written until then to <paramref name="written"/>.</summary>
+    internal LinkedListNode<Reader> BeginReading(DocumentSet written) => _readers.AddLast(new Reader(++_lastReader, written));
+
+    /// <summary>Tells the running queries that a document is about to be written.</summary>
+    internal void NoteWrite(int document)
+    {
+        for (LinkedListNode<Reader>? reader = _readers.First; reader is not null; reader = reader.Next)
+        {
+            reader.Value.Written.Add(document);
+        }
+    }
 
     /// <summary>May be called twice, and after the index is freed.</summary>
-    internal void EndReading(LinkedListNode<long> reader)
+    internal void EndReading(LinkedListNode<Reader> reader)
     {
         if (reader.List != null)
         {
@@ -138,7 +150,7 @@ public sealed unsafe class DocumentTable
             (_closedBatch, _openBatch, _lastReaderOfClosedBatch) = (_openBatch, None, _lastReader);
         }
 
-        if (_closedBatch == None || _readers.First?.Value <= _lastReaderOfClosedBatch)
+        if (_closedBatch == None || _readers.First?.Value.Number <= _lastReaderOfClosedBatch)
         {
             return false;
         }
@@ -182,6 +194,9 @@ public sealed unsafe class DocumentTable
         }
     }
 
+    /// <summary>A running query.</summary>
+    internal readonly record struct Reader(long Number, DocumentSet Written);
+
     private enum Retirement : byte
     {
         None,
@@ -201,5 +216,6 @@ public sealed unsafe class DocumentTable
         public uint Version;
         public int NextRetired;
         public Retirement Retirement;
+        public bool HasExpiringFields;
     }
 }

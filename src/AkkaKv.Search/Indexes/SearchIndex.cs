@@ -2,6 +2,7 @@ using System.Text;
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Memory;
 using AkkaKv.Keyspace.Table;
+using AkkaKv.Keyspace.Values.Hashes;
 using AkkaKv.Search.Expressions;
 using AkkaKv.Search.Schema;
 using AkkaKv.Search.Vectors;
@@ -121,7 +122,8 @@ public sealed class SearchIndex : IDisposable
             if (TryRead(entry, nowMs))
             {
                 document = document < 0 ? Documents.Add(key) : document;
-                Update(document, entry.ExpireAtMs);
+                Documents.NoteWrite(document);
+                Update(document, entry);
             }
             else if (Documents.RecordOf(document).Exists)
             {
@@ -171,6 +173,16 @@ public sealed class SearchIndex : IDisposable
 
     internal VectorIndex VectorsOf(VectorField field) => _vectors.First(vectors => vectors.Field.Number == field.Number);
 
+    /// <summary>Whether the fields of a hash that have expired, but are not removed yet, leave it empty or outside of the FILTER.</summary>
+    internal bool HasLapsed(int document, long nowMs)
+    {
+        Entry entry = Database.Find(Documents.KeyOf(document));
+        return NextFieldExpiryOf(entry) is not Database.NoExpiry and long expireAtMs && nowMs > expireAtMs
+            && (Database.ReadHash(entry, nowMs).Count == 0 || _filter?.Accepts(Database, entry, nowMs) == false);
+    }
+
+    private long NextFieldExpiryOf(Entry entry) => entry.Exists && entry.Type == DataType.Hash ? Database.ReadHash(entry).NextFieldExpiryMs : Database.NoExpiry;
+
     private bool TryRead(Entry entry, long nowMs)
     {
         if (!entry.Exists || entry.Type != _reader.KeyType || !Covers(entry.Key) || _filter?.Accepts(Database, entry, nowMs) == false)
@@ -188,19 +200,20 @@ public sealed class SearchIndex : IDisposable
         return false;
     }
 
-    private void Update(int document, long expireAtMs)
+    private void Update(int document, Entry entry)
     {
+        bool hasExpiringFields = NextFieldExpiryOf(entry) != Database.NoExpiry;
         DocumentValues values = _reader.Checker.Values;
         DocumentRecord before = Documents.RecordOf(document);
         ulong hash = _hasher.Hash(values.Texts);
         bool hasSameTerms = before.Exists && before.Summary.Hash == hash;
         if (hasSameTerms && before.HasPartsOf(values))
         {
-            Documents.Set(document, before, expireAtMs);
+            Documents.Set(document, before, entry.ExpireAtMs, hasExpiringFields);
         }
         else
         {
-            Documents.Set(document, Reindex(document, before, hasSameTerms, hash), expireAtMs);
+            Documents.Set(document, Reindex(document, before, hasSameTerms, hash), entry.ExpireAtMs, hasExpiringFields);
             before.Free(Heap);
         }
 

@@ -11,8 +11,8 @@ namespace AkkaKv.Search.Matching;
 /// </summary>
 /// <param name="Count">About how many there are.</param>
 /// <param name="Documents">Ids, with a <see cref="Pause"/> where the source has worked for a step without finding one.</param>
-/// <param name="IsDistinct">Whether no id comes twice.</param>
-internal sealed record CandidateSource(long Count, IEnumerable<int> Documents, bool IsDistinct = false)
+/// <param name="IsEverything">Whether these are all ids, each once. No write can then make it miss a document.</param>
+internal sealed record CandidateSource(long Count, IEnumerable<int> Documents, bool IsEverything = false)
 {
     public const int Pause = -1;
 
@@ -21,16 +21,16 @@ internal sealed record CandidateSource(long Count, IEnumerable<int> Documents, b
     // A descent into a tree, in the units of a step.
     private const int SeekUnits = 16;
 
-    public static CandidateSource Nothing { get; } = new(0, [], IsDistinct: true);
+    public static CandidateSource Nothing { get; } = new(0, []);
 
-    public static CandidateSource Everything(DocumentTable documents) => new(documents.Count, ReadAll(documents), IsDistinct: true);
+    public static CandidateSource Everything(DocumentTable documents) => new(documents.Count, ReadAll(documents), IsEverything: true);
 
     /// <param name="index">The index.</param>
     /// <param name="terms">Ids of terms. That of a term stays valid as long as one of its documents stays as it is.</param>
     /// <param name="count">The sum of their documents.</param>
     /// <param name="meter">The query's work.</param>
     public static CandidateSource OfTerms(TermIndex index, IReadOnlyList<int> terms, long count, StepMeter meter) =>
-        new(count, ReadPostings(index.Postings, terms, BatchLengthFor(count), meter), IsDistinct: terms.Count <= 1);
+        new(count, ReadPostings(index.Postings, terms, BatchLengthFor(count), meter));
 
     /// <summary>The documents with a number between two, both included.</summary>
     public static CandidateSource OfRange(OrderedTree<NumberEntry> tree, double min, double max, StepMeter meter)

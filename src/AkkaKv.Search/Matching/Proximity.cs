@@ -11,10 +11,10 @@ internal sealed class Proximity(MatchContext context)
     private readonly List<(int Next, int End)> _runs = [];
 
     /// <summary>Whether each condition has a word such that at most <paramref name="slop"/> other words lie between them all.</summary>
-    public bool IsWithin(List<Condition> conditions, int slop, bool isInOrder)
+    public bool IsWithin(List<Condition> conditions, int slop, bool isInOrder, bool isPhrase)
     {
         Gather(conditions);
-        return _runs.Count < 2 || (isInOrder ? IsWithinInOrder(slop) : IsWithinInAnyOrder(slop));
+        return _runs.Count < 2 || (isInOrder ? IsWithinInOrder(slop, advanceMin: isPhrase ? 1 : 0) : IsWithinInAnyOrder(slop));
     }
 
     /// <summary>What Redis divides some scores by: the root of the summed squares of the least distances in the first pair of conditions, the second, and so on.</summary>
@@ -54,8 +54,8 @@ internal sealed class Proximity(MatchContext context)
         }
     }
 
-    /// <summary>As in Redis, one word may serve two neighbouring conditions.</summary>
-    private bool IsWithinInOrder(int slop)
+    /// <summary>As in Redis, one word may serve two neighbouring conditions, except in a phrase.</summary>
+    private bool IsWithinInOrder(int slop, int advanceMin)
     {
         for (int first = _runs[0].Next; first < _runs[0].End; first++)
         {
@@ -63,7 +63,7 @@ internal sealed class Proximity(MatchContext context)
             for (; i < _runs.Count && between <= slop; i++)
             {
                 (int next, int end) = _runs[i];
-                while (next < end && _positions[next] < last)
+                while (next < end && _positions[next] < last + advanceMin)
                 {
                     next++;
                 }

@@ -10,12 +10,13 @@ namespace AkkaKv.Search.Matching;
 /// <summary>Finds the documents that match a query. Their ids and keys stay valid until it is disposed of.</summary>
 /// <remarks>
 /// Only the most selective condition is read from the index. Each of its candidates is then tested against the whole query, by its record and within one step.
-/// So the cost follows that condition, and writes between steps need no care beyond not missing a candidate.
+/// So the cost follows that condition. A write between steps can move a document to candidates that were read already, so written documents are tested last.
 /// </remarks>
 public sealed class QueryMatcher : IDisposable
 {
     private const int UnitsPerMicrosecond = 20;
     private const int UnitsPerCandidate = 4;
+    private const int UnitsPerKeyLookup = 16;
 
     // A filter is tested inside a vector search until one step of that takes about two milliseconds.
     private const int FilterUnitsPerStepMax = 2000 * UnitsPerMicrosecond;
@@ -30,7 +31,8 @@ public sealed class QueryMatcher : IDisposable
     private readonly Condition _filter;
     private readonly VectorQuery? _vector;
     private readonly string[] _distanceNames;
-    private readonly LinkedListNode<long> _reader;
+    private readonly DocumentSet _written = new();
+    private readonly LinkedListNode<DocumentTable.Reader> _reader;
     private bool _hasStatistics;
 
     /// <summary>Prepares a query.</summary>
@@ -43,7 +45,7 @@ public sealed class QueryMatcher : IDisposable
         _filter = Condition.Of(query.Filter, _context);
         _vector = query.Nearest is { } nearest ? new VectorQuery(index.VectorsOf(nearest.Field), nearest.Vector) : null;
         _distanceNames = [.. DistanceNamesOf(query)];
-        _reader = _documents.BeginReading();
+        _reader = _documents.BeginReading(_written);
     }
 
     /// <summary>The names of <see cref="Match.Distances"/>.</summary>
@@ -140,11 +142,22 @@ public sealed class QueryMatcher : IDisposable
     private bool Passes(int document)
     {
         _context.TurnTo(document, _documents.VisibleRecordOf(document, _scope));
-        bool passes = _context.Record.Exists
+        bool passes = _context.Record.Exists && !HasLapsed(document)
             && (_vector is null || (_vector.Index.Contains(document) && !_context.HasExpired(_vector.Index.Field.Number)))
             && _filter.Test();
         Meter.Add(_context.Units);
         return passes;
+    }
+
+    private bool HasLapsed(int document)
+    {
+        if (!_documents.HasExpiringFields(document))
+        {
+            return false;
+        }
+
+        _context.Spend(UnitsPerKeyLookup);
+        return _context.Index.HasLapsed(document, _scope.NowMs);
     }
 
     private double Score()
@@ -166,11 +179,11 @@ public sealed class QueryMatcher : IDisposable
         return accept(match);
     }
 
-    /// <summary>Shows each candidate once, until <paramref name="visit"/> returns false.</summary>
+    /// <summary>Shows each candidate and each written document once, until <paramref name="visit"/> returns false.</summary>
     private IEnumerable<Step> Scan(CandidateSource candidates, Func<int, bool> visit)
     {
-        DocumentSet? seen = candidates.IsDistinct ? null : new DocumentSet();
-        foreach (int document in candidates.Documents)
+        DocumentSet? seen = candidates.IsEverything ? null : new DocumentSet();
+        foreach (int document in candidates.IsEverything ? candidates.Documents : candidates.Documents.Concat(_written.Members()))
         {
             if (document != CandidateSource.Pause && seen?.Add(document) != false && !visit(document))
             {
@@ -191,7 +204,10 @@ public sealed class QueryMatcher : IDisposable
         List<int> hits = [];
         for (int wanted = clause.Count; wanted > 0;)
         {
-            var request = new NearestRequest(wanted, (a, b) => KeyOrder.Compare(_documents.KeyOf(a), _documents.KeyOf(b)), clause.EfRuntime, clause.IsExact);
+            var request = new NearestRequest(wanted, (a, b) => KeyOrder.Compare(_documents.KeyOf(a), _documents.KeyOf(b)), clause.EfRuntime, clause.IsExact)
+            {
+                Written = _written.Members(),
+            };
             hits.Clear();
             foreach (Step step in FindNearest(request, candidates, document => !delivered.Contains(document) && Passes(document), hits))
             {

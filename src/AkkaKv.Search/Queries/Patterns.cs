@@ -3,15 +3,12 @@ namespace AkkaKv.Search.Queries;
 /// <summary>The rules that patterns of words and of tags share.</summary>
 internal static class Patterns
 {
-    // Redis's default of MINPREFIX.
-    private const int AffixLengthMin = 2;
-
-    /// <summary>The pattern of a token whose text is <paramref name="term"/>; null for an affix that is too short, which matches nothing.</summary>
+    /// <summary>The pattern of a token whose text is <paramref name="term"/>; null for an empty affix, which matches nothing.</summary>
     public static TermPattern? Of(in QueryToken token, byte[] term) => token.Pattern switch
     {
         PatternKind.Wildcard when term.Length > QueryLimits.WildcardLengthMax =>
             throw QueryReader.Error($"Wildcard is longer than {QueryLimits.WildcardLengthMax} bytes", token),
-        not PatternKind.Wildcard when term.Length < AffixLengthMin => null,
+        not PatternKind.Wildcard when term.Length == 0 => null,
         _ => new TermPattern(token.Pattern, term),
     };
 

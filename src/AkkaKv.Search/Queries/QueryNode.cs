@@ -19,7 +19,11 @@ public sealed record NothingNode : QueryNode;
 /// <param name="Children">The conditions.</param>
 /// <param name="Slop">How many other words may lie between the children's words; null for any number.</param>
 /// <param name="IsInOrder">Whether the words must come in the order of the children.</param>
-public sealed record AndNode(IReadOnlyList<QueryNode> Children, int? Slop = null, bool IsInOrder = false) : QueryNode;
+public sealed record AndNode(IReadOnlyList<QueryNode> Children, int? Slop = null, bool IsInOrder = false) : QueryNode
+{
+    /// <summary>Whether the children are the words of a phrase, each of which needs a position of its own.</summary>
+    public bool IsPhrase { get; init; }
+}
 
 /// <summary>Some child matches.</summary>
 public sealed record OrNode(IReadOnlyList<QueryNode> Children) : QueryNode;

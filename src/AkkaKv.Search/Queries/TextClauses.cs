@@ -1,3 +1,4 @@
+using System.Text;
 using AkkaKv.Search.Schema;
 using AkkaKv.Search.Text;
 
@@ -16,6 +17,11 @@ internal sealed class TextClauses
     public TextClauses(QueryReader reader)
     {
         _reader = reader;
+        if (!reader.IsDialect1 && reader.Options.InFields?.Except(reader.Index.Fields.Select(field => field.Name)).FirstOrDefault() is { } unknown)
+        {
+            throw new SearchException($"Unknown field `{SearchErrors.Show(Encoding.Latin1.GetBytes(unknown))}` in INFIELDS");
+        }
+
         _stopWords = reader.Options.KeepsStopWords ? null : StopWords.Of(reader.Index);
         _fields = [.. reader.Index.Fields.OfType<TextField>()];
         for (int i = 0; i < _fields.Count; i++)
@@ -41,7 +47,7 @@ internal sealed class TextClauses
     public QueryNode? Intersect(List<QueryNode> children) => children.Count > 1 ? new AndNode(children, Slop, IsInOrder) : children.FirstOrDefault();
 
     /// <summary>Whether a node is as <see cref="Intersect"/> makes it, so that it can take more children.</summary>
-    public bool IsPlain(AndNode node) => node.Weight == 1 && node.Slop == Slop && node.IsInOrder == IsInOrder;
+    public bool IsPlain(AndNode node) => !node.IsPhrase && node.Weight == 1 && node.Slop == Slop && node.IsInOrder == IsInOrder;
 
     /// <summary>Reads one clause; null for a stop word.</summary>
     /// <param name="fields">The fields that the query names for it, or null.</param>
@@ -121,7 +127,7 @@ internal sealed class TextClauses
     }
 
     private QueryNode Phrase(List<QueryNode> words) =>
-        words.Count > 1 ? new AndNode(words, HasPositions ? 0 : null, IsInOrder: HasPositions) : words.FirstOrDefault() ?? new NothingNode();
+        words.Count > 1 ? new AndNode(words, HasPositions ? 0 : null, IsInOrder: HasPositions) { IsPhrase = true } : words.FirstOrDefault() ?? new NothingNode();
 
     private QueryNode ReadFuzzy(UInt128? fields)
     {

@@ -104,7 +104,10 @@ internal sealed class PageSearch
     {
         long bytes = 0;
         bool hasChanges = false;
-        while (Rows.Count < count && candidates.TryPop(out Candidate candidate))
+
+        // A row that has fallen back in the order may now belong behind the page, so one more candidate competes with it.
+        int fallen = 0;
+        while (Rows.Count - fallen < count && candidates.TryPop(out Candidate candidate))
         {
             (ResultRow row, Match match, uint version) = candidate;
             bool isChanged = _index.Documents.VersionOf(match.Document) != version;
@@ -121,6 +124,7 @@ internal sealed class PageSearch
                 SearchLimits.CheckResultBytes(bytes);
                 _memory.Add(row.Bytes);
                 Rows.Add(row);
+                fallen += isChanged && _order.Compare(row, candidate.Row) > 0 ? 1 : 0;
             }
             else
             {
@@ -140,6 +144,9 @@ internal sealed class PageSearch
             {
                 yield return step;
             }
+
+            int kept = Math.Min(count, Rows.Count);
+            Rows.RemoveRange(kept, Rows.Count - kept);
         }
     }
 }

@@ -120,7 +120,7 @@ internal sealed class AndCondition(MatchContext context, AndNode node, Condition
             }
         }
 
-        return (node.Slop is null && !node.IsInOrder) || Proximity.IsWithin(Matched, node.Slop ?? int.MaxValue, node.IsInOrder);
+        return (node.Slop is null && !node.IsInOrder) || Proximity.IsWithin(Matched, node.Slop ?? int.MaxValue, node.IsInOrder, node.IsPhrase);
     }
 }
 

@@ -128,7 +128,7 @@ internal sealed class KeysCondition(MatchContext context, KeysNode node) : Condi
             }
         }
 
-        Candidates = new CandidateSource(documents.Count, documents, IsDistinct: true);
+        Candidates = new CandidateSource(documents.Count, documents);
     }
 
     public override bool Test() => _documents.Contains(Context.Document);

@@ -48,7 +48,7 @@ public sealed class MatchingPropertyTests
 
     [Theory]
     [MemberData(nameof(Seeds))]
-    public void Writes_between_steps_never_lose_an_unchanged_document_or_return_a_key_twice(int seed)
+    public void Writes_between_steps_never_lose_a_document_that_always_matches_or_return_a_key_twice(int seed)
     {
         var world = new RandomWorld(100 + seed);
         var scan = new PlainScan(world.Definition);
@@ -62,7 +62,10 @@ public sealed class MatchingPropertyTests
         for (int round = 0; round < 25; round++)
         {
             Query query = world.Query();
-            HashSet<string> changed = [], found = [];
+            HashSet<string> found = [];
+            bool Matches(string key) => documents.TryGetValue(key, out PlainDocument? document) && scan.Matches(query.Filter, document)
+                && (query.Nearest is null || !document.IsMissing(query.Nearest.Field));
+            HashSet<string> steady = [.. documents.Keys.Where(Matches)];
             using var matcher = new QueryMatcher(store.Index, query, Later(store), Scorer.Bm25Std);
             bool Accept(Match match)
             {
@@ -74,19 +77,24 @@ public sealed class MatchingPropertyTests
 
             foreach (Step _ in matcher.Run(Accept))
             {
-                changed.Add(Change(world, store, documents));
-                changed.Add(Change(world, store, documents));
+                for (int write = 0; write < 6; write++)
+                {
+                    if (Change(world, store, documents) is var key && !Matches(key))
+                    {
+                        steady.Remove(key);
+                    }
+                }
+
                 store.Index.MaintainSome();
             }
 
-            PlainDocument[] steady = [.. documents.Values.Where(document => !changed.Contains(document.Key) && scan.Matches(query.Filter, document))];
             if (query.Nearest is { } nearest)
             {
-                Assert.InRange(found.Count, Math.Min(nearest.Count, steady.Count(document => !document.IsMissing(nearest.Field))), nearest.Count);
+                Assert.InRange(found.Count, Math.Min(nearest.Count, steady.Count), nearest.Count);
             }
             else
             {
-                Assert.Empty(steady.Select(document => document.Key).Except(found));
+                Assert.Empty(steady.Except(found));
             }
         }
     }

@@ -35,7 +35,7 @@ public sealed class QueryParserTests
     [InlineData("x @t:y", "and(u:x nothing)", "INFIELDS 1 u")]
     [InlineData("(x y)=>{$slop: 1; $inorder: true; $weight: 0.5;} z", "and(and/1>(x y)^0.5 z)")]
     [InlineData("@t|u:x", "x")]
-    [InlineData("(Ab*) (*cd) (*ef*) (g*)", "and(Prefix=ab Suffix=cd Infix=ef nothing)")]
+    [InlineData("(Ab*) (*cd) (*ef*) (g*)", "and(Prefix=ab Suffix=cd Infix=ef Prefix=g)")]
     [InlineData("%x% %%%Y%%%", "and(Fuzzy1=x Fuzzy3=y)")]
     [InlineData("-information", "not(information)")]
     [InlineData(@"@tag:{ New  York | a\-B | the | 1.5 | pre* }", "tag{new york,a-b,the,1.5,Prefix=pre}")]

@@ -1,4 +1,5 @@
 using AkkaKv.Protocol;
+using AkkaKv.Search;
 using AkkaKv.Search.Execution;
 using static AkkaKv.Tests.Search.Searching.SteppedIndex;
 
@@ -52,6 +53,18 @@ public sealed class SearchStepTests
         Assert.Equal((3, "7"), (reply[0].Integer, reply[6][1].Text));
     }
 
+    [Fact]
+    public void A_document_that_falls_behind_the_page_before_it_is_loaded_makes_room_for_the_next()
+    {
+        using SteppedIndex index = Queue(6);
+        IQueryRequest request = index.Parse(Split("@state:{open} SORTBY n RETURN 2 n large LIMIT 0 3"));
+
+        RespValue reply = AnswerWithChangeAfterFirstRow(index, request, () => index.Write("HSET", "k1", "n", "99"));
+
+        Assert.Equal(["k0", "k2", "k3"], KeysOf(reply));
+        Assert.Equal(6, reply[0].Integer);
+    }
+
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
@@ -94,6 +107,20 @@ public sealed class SearchStepTests
 
         Assert.InRange(Finish(index.Parse(Split("* LIMIT 0 20")).Answer(index.Index, index.NewScope())), 40, 70);
         Assert.InRange(Finish(index.Parse(Split("* LIMIT 0 0")).Answer(index.Index, index.NewScope())), 0, 5);
+    }
+
+    [Theory]
+    [InlineData("$..x")]
+    [InlineData("$.a")]
+    public void The_paths_of_a_request_may_pass_over_a_document_a_few_times_but_not_a_hundred(string path)
+    {
+        using var index = new SteppedIndex("ON JSON SCHEMA $.n AS n NUMERIC");
+        index.Write("JSON.SET", "k", "$", $$"""{"n":1,"a":[{{string.Join(',', Enumerable.Repeat("{\"x\":1234}", 5000))}}]}""");
+        RespValue Return(int paths) =>
+            index.Answer(index.Parse(["*", "RETURN", $"{3 * paths}", .. Enumerable.Range(0, paths).SelectMany(n => new[] { path, "AS", $"p{n}" })]));
+
+        Assert.Equal("p4", Return(5)[2][8].Text);
+        Assert.StartsWith("The JSON paths take too many steps", Assert.Throws<SearchException>(() => Return(100)).Message, StringComparison.Ordinal);
     }
 
     private static SteppedIndex Queue(int count)

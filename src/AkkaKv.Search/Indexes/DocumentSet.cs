@@ -1,0 +1,77 @@
+using System.Numerics;
+
+namespace AkkaKv.Search.Indexes;
+
+/// <summary>A set of document ids. A small one costs nothing for the size of the index, and a large one grows without copying its members.</summary>
+internal sealed class DocumentSet
+{
+    private const int FewMax = 1024;
+    private const int PageShift = 12;
+
+    // Null once the members have moved into the pages.
+    private HashSet<int>? _few = [];
+    private ulong[]?[] _pages = [];
+
+    public bool Contains(int document) =>
+        _few?.Contains(document) ?? (document >> PageShift < _pages.Length && (_pages[document >> PageShift]?[WordOf(document)] & (1UL << document)) > 0);
+
+    /// <summary>False if it was there already.</summary>
+    public bool Add(int document)
+    {
+        if (_few is { Count: < FewMax })
+        {
+            return _few.Add(document);
+        }
+
+        if (_few is not null)
+        {
+            foreach (int member in _few)
+            {
+                AddToPages(member);
+            }
+
+            _few = null;
+        }
+
+        return AddToPages(document);
+    }
+
+    /// <summary>All that are members when the enumeration begins, and perhaps some later ones. It ends however many are added meanwhile.</summary>
+    public IEnumerable<int> Members()
+    {
+        foreach (int member in _few?.ToArray() ?? InPages(_pages))
+        {
+            yield return member;
+        }
+    }
+
+    private static IEnumerable<int> InPages(ulong[]?[] pages)
+    {
+        for (int page = 0; page < pages.Length; page++)
+        {
+            for (int word = 0; word < pages[page]?.Length; word++)
+            {
+                for (ulong bits = pages[page]![word]; bits != 0; bits &= bits - 1)
+                {
+                    yield return (page << PageShift) + (word * 64) + BitOperations.TrailingZeroCount(bits);
+                }
+            }
+        }
+    }
+
+    private static int WordOf(int document) => (document & ((1 << PageShift) - 1)) / 64;
+
+    private bool AddToPages(int document)
+    {
+        int page = document >> PageShift;
+        if (page >= _pages.Length)
+        {
+            Array.Resize(ref _pages, (2 * page) + 1);
+        }
+
+        ref ulong word = ref (_pages[page] ??= new ulong[(1 << PageShift) / 64])[WordOf(document)];
+        ulong before = word;
+        word |= 1UL << document;
+        return word != before;
+    }
+}
