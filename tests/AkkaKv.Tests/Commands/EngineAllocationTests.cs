@@ -42,6 +42,25 @@ public sealed class EngineAllocationTests : IDisposable
     }
 
     [Fact]
+    public void An_indexed_write_takes_no_managed_memory()
+    {
+        _node.Line("FT.CREATE i SCHEMA t TAG n NUMERIC text TEXT");
+        OwnedArguments[] requests =
+        [
+            .. ((string[])["HSET d t blue n 7 text running", "DEL d", "HSET d t red n 8 text walks"])
+                .Select(line => new OwnedArguments([.. line.Split(' ').Select(Encoding.ASCII.GetBytes)])),
+        ];
+        Assert.Equal(0, ManagedMemory.TakenBy(() =>
+        {
+            foreach (OwnedArguments request in requests)
+            {
+                Execute(request, 1);
+                _node.Replication.DropPropagated();
+            }
+        }));
+    }
+
+    [Fact]
     public void A_cached_script_that_reads_a_key_takes_little_managed_memory()
     {
         _node.Do("SET", "key", "value");

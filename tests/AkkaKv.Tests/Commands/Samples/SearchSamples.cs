@@ -21,7 +21,7 @@ internal static class SearchSamples
         new("ft.drop", "FT.DROP i", ReplyShape.Ok, Create),
         new("ft.dropindex", "FT.DROPINDEX i", ReplyShape.Ok, Create),
         new("ft.info", "FT.INFO i", ReplyShape.Map, Create),
-        new("ft.search", "FT.SEARCH i * LIMIT 0 0", ReplyShape.Map, Create),
+        new("ft.search", "FT.SEARCH i * NOCONTENT", ReplyShape.Map, Create, "HSET h t x"),
         new("ft._aliasaddifnx", "FT._ALIASADDIFNX a i", ReplyShape.Ok, Create),
         new("ft._aliasdelifx", "FT._ALIASDELIFX a", ReplyShape.Ok, Create, Alias),
         new("ft._alterifnx", "FT._ALTERIFNX i SCHEMA ADD n NUMERIC", ReplyShape.Ok, Create),

@@ -1,6 +1,4 @@
-using AkkaKv.Commands.Sessions;
 using AkkaKv.Tests.Commands.Harness;
-using AkkaKv.Tests.Support;
 
 namespace AkkaKv.Tests.Commands.Search;
 
@@ -181,23 +179,6 @@ public sealed class IndexCatalogTests : IDisposable
         Assert.InRange(_node.Engine.MemoryLimit.CountedBytes - before, 100_000, 110_000);
         _node.Line($"FT.CURSOR DEL i {cursor}");
         Assert.InRange(_node.Engine.MemoryLimit.CountedBytes - before, -1000, 1000);
-    }
-
-    [Fact]
-    public void An_indexed_write_takes_no_managed_memory()
-    {
-        ClientSession session = _node.Client.Session;
-        AkkaKv.Protocol.OwnedArguments[] requests =
-            [.. new[] { "HSET d:1 t blue n 7", "DEL d:1", "HSET d:1 t red n 8" }.Select(line => new AkkaKv.Protocol.OwnedArguments([.. line.Split(' ').Select(System.Text.Encoding.ASCII.GetBytes)]))];
-        Assert.Equal(0, ManagedMemory.TakenBy(() =>
-        {
-            foreach (AkkaKv.Protocol.OwnedArguments request in requests)
-            {
-                _node.Engine.Execute(session, request.View, _node.NowMs);
-                session.Output.Consume(session.Output.Length);
-                _node.Replication.DropPropagated();
-            }
-        }));
     }
 
     private string Red() => Keys("i", "@t:{red}");
