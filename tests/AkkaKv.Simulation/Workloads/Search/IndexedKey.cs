@@ -2,11 +2,12 @@ namespace AkkaKv.Simulation.Workloads.Search;
 
 /// <summary>What a scan of the committed data could find in one key at some time during a search.</summary>
 /// <param name="Versions">The documents that it may hold.</param>
-/// <param name="MayBeMissing">Whether it may hold none. A key that is written during the search may be left out, too.</param>
-internal sealed record KeyStates(List<DocumentVersion> Versions, bool MayBeMissing)
+/// <param name="MayBeMissing">Whether it may hold none.</param>
+/// <param name="MayChange">Whether more than one write may show.</param>
+internal sealed record KeyStates(List<DocumentVersion> Versions, bool MayBeMissing, bool MayChange)
 {
     /// <summary>The document that it holds throughout; null if there is none.</summary>
-    public DocumentVersion? Certain => MayBeMissing ? null : Versions[0];
+    public DocumentVersion? Certain => MayBeMissing || MayChange ? null : Versions[0];
 }
 
 /// <summary>The writes to one indexed key.</summary>
@@ -25,7 +26,7 @@ internal sealed class IndexedKey(WorkloadContext context, string name)
         var settled = _writes.FindLast(write => write.Confirmed?.Order < began.Order && !context.MayHaveLostSince(write.Sent.Ms));
         var possible = _writes.FindAll(write => !write.IsRefused && !(write.Confirmed?.Order < settled?.Sent.Order));
         var versions = possible.FindAll(write => !write.IsDeletion && !(began.Ms > write.Confirmed?.Ms + write.TtlMs + context.ClockMarginMs));
-        return new KeyStates(versions, MayBeMissing: possible.Count > 1 || versions.Count == 0 || MayVanish(versions[0]));
+        return new KeyStates(versions, MayBeMissing: versions.Count == 0 || versions.Count < possible.Count || versions.Exists(MayVanish), MayChange: possible.Count > 1);
     }
 
     public override string ToString() => $"{name} with the writes {string.Join("; ", _writes.Skip(1).Where(write => !write.IsRefused).TakeLast(4))}";

@@ -23,7 +23,8 @@ internal sealed class ScanComparison(Answer answer, IReadOnlyList<IndexedKey> ke
     {
         var rows = ReadRows();
         CheckCount("the total", answer.Result[0].Integer, _ => true);
-        CheckReturned(rows, _ => true);
+        if (Steady(_ => true).FirstOrDefault(key => !rows.Exists(row => row.Key == key.Name)) is { } missing)
+            throw Violation($"{missing} is missing");
     }
 
     /// <summary>FT.SEARCH with a page of the matches in the order of their positions.</summary>
@@ -60,6 +61,7 @@ internal sealed class ScanComparison(Answer answer, IReadOnlyList<IndexedKey> ke
             throw Violation($"the group {twice.Key} is returned twice");
         foreach (var color in DocumentVersion.Colors)
             CheckCount($"the count of {color}", groups[color].Sum(), version => version.Color == color);
+        CheckCount("the sum of the counts", groups.Sum(group => group.Sum()), _ => true);
     }
 
     private static string? Field(RespValue fields, string name) => fields.Items.Chunk(2).FirstOrDefault(pair => pair[0].Text == name)?[^1].Text;
@@ -88,12 +90,17 @@ internal sealed class ScanComparison(Answer answer, IReadOnlyList<IndexedKey> ke
         return rows;
     }
 
+    /// <summary>The keys that match all the time, whether they change or not.</summary>
+    private IEnumerable<IndexedKey> Steady(Func<DocumentVersion, bool> isCounted) =>
+        _keys.Values.Where(entry => !entry.States.MayBeMissing && entry.States.Versions.TrueForAll(version => matches(version) && isCounted(version))).Select(entry => entry.Key);
+
     private int CountPossible(Func<DocumentVersion, bool> isCounted) => _keys.Values.Count(entry => entry.States.Versions.Exists(version => matches(version) && isCounted(version)));
 
     private void CheckCount(string what, long count, Func<DocumentVersion, bool> isCounted, int countMax = int.MaxValue)
     {
-        var (certain, possible) = (Certain.Count(entry => isCounted(entry.Version)), CountPossible(isCounted));
-        var least = certain <= countMax && possible <= countMax ? certain : Math.Min(certain, countMax) - (possible - certain);
+        var (certain, possible) = (Steady(isCounted).Count(), CountPossible(isCounted));
+        var unchanged = Certain.Count(entry => isCounted(entry.Version));
+        var least = certain <= countMax && possible <= countMax ? certain : Math.Min(unchanged, countMax) - (possible - unchanged);
         if (count < least || count > Math.Min(possible, countMax))
             throw Violation($"{what} is {count}, but a scan finds {certain} to {possible}");
     }
