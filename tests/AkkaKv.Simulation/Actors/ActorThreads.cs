@@ -4,7 +4,7 @@ using AkkaKv.Simulation.Machines;
 
 namespace AkkaKv.Simulation.Actors;
 
-/// <summary>Stands for the threads that run the mailboxes and timers of one process.</summary>
+/// <summary>Simulates the threads that run the mailboxes and timers of one process.</summary>
 internal sealed class ActorThreads(Life life, SimulatedClock clock, SimulationRandom random)
 {
     private const long HopMaxUs = 60;
@@ -26,7 +26,7 @@ internal sealed class ActorThreads(Life life, SimulatedClock clock, SimulationRa
     /// <summary>An actor is running, so whatever blocks now holds up its messages.</summary>
     public bool IsInMailbox => _runningMailboxes > 0;
 
-    /// <summary>Runs a mailbox on another thread, which is now and then kept from a processor.</summary>
+    /// <summary>Runs a mailbox on another simulated thread, with an occasional scheduling delay.</summary>
     public void Schedule(IRunnable mailbox)
     {
         var entry = _scheduled.AddLast(mailbox);
@@ -68,7 +68,7 @@ internal sealed class ActorThreads(Life life, SimulatedClock clock, SimulationRa
         _held.Clear();
     }
 
-    /// <summary>Collects steps that are asked for in an arbitrary order, and runs them a moment later, sorted.</summary>
+    /// <summary>Collects steps that are requested in an arbitrary order, and runs them a moment later, sorted by name.</summary>
     public void RunInOrderOfNames(string name, Action step)
     {
         _unordered.Add((name, step));

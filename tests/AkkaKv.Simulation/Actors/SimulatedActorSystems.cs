@@ -11,9 +11,9 @@ using AkkaKv.Settings;
 namespace AkkaKv.Simulation.Actors;
 
 /// <summary>The actor systems of one process: real Akka and the product's configuration of it, without threads and without Akka.Cluster.</summary>
-/// <param name="cluster">The membership that they join.</param>
+/// <param name="cluster">The simulated cluster membership that the systems join.</param>
 /// <param name="threads">Runs their mailboxes and timers.</param>
-/// <param name="uid">Gives each cluster system its number.</param>
+/// <param name="uid">Generates the uid of each cluster actor system.</param>
 /// <param name="log">Gets their log events.</param>
 internal sealed class SimulatedActorSystems(SimulatedCluster cluster, ActorThreads threads, Func<long> uid, Action<LogEvent> log) : IActorSystems
 {
@@ -49,12 +49,12 @@ internal sealed class SimulatedActorSystems(SimulatedCluster cluster, ActorThrea
 
     public void StartMembershipActors(ActorSystem cluster, NodeSettings settings, RejoinMemory memory)
     {
-        // They only steer Akka.Cluster, for which SimulatedCluster stands.
+        // Nothing to do: these settings only control Akka.Cluster, which SimulatedCluster replaces.
     }
 
     public void WarmUp(ActorSystem local, NodeSettings settings)
     {
-        // It only has code compiled.
+        // Nothing to do: the warm-up only triggers JIT compilation.
     }
 
     public void Watch(ActorSystem system, Action ended)

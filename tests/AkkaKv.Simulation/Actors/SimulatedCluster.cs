@@ -3,10 +3,7 @@ using AkkaKv.Simulation.Links;
 
 namespace AkkaKv.Simulation.Actors;
 
-/// <summary>
-/// Stands for Akka.Cluster, which reads the system's clocks and cannot be simulated. Members learn of each other late, remove those that they have not reached for
-/// some seconds, and end when they find that they were removed themselves. The product must be safe whatever the membership says.
-/// </summary>
+/// <summary>Replaces Akka.Cluster, which reads the system's clocks and cannot be simulated. Members discover each other with a delay, remove peers that have been unreachable for some seconds, and terminate when they find that they were removed themselves. The product must be safe whatever the membership says.</summary>
 internal sealed class SimulatedCluster
 {
     private const long RoundMs = 200;

@@ -5,7 +5,7 @@ using Akka.Dispatch.SysMsg;
 
 namespace AkkaKv.Simulation.Actors;
 
-/// <summary>Makes Akka run its mailboxes as events of the simulation. With <c>inline = on</c> it stands for the product's inline dispatcher.</summary>
+/// <summary>Makes Akka run its mailboxes as events of the simulation. With <c>inline = on</c> it replaces the product's inline dispatcher.</summary>
 public sealed class SimulatedDispatcherConfigurator : MessageDispatcherConfigurator
 {
     private readonly SimulatedDispatcher _dispatcher;
@@ -50,7 +50,7 @@ public sealed class SimulatedDispatcherConfigurator : MessageDispatcherConfigura
 
         protected override void Shutdown()
         {
-            // It has no threads.
+            // This dispatcher has no threads to shut down.
         }
     }
 }

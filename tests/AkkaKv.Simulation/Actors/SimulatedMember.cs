@@ -18,7 +18,7 @@ internal sealed class SimulatedMember : IMembership
     /// <param name="system">The actor system.</param>
     /// <param name="life">Its process.</param>
     /// <param name="self">Its address and roles.</param>
-    /// <param name="seeds">Where it asks to join.</param>
+    /// <param name="seeds">The seed nodes through which it joins.</param>
     /// <param name="end">Terminates the actor system.</param>
     public SimulatedMember(SimulatedCluster cluster, ExtendedActorSystem system, Life life, ClusterMember self, IReadOnlyList<Address> seeds, Action end)
     {
@@ -51,7 +51,7 @@ internal sealed class SimulatedMember : IMembership
 
     public bool HasJoined { get; set; }
 
-    /// <summary>The majority has removed it, though it may not know that yet.</summary>
+    /// <summary>The majority has removed this member, which may not know that yet.</summary>
     public bool IsRemoved { get; set; }
 
     public IDisposable Subscribe(IActorRef subscriber)
@@ -65,7 +65,7 @@ internal sealed class SimulatedMember : IMembership
     public ICanTell At(Address address, string actorName) =>
         address.HasLocalScope || address.Equals(SelfAddress) ? _remoting.Local(actorName) : _remoting.Remote(address, actorName);
 
-    /// <summary>Gossip says that a member is there. Its predecessor at the same address is removed first.</summary>
+    /// <summary>Learns of a member by gossip. An earlier member at the same address is removed first.</summary>
     public void Hear(SimulatedMember other, long nowMs)
     {
         var index = _known.FindIndex(known => known.Member.Host == other.Host);

@@ -4,10 +4,7 @@ using AkkaKv.Simulation.Links;
 
 namespace AkkaKv.Simulation.Actors;
 
-/// <summary>
-/// Stands for Akka.Remote in one actor system. Messages pass through the product's serializers and reach each other system in order, at most once.
-/// They wait some seconds for a broken link, and are lost if it stays broken.
-/// </summary>
+/// <summary>Replaces Akka.Remote in one actor system. Messages pass through the product's serializers and reach each other system in order, at most once. They wait some seconds for a broken link, and are lost if it stays broken.</summary>
 internal sealed class SimulatedRemoting(SimulatedCluster cluster, SimulatedMember self)
 {
     /// <summary>The transport's <c>connection-timeout</c>.</summary>
@@ -28,7 +25,7 @@ internal sealed class SimulatedRemoting(SimulatedCluster cluster, SimulatedMembe
     /// <summary>An actor of another system.</summary>
     /// <param name="address">The system's address.</param>
     /// <param name="path">The actor's path below <c>/user</c>.</param>
-    /// <param name="only">The one system that is meant, as in a sender's reference; null: whichever has the address when a message is sent.</param>
+    /// <param name="only">The only actor system that may receive the messages, as in a sender's reference; null: whichever has the address when a message is sent.</param>
     public IActorRef Remote(Address address, string path, SimulatedMember? only = null) =>
         _remotes.TryGetValue((address, path, only), out var known) ? known
         : _remotes[(address, path, only)] = new RemoteRef(self.System.Provider, new RootActorPath(address) / "user" / path.Split('/'), (message, sender) => Send(address.Host!, path, only, message, sender));
@@ -49,7 +46,7 @@ internal sealed class SimulatedRemoting(SimulatedCluster cluster, SimulatedMembe
         association.Send(length, () => target.Remoting.Local(path).Tell(unpack(target), senderPath is null ? null : target.Remoting.Remote(self.SelfAddress, senderPath, self)));
     }
 
-    /// <summary>The inbox keeps the order of messages, which a process that was paused would not.</summary>
+    /// <summary>The inbox preserves message order, because a paused process resumes its events in random order.</summary>
     private void Receive(Action deliver)
     {
         _inbox.Enqueue(deliver);
@@ -119,7 +116,7 @@ internal sealed class SimulatedRemoting(SimulatedCluster cluster, SimulatedMembe
 
             while (_messages.TryPeek(out var next) && next.ArrivesUs <= nowUs)
             {
-                // The connection was given up at each timeout, with what it held.
+                // Each timeout dropped the connection together with its queued messages.
                 _messages.Dequeue();
                 if (target.IsAlive && (waitedUs < LinkTimeoutUs || nowUs - next.ArrivesUs < waitedUs % LinkTimeoutUs))
                     HandOver(next.Length, next.Deliver);
@@ -129,7 +126,7 @@ internal sealed class SimulatedRemoting(SimulatedCluster cluster, SimulatedMembe
             PlanTransmission();
         }
 
-        /// <summary>What a paused process has not read would wait at the sender, so it still counts.</summary>
+        /// <summary>Bytes that a paused process has not read would wait at the sender, so they still count as backlog.</summary>
         private void HandOver(int length, Action deliver) => target.Remoting.Receive(() =>
         {
             BacklogBytes -= length;

@@ -44,7 +44,7 @@ public abstract class BackupTest(ITestOutputHelper output) : ScriptedTest(output
 
     private protected void AwaitToolLog(string text) => Await($"'{text}' in a tool's log", () => Tool.Log.Exists(line => line.Contains(text, StringComparison.Ordinal)));
 
-    /// <summary>Waits until the cluster is in order, and maps each "database:key" to its digest and expiry time.</summary>
+    /// <summary>Waits until the cluster is healthy, and maps each "database:key" to its digest and expiry time.</summary>
     private protected SortedDictionary<string, string> DataOf(ClusterWorld cluster)
     {
         AwaitOrder(cluster);

@@ -56,7 +56,7 @@ internal sealed class CheckingWriter : IArchiveWriter
 
     public Task FlushAsync(CancellationToken stop) => Task.CompletedTask;
 
-    /// <summary>How often the logs have a text up to a point.</summary>
+    /// <summary>Counts the occurrences of a text in the recorded logs, up to a restore point.</summary>
     public int Count(RestorePoint point, string text) => point.Shards.Sum(shard =>
     {
         var chain = Chains.Single(known => known.ChainId == shard.ChainId);
@@ -73,7 +73,7 @@ internal sealed class CheckingWriter : IArchiveWriter
 
         public StringBuilder Log { get; } = new();
 
-        /// <summary>Its base is complete, and it has not been ended.</summary>
+        /// <summary>The chain's base is complete, and the chain has not been ended.</summary>
         public bool IsOpen { get; set; }
 
         public string ChainId => Facts.Id;

@@ -50,7 +50,7 @@ internal static class ClusterData
                 return false;
             }
 
-            // A key that two masters show gets both values, and so equals nothing.
+            // A key that two masters report gets both values, so that any comparison fails.
             foreach (var (key, facts) in keys.Select(key => $"{database}:{key.Text}").Zip(replies.Skip(1).Chunk(2)))
                 data[key] = $"{data.GetValueOrDefault(key)}{facts[0][0].Text} {facts[1].Text}";
         }

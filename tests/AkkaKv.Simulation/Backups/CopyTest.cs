@@ -16,7 +16,7 @@ public abstract class CopyTest(ITestOutputHelper output) : BackupTest(output)
 
     private protected ClusterWorld Target { get; private set; } = null!;
 
-    /// <summary>That of the copy that was started last.</summary>
+    /// <summary>The progress of the most recently started copy.</summary>
     private protected JobProgress Progress { get; private set; } = new();
 
     private protected Host From => EntryOf(World);
@@ -64,7 +64,7 @@ public abstract class CopyTest(ITestOutputHelper output) : BackupTest(output)
         Assert.False(copy.HasEnded, copy.Thrown?.ToString());
     }
 
-    /// <summary>Looks every millisecond, for states that pass quickly.</summary>
+    /// <summary>Polls every millisecond, to catch short-lived states.</summary>
     private protected void AwaitMoment(string what, Func<bool> hasCome)
     {
         for (var endMs = World.Queue.NowMs + PatienceMs; !hasCome(); World.Run(1))

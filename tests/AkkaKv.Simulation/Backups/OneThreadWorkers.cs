@@ -3,7 +3,7 @@ using AkkaKv.Simulation.Clusters;
 
 namespace AkkaKv.Simulation.Backups;
 
-/// <summary>Fails the world if a task has been continued on another thread, which shows when it posts its next step.</summary>
+/// <summary>Fails the simulation if a task continued on another thread. That is detected when the task posts its next step.</summary>
 internal sealed class OneThreadWorkers(IWorkers workers, ClusterWorld world) : IWorkers
 {
     private readonly int _thread = Environment.CurrentManagedThreadId;

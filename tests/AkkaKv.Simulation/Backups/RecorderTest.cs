@@ -10,7 +10,7 @@ namespace AkkaKv.Simulation.Backups;
 /// <summary>A scripted test of a recorder that writes into memory.</summary>
 public abstract class RecorderTest(ITestOutputHelper output) : BackupTest(output)
 {
-    /// <summary>Key "b" belongs to the first, and "a" to the second.</summary>
+    /// <summary>Two shards: key "b" belongs to the first, and "a" to the second.</summary>
     private protected static readonly ClusterOptions TwoMasters = Sharded(2) with { NodesPerShard = 1, Sentinels = 1, HasQuorum = false };
 
     private ToolProcess? _follower;
@@ -20,7 +20,7 @@ public abstract class RecorderTest(ITestOutputHelper output) : BackupTest(output
     private protected ToolProcess StartFollowing(RecorderOptions? options = null) =>
         _follower = Tool.Start((loop, stop) => CreateRecorder(loop, AccessTo(World), options).FollowAsync(stop));
 
-    /// <summary>Returns after the first point.</summary>
+    /// <summary>Starts a continuous recorder, and returns after its first restore point.</summary>
     private protected ToolProcess Follow(RecorderOptions? options = null)
     {
         var follower = StartFollowing(options);
@@ -31,7 +31,7 @@ public abstract class RecorderTest(ITestOutputHelper output) : BackupTest(output
     private protected ToolProcess<RestorePoint> StartOnce(RecorderOptions? options = null) =>
         Tool.Start((loop, stop) => CreateRecorder(loop, AccessTo(World), options).RecordOnceAsync(stop));
 
-    /// <summary>The first point that must have every write acknowledged so far.</summary>
+    /// <summary>Waits for the first restore point that must contain every write acknowledged so far.</summary>
     private protected RestorePoint AwaitPoint()
     {
         var nowMs = Tool.UnixMs;

@@ -121,7 +121,7 @@ public sealed class ShardedTargetTests(ITestOutputHelper output) : TargetTest(ou
         Replay(target, history, 0);
     }
 
-    /// <summary>The first half of a range takes the shard's mark along.</summary>
+    /// <summary>Moving the first half of a range also moves the shard's marker key.</summary>
     private void MoveRange(SimulationRandom random)
     {
         if (World.Monitoring.Masters.ToArray() is not { Length: > 0 } masters)

@@ -40,10 +40,10 @@ internal sealed class ToolHost
 
     public SimulatedDisk Disk { get; }
 
-    /// <summary>What all its processes have logged.</summary>
+    /// <summary>The log lines of all processes on this host.</summary>
     public List<string> Log { get; } = [];
 
-    /// <summary>The time of day on its clock, which is that of restore points.</summary>
+    /// <summary>The host's wall-clock time, which restore points use.</summary>
     public long UnixMs => Hardware.Origin.ToUnixTimeMilliseconds() + World.Queue.NowMs + Hardware.DateErrorMs;
 
     public IEnumerable<ToolProcess> Running => _processes.OfType<ToolProcess>().Where(process => !process.HasEnded);
@@ -57,7 +57,7 @@ internal sealed class ToolHost
         Password = host.World.Options.HasPassword ? Topology.Password : "",
     };
 
-    /// <summary>Drops the packets between the tools and some hosts of one cluster. Returns the repair.</summary>
+    /// <summary>Drops the packets between the tools and some hosts of one cluster. Returns an action that restores the link.</summary>
     public static Action CutOff(params Host[] hosts)
     {
         var fabric = hosts[0].World.Fabric;

@@ -44,15 +44,15 @@ internal abstract class ToolProcess : ILog
 
     public bool HasEnded => Life.IsOver;
 
-    /// <summary>Its job has returned.</summary>
+    /// <summary>Whether the job has returned without an exception.</summary>
     public bool HasSucceeded { get; protected set; }
 
-    /// <summary>What its job has thrown.</summary>
+    /// <summary>The exception that the job threw, if any.</summary>
     public Exception? Thrown { get; protected set; }
 
     public bool WasSignalled { get; private set; }
 
-    /// <summary>Its ends of its open connections.</summary>
+    /// <summary>This process's ends of its open connections.</summary>
     public List<TcpEnd> Connections => [.. _host.World.Sites.SelectMany(site => site.Fabric.OpenEnds).Where(end => end.Host == Address)];
 
     protected CancellationTokenSource Stopping { get; } = new();
@@ -123,7 +123,7 @@ internal sealed class ToolProcess<T> : ToolProcess
     public ToolProcess(ToolHost host, string name, string address, Func<ToolLoop, CancellationToken, Task<T>> job)
         : base(host, name, address) => Loop.Post(() => _ = RunAsync(job));
 
-    /// <summary>Returns what the job has returned, or throws what it has thrown.</summary>
+    /// <summary>Returns the job's result, or rethrows its exception.</summary>
     public T GetResult()
     {
         if (Thrown is not null)
@@ -131,7 +131,7 @@ internal sealed class ToolProcess<T> : ToolProcess
         return HasSucceeded ? _result! : throw new InvalidOperationException($"{this} has not finished its job.");
     }
 
-    /// <summary>A process that was killed inside a step may still come to an end here, which must not count.</summary>
+    /// <summary>The job of a process that was killed inside a step may still finish here. That result is ignored.</summary>
     private async Task RunAsync(Func<ToolLoop, CancellationToken, Task<T>> job)
     {
         try

@@ -5,14 +5,14 @@ using AkkaKv.Simulation.Operators;
 
 namespace AkkaKv.Simulation.Checks;
 
-/// <summary>After an accepted loss the node with the most data leads, so the keys that it had are still there. The clients' checkers allow any loss at that time.</summary>
+/// <summary>Checks that after an accepted loss the node with the most data leads, so that its keys survive. The clients' checkers allow any loss at that time.</summary>
 internal sealed class AcceptedLoss(ClusterWorld world)
 {
     private const long AnswerMaxMs = 6_000;
 
     private readonly List<(Host Node, List<string> Keys)> _expected = [];
 
-    /// <summary>Notes the cold keys of the best node of each shard that waits. To be called before the loss is accepted. Eviction would remove them, too.</summary>
+    /// <summary>Records the cold keys of the most up-to-date node of each waiting shard. Call it before the loss is accepted. Eviction would remove them, too.</summary>
     public void Prepare()
     {
         if (world.Options.MaxMemoryBytes > 0)
@@ -34,7 +34,7 @@ internal sealed class AcceptedLoss(ClusterWorld world)
         }
     }
 
-    /// <summary>To be called when the cluster is in order again.</summary>
+    /// <summary>Call it when the cluster is healthy again.</summary>
     public void Check()
     {
         var router = world.Hosts.First(host => host.HasRouter);
@@ -56,7 +56,7 @@ internal sealed class AcceptedLoss(ClusterWorld world)
         return info!.Quorum is { Epoch: > 0 } quorum && quorum.Members.Contains(quorum.Name) && infos.Count(one => one.Info!.Quorum is { IsWhole: true }) < quorum.Majority ? best : null;
     }
 
-    /// <summary>None if the node does not answer.</summary>
+    /// <summary>The node's cold keys; empty if it does not answer.</summary>
     private List<string> ColdKeysOf(Host node) => [.. (Ask(node, Topology.DataPort, ["KEYS", "*"])?.Items ?? []).Select(key => key.Text).Where(world.Workload.IsCold)];
 
     private static long OffsetOf(NodeInfo info) => long.TryParse(info["master_repl_offset"], out var offset) ? offset : 0;

@@ -5,10 +5,7 @@ using AkkaKv.Simulation.Engine;
 
 namespace AkkaKv.Simulation.Checks;
 
-/// <summary>
-/// When a shard waits for an operator to accept a loss, some log names the command, and the master's account of its members does not contradict itself.
-/// The sentinel that takes the command first logs which node will lead.
-/// </summary>
+/// <summary>Checks the advice for a shard that waits for an operator to accept a loss: some log names the command, and the master's description of its members is consistent. The sentinel that receives the command first logs which node will lead.</summary>
 internal sealed partial class AdviceChecker
 {
     private const string Command = "SENTINEL ACCEPT-DATA-LOSS";
@@ -41,7 +38,7 @@ internal sealed partial class AdviceChecker
             _world.Fail("advice", $"{host} has accepted a loss without logging which node will lead");
     }
 
-    /// <summary>A master knows that a member may have lost writes only because that member is there and says so. Counting it as absent sends the operator looking for a node that runs.</summary>
+    /// <summary>A master knows that a member may have lost writes only because that member is connected and reports it. Counting it as absent would send the operator looking for a node that is running.</summary>
     private void CheckCount(Host master, string problem)
     {
         if (Account().Match(problem) is { Success: true, Groups: var account } && int.Parse(account["connected"].Value, CultureInfo.InvariantCulture) < account["named"].Value.Split(" and ").Length)

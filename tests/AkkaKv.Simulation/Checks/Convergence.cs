@@ -11,7 +11,7 @@ internal sealed class Convergence(ClusterWorld world)
     private const long DigestRetryMs = 500;
     private const int DigestTriesMax = 60;
 
-    /// <summary>Runs until the cluster has been in order for a while. Returns what is still missing after the timeout, or null.</summary>
+    /// <summary>Runs until the cluster has been healthy for a while. Returns the remaining problem after the timeout, or null.</summary>
     public string? Await(long timeoutMs)
     {
         var sinceMs = world.Queue.NowMs;

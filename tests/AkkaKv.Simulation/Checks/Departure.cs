@@ -3,7 +3,7 @@ using AkkaKv.Simulation.Clusters;
 
 namespace AkkaKv.Simulation.Checks;
 
-/// <summary>A data node's time between SIGTERM and its end, and whom it could talk to throughout.</summary>
+/// <summary>Tracks a data node from SIGTERM to its exit, and the processes that it could reach throughout.</summary>
 internal sealed class Departure
 {
     private const long LookEveryMs = 200;
@@ -30,18 +30,18 @@ internal sealed class Departure
 
     public long BegunAtMs { get; }
 
-    /// <summary>When it was last seen waiting.</summary>
+    /// <summary>When the node was last seen waiting to stop.</summary>
     public long SeenAtMs { get; private set; }
 
-    /// <summary>It has been well all the time, has known every running sentinel, and no link was cut.</summary>
+    /// <summary>The node has been healthy throughout, has known every running sentinel, and no link was cut.</summary>
     public bool IsUndisturbed { get; private set; } = true;
 
-    /// <summary>The node has ended in order, and so was not killed.</summary>
+    /// <summary>The node has shut down cleanly, and was not killed.</summary>
     public bool HasStopped { get; set; }
 
     public bool IsWaiting => !_process.Life.IsOver && !HasStopped;
 
-    /// <summary>The processes that should answer the node, and that have been well and known to it all the time.</summary>
+    /// <summary>The processes that should answer the node, and that were healthy and known to it throughout.</summary>
     public IEnumerable<Host> Witnesses => _witnesses.Where(witness => witness.Member.IsAlive && !witness.Host.Process!.WasSignalled).Select(witness => witness.Host);
 
     private bool IsWell(Host host) => host is { IsServing: true, Hardware.BlockingSyncMs: 0 } && host.Hardware.ClockReadingNs == _world.Options.ClockReadingNs;

@@ -12,10 +12,10 @@ namespace AkkaKv.Simulation.Checks;
 /// </summary>
 internal sealed class DepartureChecker
 {
-    /// <summary>The manual allows a second.</summary>
+    /// <summary>Signals within this time count as simultaneous. The manual allows a second.</summary>
     private const long TogetherMs = 500;
 
-    /// <summary>For so long after its end, the sentinels may take a node's next process for one that leaves.</summary>
+    /// <summary>For this long after a node's exit, the sentinels may still treat its next process as leaving.</summary>
     private const long RememberedMs = 6_000;
 
     private readonly ClusterWorld _world;

@@ -23,7 +23,7 @@ internal static class FailoverTime
         master.HoldDown();
         master.Kill();
 
-        // It is missed after down-after, and its lease is no longer than that.
+        // The failure is detected after down-after, and the master's lease lasts no longer than that.
         var limitMs = (2 * world.Options.DownAfterMs) + ReplacementMaxMs;
         if (!world.RunUntil(() => world.Monitoring.Masters.Intersect(others).Any() || IsDissolved(world, others), limitMs))
             throw new InvariantViolation("replacement", $"{master.Name} has no successor {limitMs} ms after its death");

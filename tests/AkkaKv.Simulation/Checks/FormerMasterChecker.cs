@@ -4,14 +4,12 @@ using AkkaKv.Simulation.Workloads;
 
 namespace AkkaKv.Simulation.Checks;
 
-/// <summary>
-/// When a node begins to lead a quorum, no earlier master of its shard believes in its lease any more. Such a master could answer stale reads, but only for a moment, which a client seldom hits.
-/// </summary>
+/// <summary>Checks that when a node begins to lead a quorum, no earlier master of its shard still considers its lease valid. Such a master could answer stale reads, but only for a moment, which a client seldom hits.</summary>
 internal sealed class FormerMasterChecker
 {
     private const string Leads = "and leads epoch ";
 
-    /// <summary>A process that stands still answers when it goes on.</summary>
+    /// <summary>Long, because a paused process answers when it resumes.</summary>
     private const long TimeoutMs = 60_000;
 
     private readonly ClusterWorld _world;
@@ -27,7 +25,7 @@ internal sealed class FormerMasterChecker
         world.Ended += checker.OnEnded;
     }
 
-    /// <summary>Connects to each master in advance, so that a question overtakes the news of its replacement as a client's request would.</summary>
+    /// <summary>Connects to each master in advance, so that a query can arrive before the notice of its replacement, as a client's request could.</summary>
     private void OnHeard(Host node, NodeInfo info)
     {
         if (info is not { IsMaster: true, Quorum: not null } || _links.GetValueOrDefault(node) is { IsOpen: true })

@@ -3,13 +3,13 @@ using AkkaKv.Simulation.Machines;
 
 namespace AkkaKv.Simulation.Checks;
 
-/// <summary>A master that lives is not replaced because sentinels stood still: what they could not hear meanwhile is no silence.</summary>
+/// <summary>Checks that a live master is not replaced because the sentinels were paused: their own pause does not count as its silence.</summary>
 internal static class FrozenSentinels
 {
     /// <summary>Time for an election and a promotion after <c>down-after</c>.</summary>
     private const long ReactionMs = 1_000;
 
-    /// <summary>Pauses most sentinels of a cluster that is in order for longer than <c>down-after</c>.</summary>
+    /// <summary>Pauses most sentinels of a healthy cluster for longer than <c>down-after</c>.</summary>
     public static void Check(ClusterWorld world)
     {
         if (world.Options.SentinelsShareHosts)

@@ -5,10 +5,7 @@ using AkkaKv.Simulation.Operators;
 
 namespace AkkaKv.Simulation.Checks;
 
-/// <summary>
-/// A round with only such faults as a master lives through, so it must not be replaced. Unless they slow down the master itself, it must keep its lease, too. Among other faults nobody could say
-/// whether a failover was needed.
-/// </summary>
+/// <summary>A round with only faults that a master survives, so it must not be replaced. Unless they slow down the master itself, it must keep its lease, too. Mixed with other faults, one could not tell whether a failover was needed.</summary>
 internal sealed class HarmlessFaults(IReadOnlyList<Fault> faults, bool isMasterSlowed)
 {
     private const double Chance = 0.12;
@@ -19,7 +16,7 @@ internal sealed class HarmlessFaults(IReadOnlyList<Fault> faults, bool isMasterS
     private static readonly string[] AtMaster = ["long-commands", "overload"];
     private static readonly string[] InBackground = ["stalled-fsyncs", "move-slots", "save", "rewrite"];
 
-    /// <summary>The words by which <c>--with</c> chooses worlds.</summary>
+    /// <summary>The feature names by which <c>--with</c> selects worlds.</summary>
     public IEnumerable<string> Features => faults.Select(fault => $"harmless-{fault.Name}");
 
     /// <summary>Null: the world has no such round.</summary>
@@ -30,7 +27,7 @@ internal sealed class HarmlessFaults(IReadOnlyList<Fault> faults, bool isMasterS
         return faults.Count > 0 && random.Chance(Chance) ? new HarmlessFaults(faults, isMasterSlowed: names == AtMaster) : null;
     }
 
-    /// <summary>Plays the round in a cluster that is in order.</summary>
+    /// <summary>Runs the round in a healthy cluster.</summary>
     public void Check(FaultScene scene)
     {
         var world = scene.World;

@@ -5,7 +5,7 @@ using AkkaKv.Simulation.Operators;
 
 namespace AkkaKv.Simulation.Checks;
 
-/// <summary>A node whose keys a full resynchronisation replaces after an accepted loss keeps its files aside.</summary>
+/// <summary>Checks that a node keeps a copy of its files when a full resynchronisation replaces its keys after an accepted loss.</summary>
 internal sealed class KeptFilesChecker
 {
     private readonly ClusterWorld _world;
@@ -30,7 +30,7 @@ internal sealed class KeptFilesChecker
             return;
         _isOverwritten |= line.EndsWith("sync: Finished with success", StringComparison.Ordinal);
 
-        // The master has all that this node had.
+        // After a partial resynchronisation the master has all of this node's data.
         if (!_isOverwritten && line.StartsWith("Successful partial resynchronization", StringComparison.Ordinal))
             Stop();
     }

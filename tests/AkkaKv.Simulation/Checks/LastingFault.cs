@@ -5,10 +5,7 @@ using AkkaKv.Simulation.Links;
 
 namespace AkkaKv.Simulation.Checks;
 
-/// <summary>
-/// One fault strikes a master of a cluster that is in order, and does not end. The other nodes of its shard are a majority and reach the sentinels, so the shard must commit writes again.
-/// Waiting for the end of all faults would not show that.
-/// </summary>
+/// <summary>One permanent fault hits a master of a healthy cluster. The other nodes of its shard are a majority and reach the sentinels, so the shard must commit writes again. Waiting for the end of all faults would not test that.</summary>
 internal sealed class LastingFault(Fault fault)
 {
     private const double Chance = 0.3;
@@ -21,10 +18,10 @@ internal sealed class LastingFault(Fault fault)
 
     private static readonly string[] Names = ["isolate", "cut-from-peers", "cut-from-sentinels", "firewall", "pause", "suspend", "foreign-directory"];
 
-    /// <summary>The words by which <c>--with</c> chooses worlds.</summary>
+    /// <summary>The feature names by which <c>--with</c> selects worlds.</summary>
     public IEnumerable<string> Features => ["lasting", $"lasting-{fault.Name}"];
 
-    /// <summary>Null: the world has none.</summary>
+    /// <summary>Draws the permanent fault; null if the world has none.</summary>
     public static LastingFault? Draw(ClusterOptions options, SimulationRandom random) => options.HasQuorum && random.Chance(Chance)
         ? new LastingFault(random.Pick([.. FaultSchedule.Known.Where(kind => Names.Contains(kind.Name) && kind.Fits(options))]))
         : null;

@@ -18,10 +18,10 @@ internal sealed class PlannedFailover(ClusterWorld world, Convergence convergenc
     private long _acknowledged;
     private bool _hasStopped;
 
-    /// <summary>Only there is it certain which master has the key, and that the key is not evicted.</summary>
+    /// <summary>Only with one master and no all-keys eviction is it certain which node has the key, and that the key stays.</summary>
     public static bool Fits(ClusterOptions options) => options is { Layout: Layout.OneMaster, Eviction: not EvictionPolicy.AllKeysLru };
 
-    /// <summary>Has the master of a cluster that is in order hand over while a client counts there.</summary>
+    /// <summary>Makes the master of a healthy cluster hand over while a client increments a counter there.</summary>
     public void Check()
     {
         if (world.Monitoring.Masters.FirstOrDefault() is not { } master)

@@ -4,13 +4,13 @@ using AkkaKv.Simulation.Clusters;
 
 namespace AkkaKv.Simulation.Checks;
 
-/// <summary>With 64 MB on their way to a node, further published messages to it are dropped.</summary>
+/// <summary>Checks that further published messages to a node are dropped once 64 MB are in flight to it.</summary>
 internal sealed class PublishBacklogChecker(ClusterWorld world)
 {
     /// <summary>The manual's bound, and the longest message that is relayed. That also leaves room for the nodes' other messages.</summary>
     private const long BytesMax = (64 + 7) << 20;
 
-    /// <summary>For each publisher, the hosts that it has seen removed. Akka gives up what waits for those, but the simulated transport may keep it.</summary>
+    /// <summary>For each publisher, the hosts that it has seen removed. Akka drops the messages queued for them, but the simulated transport may keep them.</summary>
     private readonly Dictionary<SimulatedMember, HashSet<string>> _removed = [];
 
     public static void Watch(ClusterWorld world) => world.Membership.Sent += new PublishBacklogChecker(world).OnSent;

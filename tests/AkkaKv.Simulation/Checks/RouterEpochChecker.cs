@@ -6,9 +6,7 @@ using AkkaKv.Simulation.Engine;
 
 namespace AkkaKv.Simulation.Checks;
 
-/// <summary>
-/// Sentinels that lost their disks count on from the failovers that a running router knows. Otherwise it would ignore their next ones, which shows only after several more failovers.
-/// </summary>
+/// <summary>Checks that sentinels that lost their disks continue from the epochs that a running router knows. Otherwise the router would ignore their next failovers, which shows only after several more.</summary>
 internal sealed partial class RouterEpochChecker
 {
     private const long CatchUpMaxMs = 10_000;
@@ -21,12 +19,12 @@ internal sealed partial class RouterEpochChecker
     {
         _world = world;
 
-        // A shard that the sentinels have assigned may end, and then nobody counts its failovers.
+        // A shard that the sentinels have assigned may be dissolved, and then its epochs are no longer tracked.
         if (world.Options.Layout == Layout.DeclaredShards)
             world.Logged += OnLogged;
     }
 
-    /// <summary>To be called when the cluster is in order.</summary>
+    /// <summary>Call it when the cluster is healthy.</summary>
     public void Check()
     {
         if (_world.SentinelHosts.All(sentinel => sentinel.Disks == 1))

@@ -21,7 +21,7 @@ internal sealed class SentinelChecker
 
     private SentinelChecker(ClusterWorld world) => _world = world;
 
-    /// <summary>A majority that has lost its disks counts anew, and so does a shard that begins again under a former name. A forced failover needs no majority.</summary>
+    /// <summary>Epochs restart after a majority has lost its disks, and when a shard is recreated under a former name. A forced failover needs no majority.</summary>
     private bool AreEpochsUnique => RemembersThePast(_world) && !_world.Counts.ContainsKey("forced-failover") && _world.Options.Layout != Layout.FoundShards;
 
     /// <summary>False once a majority of the sentinels has lost its disks.</summary>
@@ -60,7 +60,7 @@ internal sealed class SentinelChecker
             ExpectOne(_votes, (voter, voter.Disks, message.MasterName, epoch), candidate, "votes");
     }
 
-    /// <summary>An epoch that was told before it was on the disk goes back after a crash.</summary>
+    /// <summary>An epoch that was sent before it was on disk would decrease after a crash.</summary>
     private void CheckEpochs(Host sender, SentinelHello hello)
     {
         var key = (sender, sender.Disks, hello.MasterName);

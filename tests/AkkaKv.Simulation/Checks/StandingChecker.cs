@@ -9,10 +9,8 @@ using AkkaKv.Simulation.Links;
 
 namespace AkkaKv.Simulation.Checks;
 
-/// <summary>
-/// A member of a quorum tells the truth about its data. If it says that it has lost nothing, it has all that it confirmed, undamaged; and it doubts its files only if something has happened to them.
-/// </summary>
-/// <remarks>A false word loses writes or stops a shard only when other nodes fail at the same time, which is rare. So the words themselves are checked, in logs and on the wire.</remarks>
+/// <summary>Checks that a quorum member reports its state truthfully. If it reports no loss, it has every write that it confirmed, undamaged. It distrusts its files only if a fault has hit them.</summary>
+/// <remarks>A false report loses writes or stops a shard only when other nodes fail at the same time, which is rare. So the reports themselves are checked, in logs and on the wire.</remarks>
 internal sealed partial class StandingChecker
 {
     /// <summary>Longer than a replica's handshake.</summary>
@@ -116,7 +114,7 @@ internal sealed partial class StandingChecker
         /// <summary>The largest offset of its present data that it has acknowledged to a master, or vouched for at a start.</summary>
         public long Confirmed { get; set; }
 
-        /// <summary>Log lines come late, so the one about the start is compared with this.</summary>
+        /// <summary>The confirmed offset before the last start. Log lines arrive late, so the startup line is compared with this value.</summary>
         public long ConfirmedBeforeStart { get; set; }
 
         /// <summary>Its last process recorded that the files have everything, and no fault has touched them.</summary>

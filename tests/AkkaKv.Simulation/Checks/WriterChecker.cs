@@ -9,7 +9,7 @@ namespace AkkaKv.Simulation.Checks;
 /// <summary>Reads the masters' INFO. No two nodes of a shard hold a lease at the same time, and no two serve in the same epoch of a quorum.</summary>
 internal sealed class WriterChecker
 {
-    /// <summary>A lease's rest is told by the node's clock, which may be fast, and a process may be ahead of the queue's time.</summary>
+    /// <summary>The share of a reported lease time that is certain. The node's clock may be fast, and a process may be ahead of the event queue's time.</summary>
     private const double SureShare = 0.9;
     private const long MarginMs = 50;
 
@@ -42,7 +42,7 @@ internal sealed class WriterChecker
             _world.Fail("writers", $"{first.Name} and {host.Name} have both served in epoch {epoch}");
     }
 
-    /// <summary>The node held its lease at some moment between the question and now. A node that stands still counts, too: it may go on at any moment.</summary>
+    /// <summary>The node held its lease at some moment between the query and now. A paused node counts, too: it may resume at any moment.</summary>
     private void CheckLease(Host host, NodeInfo info)
     {
         var nowMs = _world.Queue.NowMs;

@@ -3,7 +3,7 @@ using AkkaKv.Simulation.Engine;
 
 namespace AkkaKv.Simulation.Checks;
 
-/// <summary>Gives the sentinels a placement to repair just before the faults begin, and checks afterwards that they finish.</summary>
+/// <summary>Disturbs the spread of nodes over zones just before the faults begin, and checks afterwards that the sentinels have repaired it.</summary>
 internal sealed class ZoneSpread(ClusterWorld world)
 {
     /// <summary>How the sentinels' log lines about a repair begin.</summary>
@@ -43,7 +43,7 @@ internal sealed class ZoneSpread(ClusterWorld world)
             world.Count("zone repair");
     }
 
-    /// <summary>Runs until nothing is left to repair. Returns false if the sentinels do not place this world's nodes by zones.</summary>
+    /// <summary>Runs until nothing is left to repair. Returns false if the sentinels do not assign this world's nodes by zone.</summary>
     public bool Await()
     {
         if (!Applies)

@@ -15,7 +15,7 @@ internal enum Layout
     FoundShards,
 }
 
-/// <summary>What a world is like. Each seed draws a different mix, and leaves most things out, so that the rest happens often (swarm testing).</summary>
+/// <summary>The configuration of a simulated cluster. Each seed draws a different mix and leaves most features out, so that the rest is exercised often (swarm testing).</summary>
 internal sealed record ClusterOptions
 {
     private const string ReplyTimeoutPath = "replication.quorum.reply-timeout";
@@ -48,13 +48,13 @@ internal sealed record ClusterOptions
 
     public EvictionPolicy Eviction { get; init; }
 
-    /// <summary>LRM takes the place of LRU. It may evict the same keys.</summary>
+    /// <summary>Use LRM instead of LRU. It may evict the same keys.</summary>
     public bool EvictsByModification { get; init; }
 
     /// <summary>Further settings of the data nodes, as <c>path=value</c> below <c>akkakv</c>.</summary>
     public IReadOnlyList<string> DataTuning { get; init; } = [];
 
-    /// <summary>The same for the sentinels.</summary>
+    /// <summary>Further settings of the sentinels, as <c>path=value</c> below <c>akkakv</c>.</summary>
     public IReadOnlyList<string> SentinelTuning { get; init; } = [];
 
     public double ClockDriftMax { get; init; }
@@ -78,7 +78,7 @@ internal sealed record ClusterOptions
     /// <summary>Data nodes and sentinels require <see cref="Topology.Password"/>.</summary>
     public bool HasPassword { get; init; }
 
-    /// <summary>Something reads the data nodes' reports about the cluster all the time.</summary>
+    /// <summary>An exporter continuously reads the data nodes' reports about the cluster.</summary>
     public bool HasExporter { get; init; }
 
     /// <summary>The links between masters and replicas are a bottleneck of their own.</summary>
@@ -97,7 +97,7 @@ internal sealed record ClusterOptions
 
     public bool HasShards => Layout != Layout.OneMaster;
 
-    /// <summary>The words by which <c>--with</c> chooses worlds, besides the names of their faults.</summary>
+    /// <summary>The feature names by which <c>--with</c> selects worlds, besides the names of their faults.</summary>
     public IEnumerable<string> Features =>
     [
         Layout.ToString(),

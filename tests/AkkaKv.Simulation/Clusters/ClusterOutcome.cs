@@ -4,10 +4,10 @@ using AkkaKv.Simulation.Engine;
 
 namespace AkkaKv.Simulation.Clusters;
 
-/// <summary>What came of one seed.</summary>
+/// <summary>The result of running one seed.</summary>
 /// <param name="Seed">The seed.</param>
 /// <param name="Violation">The broken promise; null: there was none.</param>
-/// <param name="Trace">What happened.</param>
+/// <param name="Trace">The trace of the run.</param>
 /// <param name="Counts">How often each fault happened, and other figures.</param>
 internal sealed record ClusterOutcome(ulong Seed, InvariantViolation? Violation, IReadOnlyList<string> Trace, IReadOnlyDictionary<string, long> Counts)
 {

@@ -7,7 +7,7 @@ using AkkaKv.Simulation.Operators;
 
 namespace AkkaKv.Simulation.Clusters;
 
-/// <summary>The course of a world: it starts, goes through rounds of faults and recovery while clients work, and is then compared with what they were told.</summary>
+/// <summary>Runs one simulation: the cluster starts and goes through rounds of faults and recovery while clients work. Then its data are compared with the replies that the clients got.</summary>
 internal sealed class ClusterRun
 {
     private const long StartMaxMs = 60_000;
@@ -46,8 +46,8 @@ internal sealed class ClusterRun
     }
 
     /// <summary>Runs the world of a seed.</summary>
-    /// <param name="seed">Everything follows from it.</param>
-    /// <param name="trace">What is written down.</param>
+    /// <param name="seed">Determines the whole run.</param>
+    /// <param name="trace">How much is traced.</param>
     /// <param name="faults">The only kinds of faults; null: the seed draws them.</param>
     public static ClusterOutcome Run(ulong seed, TraceLevel trace = TraceLevel.Events, IReadOnlyList<string>? faults = null)
     {
@@ -79,7 +79,7 @@ internal sealed class ClusterRun
         return new ClusterOutcome(seed, violation, [.. world.Trace.Lines], world.Counts);
     }
 
-    /// <summary>What the world of a seed has, without running it: its layout, workloads and kinds of faults.</summary>
+    /// <summary>The features of a seed's world, computed without running it: its layout, workloads and kinds of faults.</summary>
     public static IReadOnlySet<string> FeaturesOf(ulong seed)
     {
         var random = new SimulationRandom(seed);

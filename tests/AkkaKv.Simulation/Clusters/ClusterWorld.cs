@@ -13,7 +13,7 @@ internal sealed class ClusterWorld : IDisposable
 {
     public const string ClientHost = "10.0.4.1";
 
-    /// <summary>No fault cuts the operator off.</summary>
+    /// <summary>The operator's address, which no fault cuts off.</summary>
     private const string OperatorHost = "10.0.5.1";
 
     private const long LookEveryMs = 100;
@@ -84,7 +84,7 @@ internal sealed class ClusterWorld : IDisposable
 
     public Fabric Fabric { get; }
 
-    /// <summary>One for each process that has ever run.</summary>
+    /// <summary>The beacons of every process that has ever run.</summary>
     public List<SimulatedBeacons> Beacons { get; } = [];
 
     public SimulatedCluster Membership { get; }

@@ -10,7 +10,7 @@ internal sealed class Host
 {
     private const long RestartDelayMs = 1_000;
 
-    /// <summary>About half of the masters then share a kernel with one of three sentinels.</summary>
+    /// <summary>The number of simulated kernels. With five, about half of the masters share a kernel with one of three sentinels.</summary>
     private const int Kernels = 5;
 
     private readonly ClusterWorld _world;

@@ -126,7 +126,7 @@ internal sealed class HostProcess : IProcessShell
         if (Life.IsOver)
             return;
 
-        // The service manager would hide that, and without files the node would come back empty.
+        // An unrequested exit is a defect. The service manager's restart would hide it, and without files the node would come back empty.
         if (exit is ProcessExit.Stopped or ProcessExit.DataLost && !WasSignalled)
             _world.Fail("exit", $"{_host.Name} has stopped, though nobody told it to");
         _host.OnExited(exit);

@@ -3,7 +3,7 @@ namespace AkkaKv.Simulation.Clusters;
 /// <summary>Regression seeds that must keep their worlds.</summary>
 internal static class PinnedSeeds
 {
-    /// <summary>These never draw the newer commands. Adding a seed can change its world, so new failures go into <see cref="Tests.ClusterTests"/>.</summary>
+    /// <summary>Seeds that never draw the newer commands. Adding a seed can change its world, so new failures go into <see cref="Tests.ClusterTests"/>.</summary>
     public static IReadOnlyList<ulong> WithOlderCommands { get; } =
     [
         73, 363, 499, 531, 684, 1912, 100040, 100230, 100331, 100351, 100390, 100466, 100504, 100650, 300025, 300043, 300056, 300133, 400045, 500185,
@@ -12,13 +12,13 @@ internal static class PinnedSeeds
         750170, 810212, 840985, 860214,
     ];
 
-    /// <summary>These never draw a backup or copy.</summary>
+    /// <summary>Seeds that never draw a backup or copy.</summary>
     public static IReadOnlyList<ulong> WithoutTools { get; } = [.. WithOlderCommands, 2000823];
 
-    /// <summary>These never draw zones.</summary>
+    /// <summary>Seeds that never draw zones.</summary>
     public static IReadOnlyList<ulong> WithoutZones { get; } = [.. WithoutTools, 3000054, 3000168, 3003003, 3010442, 3012896, 3013359, 3030013, 3030245, 5000135];
 
-    /// <summary>These never draw JSON documents, filters or sketches.</summary>
+    /// <summary>Seeds that never draw JSON documents, filters or sketches.</summary>
     public static IReadOnlyList<ulong> WithoutModules { get; } =
         [.. WithoutZones, 6000242, 6000285, 8000352, 8000377, 9000615, 10000682, 10000691, 10000738, 10001299, 10001315, 12000293, 15];
 

@@ -19,6 +19,6 @@ internal sealed class ProcessLog(Action<string, Exception?> write) : ILoggerFact
 
     public void Dispose()
     {
-        // It holds nothing.
+        // There are no resources to release.
     }
 }

@@ -5,9 +5,9 @@ namespace AkkaKv.Simulation.Clusters;
 /// <summary>A machine of a topology.</summary>
 /// <param name="Name">Its <c>akkakv.name</c>.</param>
 /// <param name="Address">Its IP address.</param>
-/// <param name="Roles">What runs on it.</param>
+/// <param name="Roles">The roles of its process.</param>
 /// <param name="Shard">The declared shard of its data node, counted from 0.</param>
-/// <param name="IsSpare">It is not started until an operator needs it.</param>
+/// <param name="IsSpare">The host is not started until an operator needs it.</param>
 internal sealed record HostPlan(string Name, string Address, RoleSet Roles, int Shard = 0, bool IsSpare = false)
 {
     /// <summary>The name by which the cluster knows its data node.</summary>
@@ -61,7 +61,7 @@ internal sealed class Topology
     /// <summary>Writes a new list into the files of its members. A node that leaves the quorum keeps the former list, because a node must be in its own.</summary>
     public void ChangeQuorum(IReadOnlyList<HostPlan> nodes) => (_formerQuorumNodes, QuorumNodes) = (QuorumNodes, nodes);
 
-    /// <summary>The zone in which a host begins. Routers are beside the clients, in none.</summary>
+    /// <summary>The initial zone of a host. Routers run next to the clients and have no zone.</summary>
     public string FirstZoneOf(HostPlan host)
     {
         var (zones, hosts) = host.Roles.HasFlag(RoleSet.Data) ? (_options.Zones, DataNodes) : (string.Concat(_options.Zones.Distinct().Order()), Sentinels);

@@ -1,6 +1,6 @@
 namespace AkkaKv.Simulation.Disks;
 
-/// <summary>A backup of what processes saw on a disk at one moment. Hard links have become separate files.</summary>
+/// <summary>A copy of a disk's visible contents at one moment. Hard links become separate files.</summary>
 internal sealed record DiskSnapshot(IReadOnlyList<string> Directories, IReadOnlyList<DiskSnapshot.SavedFile> Files)
 {
     internal sealed record SavedFile(string Path, byte[] Bytes, UnixFileMode Permissions, DateTime LastWriteUtc);

@@ -61,7 +61,7 @@ internal sealed class FileInode(UnixFileMode permissions, DateTime createdUtc) :
         _cutAt = None;
     }
 
-    /// <summary>What Linux does when fsync fails: the pages stay readable, but no later fsync writes them.</summary>
+    /// <summary>Marks the dirty pages clean, as Linux does when fsync fails: they stay readable, but no later fsync writes them.</summary>
     public void MarkClean()
     {
         _dirtySectors.Clear();

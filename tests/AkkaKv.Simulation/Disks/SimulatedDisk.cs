@@ -149,7 +149,7 @@ internal sealed class SimulatedDisk(SimulationRandom random, Func<DateTimeOffset
     /// <summary>Draws nothing for a fault that is switched off.</summary>
     internal bool Fails(double probability) => probability > 0 && random.Chance(probability);
 
-    /// <summary>How many bytes of a failing write are stored.</summary>
+    /// <summary>Draws how many bytes of a failing write are stored.</summary>
     internal int PartOf(int length) => (int)random.Between(0, length - 1);
 
     internal bool MayCrashAt(CrashPoint point) => _crash is not null && _crashPoint == point;

@@ -5,7 +5,7 @@ internal sealed class EventQueue
 {
     private const int EventsPerInstantMax = 200_000;
 
-    /// <summary>Some thirty times as many as in a usual world.</summary>
+    /// <summary>The limit on events: about thirty times as many as in a usual world.</summary>
     private const int EventsMax = 3_000_000;
 
     private readonly PriorityQueue<Action, (long At, long Order)> _events = new();
@@ -17,14 +17,14 @@ internal sealed class EventQueue
 
     public long NowMs => NowUs / 1000;
 
-    /// <summary>Events that have happened.</summary>
+    /// <summary>The number of events executed so far.</summary>
     public long Count { get; private set; }
 
     public void After(long delayUs, Action action) => _events.Enqueue(action, (NowUs + Math.Max(0, delayUs), _order++));
 
     public void AfterMs(long delayMs, Action action) => After(delayMs * 1000, action);
 
-    /// <summary>Lets the next event happen, unless it lies beyond the end; then time stands at the end and the answer is false.</summary>
+    /// <summary>Runs the next event. If it lies beyond the end, advances the time to the end instead and returns false.</summary>
     public bool RunNext(long endUs)
     {
         if (!_events.TryPeek(out _, out var next) || next.At > endUs)

@@ -1,13 +1,13 @@
 namespace AkkaKv.Simulation.Engine;
 
-/// <summary>Something happened that must never happen.</summary>
+/// <summary>Thrown when a checker finds a broken invariant.</summary>
 /// <param name="checker">The short name of the checker that saw it.</param>
-/// <param name="problem">What it saw.</param>
+/// <param name="problem">A description of the violation.</param>
 internal sealed class InvariantViolation(string checker, string problem) : Exception($"{checker}: {problem}")
 {
     public string Checker { get; } = checker;
 
-    /// <summary>Runs something, and returns the violation that ended it; null: it came to its end.</summary>
+    /// <summary>Runs an action, and returns the violation that ended it; null if it completed.</summary>
     public static InvariantViolation? Of(Action run)
     {
         try

@@ -22,7 +22,7 @@ internal sealed class SimulationRandom(ulong seed)
 
     public T Pick<T>(params ReadOnlySpan<T> choices) => choices[(int)Between(0, choices.Length - 1)];
 
-    /// <summary>A stream of its own, so that one more draw in one part of the world does not shift all the others.</summary>
+    /// <summary>Creates an independent random stream, so that one more draw in one part of the world does not shift all the others.</summary>
     public SimulationRandom Fork() => new(Next());
 
     public byte[] Bytes(int count)

@@ -2,30 +2,30 @@ using System.Runtime.CompilerServices;
 
 namespace AkkaKv.Simulation.Engine;
 
-/// <summary>How much of what happens is written down.</summary>
+/// <summary>How much detail the trace records.</summary>
 internal enum TraceLevel
 {
-    /// <summary>Nothing: many worlds run faster so, and a seed that is of interest runs again.</summary>
+    /// <summary>Nothing, for speed. An interesting seed can be run again with a trace.</summary>
     None,
 
-    /// <summary>What happened.</summary>
+    /// <summary>Events, without single messages.</summary>
     Events,
 
     /// <summary>Single messages, too.</summary>
     Messages,
 }
 
-/// <summary>What happened, one line each. The same seed gives the same lines, byte for byte.</summary>
+/// <summary>The events of a run, one line each. The same seed gives the same lines, byte for byte.</summary>
 internal sealed class Trace(EventQueue queue, TraceLevel level)
 {
     private readonly List<string> _lines = [];
 
     public IReadOnlyList<string> Lines => _lines;
 
-    /// <summary>Whether anything is noted.</summary>
+    /// <summary>Whether tracing is enabled.</summary>
     public bool IsOn { get; } = level != TraceLevel.None;
 
-    /// <summary>Whether single messages are noted too. Ask before the text is made.</summary>
+    /// <summary>Whether single messages are traced too. Check it before building their text.</summary>
     public bool IsDetailed { get; } = level == TraceLevel.Messages;
 
     public void Note(string who, string text)
@@ -36,7 +36,7 @@ internal sealed class Trace(EventQueue queue, TraceLevel level)
         _lines.Add($"{seconds,4}.{microseconds:D6} {who} {text}");
     }
 
-    /// <summary>As above; the text is not even made when nothing is noted.</summary>
+    /// <summary>Adds a line to the trace. The text is not built when tracing is off.</summary>
     public void Note(string who, [InterpolatedStringHandlerArgument("")] ref TraceText text)
     {
         if (IsOn)

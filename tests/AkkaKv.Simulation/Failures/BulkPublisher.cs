@@ -11,7 +11,7 @@ internal sealed class BulkPublisher(FaultScene scene, ClientLink link)
 
     private const string Counted = "large messages";
 
-    /// <summary>For a whole world, because each costs milliseconds of real time.</summary>
+    /// <summary>The limit for a whole world, because each message costs milliseconds of real time.</summary>
     private const int MessagesMax = 80;
 
     private const long TimeoutMs = 2_000;

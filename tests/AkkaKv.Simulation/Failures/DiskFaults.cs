@@ -80,7 +80,7 @@ internal static class DiskFaults
         host.Wipe();
     }
 
-    /// <summary>The process or the machine dies at one of the next calls of a kind, which may be long in coming.</summary>
+    /// <summary>The process or the machine dies at one of the next disk calls of a given kind, which may come much later.</summary>
     private static bool CrashAt(CrashPoint point, FaultScene scene, Host host)
     {
         if (host.HasRouter || host.Process is null)

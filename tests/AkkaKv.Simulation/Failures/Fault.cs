@@ -4,13 +4,13 @@ namespace AkkaKv.Simulation.Failures;
 
 /// <summary>A kind of fault, or something that an operator does while clients work.</summary>
 /// <param name="Name">Its name in traces, statistics and on the command line.</param>
-/// <param name="Happen">Makes it happen to a host or around it. False if it does not apply to that host now.</param>
+/// <param name="Happen">Applies the fault to a host or its surroundings. Returns false if it does not apply to that host now.</param>
 internal sealed record Fault(string Name, Func<FaultScene, Host, bool> Happen)
 {
-    /// <summary>Whether a world can have it at all.</summary>
+    /// <summary>Whether the fault applies to a cluster with these options.</summary>
     public Func<ClusterOptions, bool> Fits { get; init; } = _ => true;
 
-    /// <summary>Worlds that it fits draw it with at least this probability.</summary>
+    /// <summary>The minimum probability with which an eligible world draws this fault.</summary>
     public double ChanceMin { get; init; }
 
     /// <summary>It happens once at the beginning of each round and acts until the world is healed, instead of being drawn for a burst.</summary>

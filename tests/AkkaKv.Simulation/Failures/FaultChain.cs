@@ -53,7 +53,7 @@ internal sealed class FaultChain(FaultScene scene, Host victim, Queue<string> st
             return;
         }
 
-        // The next step comes in the middle of this one, or when the victim has got over it. Before the crash it should have worked for a while.
+        // The next step comes during this one, or after the victim has recovered. Before the crash the victim should have worked for a while.
         var isTrouble = Troubles.Contains(name);
         var overlaps = steps.TryPeek(out var next) && (isTrouble || (Troubles.Contains(next) && scene.Random.Chance(0.7)));
         var gapMs = overlaps ? scene.Random.Between(0, 500) : 0;

@@ -3,7 +3,7 @@ using AkkaKv.Simulation.Engine;
 
 namespace AkkaKv.Simulation.Failures;
 
-/// <summary>What faults work with, and the list of those that are in force.</summary>
+/// <summary>The context in which faults run, and the list of active faults.</summary>
 internal sealed class FaultScene(ClusterWorld world, SimulationRandom random, LossBudget budget, long durationMaxMs)
 {
     private readonly List<Action> _repairs = [];
@@ -58,7 +58,7 @@ internal sealed class FaultScene(ClusterWorld world, SimulationRandom random, Lo
         return hasHappened;
     }
 
-    /// <summary>The same for a fault that another one consists of.</summary>
+    /// <summary>Causes a fault by name, as part of a compound fault.</summary>
     public bool Cause(string name, Host host) => Cause(FaultSchedule.Known.Single(fault => fault.Name == name), host);
 
     /// <summary>Repairs a fault after a while, or when the world is healed.</summary>

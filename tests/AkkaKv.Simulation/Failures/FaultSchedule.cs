@@ -50,7 +50,7 @@ internal sealed class FaultSchedule
 
     public LossBudget Budget { get; }
 
-    /// <summary>The words by which <c>--with</c> chooses worlds.</summary>
+    /// <summary>The feature names by which <c>--with</c> selects worlds.</summary>
     public IEnumerable<string> Features => _kinds.Select(kind => kind.Name).Append(Budget.IsReckless ? "reckless" : "cautious");
 
     public void Begin()

@@ -54,7 +54,7 @@ internal static class FileFaults
         return true;
     }
 
-    /// <summary>Whether a node is at work with its files, which then have no torn end and no earlier damage.</summary>
+    /// <summary>Whether a node is serving with its files, which then have no torn end and no earlier damage.</summary>
     private static bool IsSound(FaultScene scene, Host host) => !scene.Budget.IsSuspect(host) && scene.World.Monitoring.InfoOf(host) is { IsAtWork: true };
 
     private static List<string> ListAppendOnlyFiles(Host host)

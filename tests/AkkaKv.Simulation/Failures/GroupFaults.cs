@@ -25,7 +25,7 @@ internal static class GroupFaults
         return hasHappened;
     }
 
-    /// <summary>The budget of losses decides whether more than the first node is hit.</summary>
+    /// <summary>The loss budget decides whether more than the first node is hit.</summary>
     private static bool WipeAllButOne(FaultScene scene, Host host)
     {
         var others = scene.GroupOf(host).Where(other => other != host).ToList();
@@ -33,9 +33,7 @@ internal static class GroupFaults
         return host.HasData && CauseAt(others.Where(other => other != survivor).Prepend(host), scene, "wipe");
     }
 
-    /// <summary>
-    /// Two or more sentinels are away for longer than anybody waits for an answer, mostly the first ones, which act first. What has stopped them may stop a data node, too.
-    /// </summary>
+    /// <summary>Two or more sentinels are down for longer than any request timeout, mostly the first ones, which act first. The same cause may stop a data node, too.</summary>
     private static bool StopSentinels(FaultScene scene, Host host)
     {
         var random = scene.Random;

@@ -15,7 +15,7 @@ internal static class LoadFaults
         new("stalled-fsyncs", (scene, _) => StallFsyncs(scene)) { Fits = options => !options.SentinelsShareHosts },
     ];
 
-    /// <summary>A command advances in steps of this length, so it does not advance while its process stands still.</summary>
+    /// <summary>A command advances in steps of this length, so it does not advance while its process is paused.</summary>
     private const long StepMs = 20;
 
     private const double PauseGrowth = 1.1;

@@ -4,10 +4,7 @@ using AkkaKv.Simulation.Operators;
 
 namespace AkkaKv.Simulation.Failures;
 
-/// <summary>
-/// Knows which nodes may have lost writes that they confirmed. As long as each shard has at most one such node at a time, it must come back by itself. Beyond that
-/// it may wait for an operator, but must still lose nothing until the operator accepts the loss.
-/// </summary>
+/// <summary>Tracks which nodes may have lost writes that they confirmed. As long as each shard has at most one such node at a time, it must recover by itself. Beyond that it may wait for an operator, but must still lose nothing until the operator accepts the loss.</summary>
 internal sealed class LossBudget
 {
     private readonly ClusterWorld _world;
@@ -60,10 +57,10 @@ internal sealed class LossBudget
         return true;
     }
 
-    /// <summary>Whether a sentinel may lose its disk now. One may until the cluster has come to rest again.</summary>
+    /// <summary>Whether a sentinel may lose its disk now. Only one may, until the cluster has settled again.</summary>
     public bool TryLoseSentinel(Host sentinel) => (_forgetfulSentinel ??= sentinel) == sentinel;
 
-    /// <summary>Nodes were told to stop for good. The sentinels can consider the losses so far, but not those that a lasting fault will still cause.</summary>
+    /// <summary>Records that nodes are being removed permanently. The sentinels can account for the losses so far, but not for those that an ongoing fault will still cause.</summary>
     public void NoteRemoval() => MayNeedOperator |= _suspectUntilMs.Any(suspect => suspect.Value > _world.Queue.NowMs && LacksMember(suspect.Key));
 
     /// <summary>The cluster has come to rest, with an operator's help if it needed any.</summary>
@@ -83,12 +80,12 @@ internal sealed class LossBudget
     private bool AwaitsMember(Host node) =>
         _world.Options.Layout == Layout.DeclaredShards && _world.DataHosts.Any(other => other != node && other.Plan.Shard == node.Plan.Shard && !_admitted.Contains(other));
 
-    /// <summary>Whether a node's quorum still counts on another that was removed, or that has lost its files and waits for its place.</summary>
+    /// <summary>Whether a node's quorum still includes a member that was removed, or that has lost its files and waits for its shard assignment.</summary>
     private bool LacksMember(Host node) =>
         _world.Options.Layout == Layout.FoundShards && MembersAround(node) is var members
         && _world.Hosts.Any(other => other != node && members.Contains(other.Plan.DataAddress) && (!other.IsWanted || !_members.GetValueOrDefault(other, []).Contains(node.Plan.DataAddress)));
 
-    /// <summary>A node that was killed while it was being removed still has its place, but has not said so since. Its peers know.</summary>
+    /// <summary>A node that was killed during its removal keeps its shard assignment, but has not reported it since. So its peers are asked.</summary>
     private IReadOnlyList<string> MembersAround(Host node) =>
         _members.GetValueOrDefault(node) ?? _world.Hosts.Select(peer => _members.GetValueOrDefault(peer, [])).FirstOrDefault(members => members.Contains(node.Plan.DataAddress), []);
 
@@ -104,7 +101,7 @@ internal sealed class LossBudget
         if (!host.HasData || !_world.Options.HasQuorum)
             return;
 
-        // A removed node that is started again has given up its place.
+        // A removed node that is started again has given up its shard assignment.
         if (!host.IsWanted)
             _members.Remove(host);
         if (_world.Options.AppendFsync is null || new QuorumFile(host.Disk.Mount(), host.Directory).Read() is { KeptBy: KeptBy.Memory, EndedAt: null })

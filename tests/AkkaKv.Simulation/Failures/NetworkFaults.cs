@@ -3,7 +3,7 @@ using AkkaKv.Simulation.Links;
 
 namespace AkkaKv.Simulation.Failures;
 
-/// <summary>Partitions, firewalls, broken connections and bad weather.</summary>
+/// <summary>Partitions, firewalls, broken connections and delays.</summary>
 internal static class NetworkFaults
 {
     public static readonly Fault[] All =

@@ -2,7 +2,7 @@ using AkkaKv.Simulation.Clusters;
 
 namespace AkkaKv.Simulation.Failures;
 
-/// <summary>Processes and machines that end, stand still or are slow.</summary>
+/// <summary>Processes and machines that end, pause or are slow.</summary>
 internal static class ProcessFaults
 {
     public static readonly Fault[] All =

@@ -8,18 +8,18 @@ internal enum Passage
     Open,
     Dropped,
 
-    /// <summary>A REJECT rule: the sender is told that nobody listens.</summary>
+    /// <summary>A REJECT rule: the sender's connection is refused.</summary>
     Rejected,
 }
 
 /// <summary>Blocks the packets from one host to another.</summary>
 /// <param name="From">The sender.</param>
 /// <param name="To">The receiver.</param>
-/// <param name="Port">Only of connections to this port, whichever side listens; null: of all.</param>
-/// <param name="Effect">How.</param>
+/// <param name="Port">Only packets of connections to this port, whichever side listens; null: all packets.</param>
+/// <param name="Effect">Whether the packets are dropped or rejected.</param>
 internal sealed record Rule(string From, string To, int? Port, Passage Effect);
 
-/// <summary>The wires between the hosts: delays, partitions, and who listens where.</summary>
+/// <summary>The simulated network between the hosts: delays, partitions and listening ports.</summary>
 internal sealed class Fabric(EventQueue queue, SimulationRandom random, Weather weather)
 {
     private const long RetransmissionMaxUs = 400_000;
@@ -88,7 +88,7 @@ internal sealed class Fabric(EventQueue queue, SimulationRandom random, Weather 
             Retransmit();
     }
 
-    /// <summary>Calls back some time after the next change that may have opened a way.</summary>
+    /// <summary>Calls back some time after the next change that may have unblocked a link.</summary>
     public void RetryLater(Action retry) => _blocked.Add(retry);
 
     public void Listen(string host, int port, Action<TcpEnd> accepted) => _listeners.Add((host, port), accepted);

@@ -16,7 +16,7 @@ internal sealed class ProcessNetwork(Fabric fabric, string host, Life life, IWor
     /// <summary>Chooses the sockets that throw an <see cref="InjectedDefect"/>.</summary>
     public Func<TcpEnd, bool> IsDefective { get; set; } = _ => false;
 
-    /// <summary>Mostly true in a socket's event, so that batches are gathered, end a round, and come alone.</summary>
+    /// <summary>Mostly true during a socket event, so that all cases occur: batches that are gathered, that end a round, and that come alone.</summary>
     public bool HasEventsLeft => life.IsInSocketEvent && ++_eventQuestions % 6 > 1;
 
     public void Connect(ConnectRequest request, Action<ConnectResult> done)

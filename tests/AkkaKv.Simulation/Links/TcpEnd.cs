@@ -41,7 +41,7 @@ internal sealed class TcpEnd
     /// <summary>Set by a sender that has found no <see cref="Room"/>.</summary>
     public bool WaitsForRoom { get; set; }
 
-    /// <summary>How much longer than the weather says this end's bytes travel.</summary>
+    /// <summary>Extra delay for this end's bytes, on top of the network's usual delay.</summary>
     public long ExtraDelayUs { get; set; }
 
     public static (TcpEnd Client, TcpEnd Server) CreatePair(Fabric fabric, string clientHost, int clientPort, string serverHost, int serverPort)
@@ -84,7 +84,7 @@ internal sealed class TcpEnd
         return count;
     }
 
-    /// <summary>The owner has closed it, or was killed. The kernel still sends what it was given, and then an empty segment, which ends the stream.</summary>
+    /// <summary>Called when the owner closes the socket or is killed. The kernel still sends the pending bytes, and then an empty segment, which ends the stream.</summary>
     public void Close()
     {
         if (IsClosed)
@@ -119,7 +119,7 @@ internal sealed class TcpEnd
         Peer.PlanProbe();
     }
 
-    /// <summary>A reset arrives. What has arrived before can still be read.</summary>
+    /// <summary>Receives a reset. Bytes that arrived before it can still be read.</summary>
     public void Reset()
     {
         if (IsReset)

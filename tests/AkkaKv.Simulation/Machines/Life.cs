@@ -2,7 +2,7 @@ using AkkaKv.Simulation.Engine;
 
 namespace AkkaKv.Simulation.Machines;
 
-/// <summary>One run of a process, from its start to its end. Everything that the process does is an event that passes through here, so it can be paused and killed at any point.</summary>
+/// <summary>One run of a process, from its start to its end. All of its events pass through here, so it can be paused and killed at any point.</summary>
 internal sealed class Life(EventQueue queue)
 {
     private readonly Queue<Action> _waiting = new();
@@ -43,7 +43,7 @@ internal sealed class Life(EventQueue queue)
     /// <summary>Pauses may overlap. The process goes on after the last <see cref="Resume"/>.</summary>
     public void Pause() => _pauses++;
 
-    /// <summary>Threads wake in any order, so what has waited runs in a new one.</summary>
+    /// <summary>Resumes the process. Threads wake in any order, so the waiting events run in random order.</summary>
     public void Resume(SimulationRandom random)
     {
         if (--_pauses > 0)

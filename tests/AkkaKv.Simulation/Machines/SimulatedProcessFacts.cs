@@ -2,7 +2,7 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Simulation.Machines;
 
-/// <summary>Constants, because INFO prints them and its length affects the network.</summary>
+/// <summary>Process facts as constants, because INFO prints them and its length affects the network simulation.</summary>
 /// <param name="kill">Ends the process.</param>
 internal sealed class SimulatedProcessFacts(Action kill) : IProcess
 {

@@ -21,7 +21,7 @@ internal sealed class BulkWriter(FaultScene scene, WatchedMove move, ClientLink 
 
     private const string Counted = "large writes during moves";
 
-    /// <summary>For a whole world, because each costs milliseconds of real time.</summary>
+    /// <summary>The limit for a whole world, because each write costs milliseconds of real time.</summary>
     private const int WritesMax = 200;
 
     /// <summary>Keeps what is written between two of the source's timer ticks within the tolerance of <see cref="MoveMemoryChecker"/>.</summary>

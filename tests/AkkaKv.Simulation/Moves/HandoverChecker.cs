@@ -32,7 +32,7 @@ internal sealed class HandoverChecker
             return;
         if (move.State == WatchedMove.Connecting)
         {
-            // An offset is from before the copy if a later question finds the move still connecting.
+            // An offset predates the copy if a later query finds the move still connecting.
             if (progress.LastRead is { } read && read.AtMs < move.AskedAtMs)
                 progress.OffsetBeforeCopy = read.Offset;
             AskInfo(target, info => progress.LastRead = (OffsetOf(info), _world.Queue.NowMs));
@@ -68,7 +68,7 @@ internal sealed class HandoverChecker
         /// <summary>The target's shard, with the processes that it had when the move began.</summary>
         public List<(Host Host, HostProcess? Process)> Shard => shard;
 
-        /// <summary>The target has changed, or the source has taken all its replicas for down.</summary>
+        /// <summary>Skip the check: the target has changed, or the source considers all of the target's replicas down.</summary>
         public bool IsExempt { get; set; }
 
         public (long Offset, long AtMs)? LastRead { get; set; }

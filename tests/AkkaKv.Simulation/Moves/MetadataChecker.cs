@@ -6,10 +6,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Simulation.Moves;
 
-/// <summary>
-/// A moved key keeps its encoding and its idle time. Replication keeps neither, so the reference engine cannot predict them: keys that nobody reads are looked at
-/// before and after each move instead.
-/// </summary>
+/// <summary>Checks that a moved key keeps its encoding and its idle time. Replication keeps neither, so the reference engine cannot predict them. Instead, keys that no client reads are inspected before and after each move.</summary>
 internal sealed class MetadataChecker
 {
     /// <summary>Its keys are written before the first fault, and never removed.</summary>

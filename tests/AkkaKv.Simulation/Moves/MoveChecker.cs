@@ -3,7 +3,7 @@ using AkkaKv.Simulation.Engine;
 
 namespace AkkaKv.Simulation.Moves;
 
-/// <summary>What the manual promises about the course of a move: it ends, a hopeless one ends at once, and it is interrupted only for a reason.</summary>
+/// <summary>Checks the manual's promises about a slot move: it ends, an impossible one fails at once, and it is interrupted only for a reason.</summary>
 internal sealed class MoveChecker
 {
     /// <summary>The manual's 30 s without progress, and as long again for the attempt that begins just before they end.</summary>
@@ -29,7 +29,7 @@ internal sealed class MoveChecker
     /// <summary>An operator tells a node to cancel the move of a slot; null: all its moves.</summary>
     public void NoteCancellation(Host node, int? slot) => _cancellations.Add((node, slot));
 
-    /// <summary>A resharding tool was told OK about a move that had not begun to copy.</summary>
+    /// <summary>Records that a resharding tool got OK for a move that had not begun to copy.</summary>
     public void NoteAcceptedUnchecked(string moveId) => _acceptedUnchecked.Add(moveId);
 
     /// <summary>Repairs an obstacle that harms only moves, and that an operator therefore notices only when they fail.</summary>

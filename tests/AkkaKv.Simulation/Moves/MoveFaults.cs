@@ -4,7 +4,7 @@ using AkkaKv.Simulation.Links;
 
 namespace AkkaKv.Simulation.Moves;
 
-/// <summary>A move of a few keys is over in milliseconds, so faults at random times miss it. These make it last, or strike when it enters a state.</summary>
+/// <summary>Faults aimed at slot moves. A move of a few keys is over in milliseconds, so faults at random times miss it. These prolong a move, or strike when it enters a state.</summary>
 internal static class MoveFaults
 {
     public static readonly Fault[] All =
@@ -53,7 +53,7 @@ internal static class MoveFaults
         }
     }
 
-    /// <summary>A cut changes the steps that follow it.</summary>
+    /// <summary>The chance of a link cut in a state. A cut affects the steps that follow it.</summary>
     private static double CutChance(string state) => state switch
     {
         WatchedMove.Connecting => 0.2,
@@ -62,7 +62,7 @@ internal static class MoveFaults
         _ => 0,
     };
 
-    /// <summary>A failover tests the state that it meets. Most of all that is the decision, which is rarely long enough to be seen.</summary>
+    /// <summary>The chance of a failover in a state. It matters most during the decision, which is rarely long enough to be observed.</summary>
     private static double FailoverChance(string state) => state switch
     {
         WatchedMove.Deciding => 0.8,

@@ -7,13 +7,13 @@ using AkkaKv.Simulation.Operators;
 
 namespace AkkaKv.Simulation.Moves;
 
-/// <summary>What the manual promises about a move's memory: the source buffers a bounded amount of writes, and copies nothing to a target that is full.</summary>
+/// <summary>Checks the manual's promises about a move's memory: the source buffers a bounded amount of writes, and copies nothing to a target that is full.</summary>
 internal sealed class MoveMemoryChecker(ClusterWorld world)
 {
     /// <summary>The reported bytes include a piece of the copy, with values of up to 10 MB, and the writes since the source last looked.</summary>
     private const long ToleranceBytes = 40 << 20;
 
-    /// <summary>The connections on which a node has been told that its peer is full and evicts nothing.</summary>
+    /// <summary>The connections on which a peer has reported that it is full and evicts nothing.</summary>
     private readonly HashSet<TcpEnd> _toFullNodes = [];
 
     public static void Watch(ClusterWorld world)

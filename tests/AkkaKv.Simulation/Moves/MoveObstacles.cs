@@ -19,7 +19,7 @@ internal static class MoveObstacles
         new("little-memory", (scene, _) => LimitMemory(scene)) { ChanceMin = 0.2, LastsAllRound = true },
         new("no-import-rights", (scene, _) => ForAWhile(scene, RevokeRights)) { Fits = options => options.Shards > 1, LastsAllRound = true },
 
-        // With found shards the cluster cannot come to rest without moves.
+        // When the sentinels assign the shards, the cluster cannot settle without moves.
         new("firewall-between-shards", (scene, _) => SeparateShards(scene))
         {
             Fits = options => options is { Layout: Layout.DeclaredShards, Shards: > 1, SentinelsShareHosts: false },
@@ -89,7 +89,7 @@ internal static class MoveObstacles
         });
     }
 
-    /// <summary>It costs half a minute of waiting, so not every round has it.</summary>
+    /// <summary>This fault costs half a minute of waiting, so not every round has it.</summary>
     private static bool SeparateShards(FaultScene scene)
     {
         var world = scene.World;

@@ -67,7 +67,7 @@ internal static class MoveOrders
         scene.World.Cli.Order(source, ["CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", .. bounds, "NODE", target.Id]);
     });
 
-    /// <summary>What <c>redis-cli --cluster reshard</c> tells the source about one slot.</summary>
+    /// <summary>Sends the commands that <c>redis-cli --cluster reshard</c> sends to the source for one slot.</summary>
     private static void Reshard(ClusterWorld world, Host source, int slot, string targetId)
     {
         world.Trace.Note("operator", $"reshards slot {slot} of {source}");
@@ -77,7 +77,7 @@ internal static class MoveOrders
         {
             link.Close();
 
-            // A move that has copied and connects again has a message.
+            // A move that reconnects after it has copied keys reports a message.
             if (replies is [{ IsError: false }, { IsError: false }, { Items: [var newest, ..] }] && MoveWatch.Field(newest, "slot_ranges").Text == $"{slot}-{slot}"
                 && MoveWatch.Field(newest, "state").Text == WatchedMove.Connecting && MoveWatch.Field(newest, "message").Text == "")
             {
@@ -95,7 +95,7 @@ internal static class MoveOrders
         return true;
     }
 
-    /// <summary>What <c>redis-cli --cluster fix</c> says about a slot, whether it moves or not.</summary>
+    /// <summary>Does what <c>redis-cli --cluster fix</c> does for a slot, whether or not it is moving.</summary>
     private static void KeepSlot(FaultScene scene, Host source)
     {
         var slot = (int)scene.Random.Between(0, KeySlot.Count - 1);

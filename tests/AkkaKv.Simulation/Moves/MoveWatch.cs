@@ -4,7 +4,7 @@ using AkkaKv.Simulation.Workloads;
 
 namespace AkkaKv.Simulation.Moves;
 
-/// <summary>Follows each move of slots at its source, from the log line with which it begins. Faults choose their moment by it, and checkers judge by it.</summary>
+/// <summary>Tracks each slot move at its source, starting at its first log line. Faults use it for their timing, and checkers for their verdicts.</summary>
 internal sealed class MoveWatch
 {
     private const long PeriodMinMs = 25;
@@ -32,7 +32,7 @@ internal sealed class MoveWatch
     /// <summary>A source has reported on a move.</summary>
     public event Action<WatchedMove>? Reported;
 
-    /// <summary>The report has shown another state than the last one.</summary>
+    /// <summary>Raised when a move is reported in a new state.</summary>
     public event Action<WatchedMove>? Entered;
 
     /// <summary>The moves that are neither over nor forgotten by their source.</summary>

@@ -67,7 +67,7 @@ internal sealed class NewNodeChecker
             _world.Queue.After(0, () => Probe(host, _world.Cli.Connect(host, Topology.DataPort), _ends, ProbesMax));
     }
 
-    /// <summary>PUBLISH is what a node without slots can serve. A replica is exempt: after a while it trusts that its master's stream has brought all there is.</summary>
+    /// <summary>PUBLISH is a command that a node without slots can serve. A replica is exempt: after a while it assumes that its master's stream has brought all settings.</summary>
     private void Probe(Host node, ClientLink link, int ends, int probesLeft) => link.Send([["ROLE"], ["PUBLISH", "news", "hello"], ["ACL", "GETUSER", User]], TimeoutMs, (replies, _) =>
     {
         if (replies is [{ Items: [{ Text: "master" }, ..] }, { IsError: false }, { IsNull: true }] && _ends == ends)

@@ -26,10 +26,10 @@ internal sealed class WatchedMove(string id, Host source, IReadOnlyList<SlotRang
 
     public long KeysSent { get; set; }
 
-    /// <summary>What the source holds for the target and has not sent.</summary>
+    /// <summary>The bytes that the source has buffered for the target and not sent yet.</summary>
     public long BytesLeft { get; set; }
 
-    /// <summary>The true time at which the question was sent that all this answers.</summary>
+    /// <summary>The true time at which the query for this status was sent.</summary>
     public long AskedAtMs { get; set; }
 
     public bool IsOver => IsFinal(State);

@@ -22,7 +22,7 @@ internal sealed class BackupRestore
     /// <summary>The RDB file.</summary>
     public byte[] File => _backup;
 
-    /// <summary>With found shards SIGTERM would move the slots away, and the sentinels must keep running.</summary>
+    /// <summary>Not for clusters whose shards the sentinels assign: SIGTERM would move the slots away. The sentinels must keep running, too.</summary>
     public static bool Fits(ClusterOptions options) => options is { HasQuorum: true, SentinelsShareHosts: false, Layout: not Layout.FoundShards };
 
     /// <summary>Has a master save, and copies its file. Null if it could not.</summary>
@@ -35,7 +35,7 @@ internal sealed class BackupRestore
         return isSaved == true ? new BackupRestore(world, world.Monitoring.ShardOf(master), master.Disk.Mount().ReadAllBytes(PathOf(master, "dump.rdb"))) : null;
     }
 
-    /// <summary>A mistake: the operator restores one node as if it had no quorum, and leaves its <c>quorum.json</c> in place. The shard must keep its present data.</summary>
+    /// <summary>Simulates a mistake: the operator restores one node as if it had no quorum, and keeps its <c>quorum.json</c>. The shard must keep its current data.</summary>
     public static bool RestoreOneNode(FaultScene scene, Host node)
     {
         const int StopTriesMax = 30;
@@ -101,7 +101,7 @@ internal sealed class BackupRestore
         DeleteRecordWhenAsked(scene.World, node);
     });
 
-    /// <summary>A node that refuses the files says that it takes the shard's data without <c>quorum.json</c>.</summary>
+    /// <summary>A node that refuses the restored files logs that it will fetch the shard's data once <c>quorum.json</c> is deleted.</summary>
     private static void DeleteRecordWhenAsked(ClusterWorld world, Host node) => world.Queue.AfterMs(LookEveryMs, () =>
     {
         if (node.Process is null && node.StartError.Contains($"delete {PathOf(node, "quorum.json")}", StringComparison.Ordinal))

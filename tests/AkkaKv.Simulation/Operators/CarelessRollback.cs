@@ -14,13 +14,13 @@ internal sealed partial class CarelessRollback(ClusterWorld world, Host master, 
 {
     private const long ReturnMaxMs = 20_000;
 
-    /// <summary>Time for the other members to get all that only the master and this replica have.</summary>
+    /// <summary>Time for the other members to receive the writes that only the master and this replica have.</summary>
     private const long DowntimeMs = 2_000;
 
     private long? _vouchedOffset;
     private bool _isWarned;
 
-    /// <summary>Runs in a cluster that is in order, until the replica has caught up.</summary>
+    /// <summary>Runs in a healthy cluster, until the replica has caught up.</summary>
     public static void Check(FaultScene scene)
     {
         var world = scene.World;

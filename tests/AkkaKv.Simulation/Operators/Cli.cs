@@ -25,7 +25,7 @@ internal sealed class Cli(IClientNetwork network, EventQueue queue, Trace trace)
         });
     }
 
-    /// <summary>The same for a question, which is not noted.</summary>
+    /// <summary>Sends a query without adding it to the trace.</summary>
     public void Ask(Host host, int port, string[] command, Action<RespValue?> done)
     {
         var link = Connect(host, port);

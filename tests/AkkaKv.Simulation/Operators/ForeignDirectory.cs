@@ -7,10 +7,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Simulation.Operators;
 
-/// <summary>
-/// A mistake: for a while a data node runs with the directory of another cluster, one that was restored from copies of this one and has an id of its own. It must get no orders, no lease
-/// and no data. It has the same keys and the same configuration, so the id is all that tells it from the member whose address it has.
-/// </summary>
+/// <summary>Simulates a mistake: for a while a data node runs with the directory of another cluster, which was restored from copies of this one and has its own id. The node must get no orders, no lease and no data. It has the same keys and configuration, so only the id distinguishes it from the member whose address it has.</summary>
 internal sealed class ForeignDirectory
 {
     public static readonly Fault[] All = [new("foreign-directory", Begin) { Fits = options => options is { HasQuorum: true, AppendFsync: not null } }];
@@ -67,7 +64,7 @@ internal sealed class ForeignDirectory
         _node.Kill();
     }
 
-    /// <summary>This goes on after the end, because the disk may yet go back to a copy that has the other id.</summary>
+    /// <summary>This continues after the fault has ended, because the disk may still be rolled back to a copy with the other id.</summary>
     private void OnStarting(Host host)
     {
         var (from, to) = _isOver ? (_foreignId, _ownId) : (_ownId, _foreignId);
@@ -75,7 +72,7 @@ internal sealed class ForeignDirectory
             _world.Trace.Note(host.Name, $"gets the directory of cluster {to}");
     }
 
-    /// <summary>Sentinels that return with empty disks take the id of the data nodes that they hear, which must not be this one alone.</summary>
+    /// <summary>Sentinels that return with empty disks adopt the cluster id of the data nodes that they hear, so this node must not be the only one.</summary>
     private void OnEnded(Host host)
     {
         if (host.HasSentinel)

@@ -6,14 +6,14 @@ using AkkaKv.Simulation.Failures;
 
 namespace AkkaKv.Simulation.Operators;
 
-/// <summary>What the manual tells an operator to do when a majority of a shard has lost data.</summary>
+/// <summary>Follows the manual's steps for a shard whose majority has lost data.</summary>
 internal sealed class LossRecovery(ClusterWorld world, Convergence convergence)
 {
     private const long AttemptMs = 15_000;
 
     private bool _hasRemovedShard;
 
-    /// <summary>Returns what is still missing after the timeout, or null.</summary>
+    /// <summary>Runs the recovery. Returns the remaining problem after the timeout, or null.</summary>
     public string? Run(long timeoutMs)
     {
         world.Count("accept-data-loss");
@@ -73,7 +73,7 @@ internal sealed class LossRecovery(ClusterWorld world, Convergence convergence)
         });
     }
 
-    /// <summary>A removed shard begins anew only with enough nodes, and its own may have been stopped for good.</summary>
+    /// <summary>A removed shard is recreated only with enough nodes, and its own may have been stopped permanently.</summary>
     private void StartNewNodes()
     {
         if (!_hasRemovedShard || !world.Monitoring.UnservedShards.Any() || world.DataHosts.Count(world.Monitoring.IsSpare) >= world.Options.NodesPerShard)

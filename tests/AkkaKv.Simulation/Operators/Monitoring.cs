@@ -33,7 +33,7 @@ internal sealed class NodeInfo(string text, long askedAtMs)
     public override string ToString() => text.ReplaceLineEndings(" ");
 }
 
-/// <summary>Asks each data node for its INFO twice a second. Faults and operators choose their targets by it, and checkers judge by it.</summary>
+/// <summary>Polls each data node's INFO twice a second. Faults and operators use it to choose their targets, and checkers for their verdicts.</summary>
 internal sealed class Monitoring(ClusterWorld world)
 {
     private const long PeriodMs = 500;

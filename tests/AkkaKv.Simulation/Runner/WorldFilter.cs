@@ -8,7 +8,7 @@ internal sealed class WorldFilter(string text)
 {
     private const ulong SkippedMax = 200_000;
 
-    /// <summary>A word that none of so many worlds has is misspelt.</summary>
+    /// <summary>The number of worlds sampled. A feature name that none of them has is taken as misspelt.</summary>
     private const ulong SampleSize = 2_000;
 
     private readonly string[][] _terms = [.. text.Split(',', StringSplitOptions.RemoveEmptyEntries).Select(term => term.Split('/'))];
@@ -21,7 +21,7 @@ internal sealed class WorldFilter(string text)
         return words;
     }
 
-    /// <summary>Null: all its words are features of some world.</summary>
+    /// <summary>Returns a word that is no feature of any sampled world, or null.</summary>
     public string? FindUnknownWord()
     {
         var unseen = _terms.SelectMany(term => term).ToList();

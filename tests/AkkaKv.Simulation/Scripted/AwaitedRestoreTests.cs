@@ -3,7 +3,7 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Scripted;
 
-/// <summary>The note by which the Helm chart tells a new cluster from an emptied one.</summary>
+/// <summary>Tests the flag by which the Helm chart distinguishes a new cluster from an emptied one.</summary>
 public sealed class AwaitedRestoreTests(ITestOutputHelper output) : ScriptedTest(output)
 {
     private const string AwaitsRestore = "sentinel.awaits-restore=on";

@@ -13,7 +13,7 @@ public sealed class CoordinatedFailoverTests(ITestOutputHelper output) : Scripte
         Start(new());
         var link = Connect(Router);
 
-        // The connection of a client that uses scripts goes on only where the router knows that the role is given away.
+        // The connection of a client that uses scripts survives only if the router knows of the handover.
         Assert.Equal("1", Ask(link, "EVAL", "return 1", "0"));
         var client = new CountingClient(World.Queue, link, "counter");
 

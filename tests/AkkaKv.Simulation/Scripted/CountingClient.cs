@@ -22,7 +22,7 @@ internal sealed class CountingClient
 
     public long PauseMs { get; init; } = 10;
 
-    /// <summary>How far it has counted. Fails the test if it got an error, a wrong number or a disconnect.</summary>
+    /// <summary>The current counter value. Fails the test if the client got an error, a wrong number or a disconnect.</summary>
     public long Count
     {
         get

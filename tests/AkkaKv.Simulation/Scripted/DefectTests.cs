@@ -4,7 +4,7 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Scripted;
 
-/// <summary>An unexpected exception at one connection costs that connection and no more.</summary>
+/// <summary>An unexpected exception on one connection closes only that connection.</summary>
 public sealed class DefectTests(ITestOutputHelper output) : ScriptedTest(output)
 {
     private const string Defect = "A defect inside the server";

@@ -3,7 +3,7 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Scripted;
 
-/// <summary>The definitions of search indexes take every way from one process to another.</summary>
+/// <summary>Search index definitions survive every kind of transfer between processes.</summary>
 public sealed class IndexDefinitionTests(ITestOutputHelper output) : ScriptedTest(output)
 {
     private static readonly ClusterOptions Single = new() { NodesPerShard = 1, Sentinels = 1, Routers = 0, HasQuorum = false };

@@ -3,7 +3,7 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Scripted;
 
-/// <summary>Nodes of found shards are told to stop.</summary>
+/// <summary>Stopping nodes whose shards the sentinels assign.</summary>
 public sealed class LeavingNodeTests(ITestOutputHelper output) : ScriptedTest(output)
 {
     [Fact]
@@ -61,6 +61,6 @@ public sealed class LeavingNodeTests(ITestOutputHelper output) : ScriptedTest(ou
         Await("slots at both nodes", () => World.DataHosts.All(node => OwnLine(node).Split(' ').Length > 8));
     }
 
-    /// <summary>What CLUSTER NODES says of the node itself; its slots begin with the ninth word.</summary>
+    /// <summary>The node's own line in CLUSTER NODES; its slots begin with the ninth word.</summary>
     private string OwnLine(Host node) => Ask(node, "CLUSTER", "NODES").Split('\n').FirstOrDefault(line => line.Contains("myself", StringComparison.Ordinal), "").TrimEnd();
 }

@@ -3,7 +3,7 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Scripted;
 
-/// <summary>What a cluster remembers of itself when disks are lost. It has one sentinel, so no other can tell it. The key <c>hello</c> is in slot 866.</summary>
+/// <summary>What a cluster remembers of itself when disks are lost. It has one sentinel, which cannot learn anything from a peer. The key <c>hello</c> is in slot 866.</summary>
 public sealed class LostClusterStateTests(ITestOutputHelper output) : ScriptedTest(output)
 {
     /// <summary>Time for news to reach every node.</summary>

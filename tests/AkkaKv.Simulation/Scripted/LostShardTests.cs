@@ -100,7 +100,7 @@ public sealed class LostShardTests(ITestOutputHelper output) : ScriptedTest(outp
             node.CutPower();
         AwaitLog(master, "ACCEPT-DATA-LOSS shard1 to continue");
 
-        // The sentinels want the spare in the place of the absent member, which a master that does not serve cannot bring about.
+        // The sentinels want the spare to replace the absent member, but a master that does not serve cannot change its members.
         spare.IsWanted = true;
         spare.Start();
         AwaitLog(Sentinel, $"{spare.Plan.DataAddress} are assigned to shard1");

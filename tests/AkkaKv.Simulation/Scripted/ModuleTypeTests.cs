@@ -5,7 +5,7 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Scripted;
 
-/// <summary>The checked clients of JSON documents, filters and sketches work while their keys take every way from one process to another.</summary>
+/// <summary>Clients of JSON documents, filters and sketches are checked while their keys go through every kind of transfer between processes.</summary>
 public sealed class ModuleTypeTests(ITestOutputHelper output) : ScriptedTest(output)
 {
     private const long WorkMs = 1_500;

@@ -17,7 +17,7 @@ public abstract class PasswordTest(ITestOutputHelper output) : ScriptedTest(outp
     /// <summary>Sets the passwords for the next start of each process.</summary>
     private protected void Configure(string password, params string[] dataSettings) => Configure($"password={password}", dataSettings, [$"sentinel.password={password}"]);
 
-    /// <summary>The same with <see cref="PasswordFile"/>, also for a user named app.</summary>
+    /// <summary>Like <c>Configure</c>, but with the password in <see cref="PasswordFile"/>, also for a user named app.</summary>
     private protected void ConfigureFile(params string[] settings)
     {
         Configure($"password-file={PasswordFile}", [.. User("gateway"), .. settings], [$"sentinel.password-file={PasswordFile}", .. User("sentinel"), .. settings]);

@@ -3,7 +3,7 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Scripted;
 
-/// <summary>What clients and operators are told when a shard's majority is missing or changes.</summary>
+/// <summary>The replies that clients and operators get when a shard's majority is missing or changes.</summary>
 public sealed class QuorumTests(ITestOutputHelper output) : ScriptedTest(output)
 {
     [Fact]
@@ -14,7 +14,7 @@ public sealed class QuorumTests(ITestOutputHelper output) : ScriptedTest(output)
         Assert.Equal("OK", Ask(master, "SET", "key", "before"));
         Kill(replicas);
 
-        // It changes nothing, so nobody waits for it to be confirmed.
+        // This DEL changes nothing, so it does not wait for a confirmation.
         AwaitReply("NOREPLICAS", master, "DEL", "nothing");
         Assert.Equal("before", Ask(master, "GET", "key"));
         Assert.StartsWith("NOQUORUM", Ask(Sentinel, "SENTINEL", "CKQUORUM", "mymaster"));

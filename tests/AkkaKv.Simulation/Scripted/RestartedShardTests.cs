@@ -33,7 +33,7 @@ public sealed class RestartedShardTests(ITestOutputHelper output) : ScriptedTest
         Assert.Equal("OK", Ask(Node(2), "CONFIG", "SET", "requirepass", "secret"));
         World.Run(1_000);
 
-        // Clients take turns in their homes.
+        // The router assigns clients their home shards in turn.
         for (var client = 0; client < 4; client++)
             Assert.NotEqual("protected", Ask(Router, "GET", "key"));
     }

@@ -44,7 +44,7 @@ public abstract class ScriptedTest(ITestOutputHelper output) : IDisposable
         GC.SuppressFinalize(this);
     }
 
-    /// <summary>Starts the processes, and waits until the cluster is in order.</summary>
+    /// <summary>Starts the processes, and waits until the cluster is healthy.</summary>
     private protected void Start(ClusterOptions options)
     {
         Launch(options);
@@ -60,7 +60,7 @@ public abstract class ScriptedTest(ITestOutputHelper output) : IDisposable
         _world.Start();
     }
 
-    /// <summary>Starts one more cluster, and waits until it is in order. The methods that take a host work with its hosts, too.</summary>
+    /// <summary>Starts one more cluster, and waits until it is healthy. The methods that take a host work with its hosts, too.</summary>
     private protected ClusterWorld StartAnother(ClusterOptions options)
     {
         var cluster = World.AddSite(options, World.Random.Fork());
@@ -87,7 +87,7 @@ public abstract class ScriptedTest(ITestOutputHelper output) : IDisposable
     private protected RespValue Call(Host host, params string[] command) =>
         TryCall(host, command) ?? throw new TimeoutException($"{host} does not answer {string.Join(' ', command)}");
 
-    /// <summary>The text of that reply, or <see cref="NoAnswer"/>.</summary>
+    /// <summary>Sends a command on a new connection, and returns the reply's text or <see cref="NoAnswer"/>.</summary>
     private protected string Ask(Host host, params string[] command) => TryCall(host, command)?.Text ?? NoAnswer;
 
     private protected string Ask(ClientLink link, params string[] command) => TryCall(link, command)?.Text ?? NoAnswer;

@@ -31,7 +31,7 @@ public abstract class SessionTest(ITestOutputHelper output) : ScriptedTest(outpu
 
     private readonly ITestOutputHelper _output = output;
 
-    /// <summary>Plays sessions one after the other, while the upheavals that <c>begin</c> starts go on.</summary>
+    /// <summary>Plays sessions one after the other, during the disturbances that <c>begin</c> starts.</summary>
     private protected void Compare(ClusterOptions cluster, Disturbance disturbance, Action<Upheavals> begin, IEnumerable<int> seeds, Func<int, SessionOptions, List<SessionStep>> draw)
     {
         using var single = new ClusterWorld(SingleNode with { HasPassword = cluster.HasPassword }, new SimulationRandom(1), TraceLevel.None);
@@ -53,7 +53,7 @@ public abstract class SessionTest(ITestOutputHelper output) : ScriptedTest(outpu
             if (difference is not { IsDocumented: false } || failures.ContainsKey(difference.Kind))
                 continue;
 
-            // A difference that needs an upheaval at a certain moment does not come again, and its session stays whole.
+            // A difference that depends on the timing of a disturbance does not recur, so its session is not shortened.
             var trace = string.Join('\n', World.Trace.Lines.Skip(linesBefore).TakeWhile(line => !line.EndsWith(SessionEnd, StringComparison.Ordinal)).TakeLast(TraceLinesShown));
             bool FailsAgain(List<SessionStep> steps) => Play(single, options, steps).Difference is { IsDocumented: false } again && again.Kind == difference.Kind;
             var shortest = FailsAgain(played) ? Shrinker.Shrink(played, FailsAgain) : played;

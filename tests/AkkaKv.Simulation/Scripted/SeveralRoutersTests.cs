@@ -8,7 +8,7 @@ namespace AkkaKv.Simulation.Scripted;
 /// <summary>The clients of two routers are the clients of one server.</summary>
 public sealed class SeveralRoutersTests(ITestOutputHelper output) : ScriptedTest(output)
 {
-    /// <summary>With two shards, each has one of them.</summary>
+    /// <summary>With two shards, each shard owns one of these keys.</summary>
     private static readonly string[] Keys = ["hello", "foo"];
 
     private Host OtherRouter => World.Hosts.Last(host => host.HasRouter);

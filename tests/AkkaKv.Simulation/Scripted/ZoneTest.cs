@@ -4,10 +4,10 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Scripted;
 
-/// <summary>A test of found shards whose nodes are in zones. A layout has one word for each shard, and one letter for each member's zone.</summary>
+/// <summary>A test of sentinel-assigned shards whose nodes are in zones. A layout has one word for each shard, and one letter for each member's zone.</summary>
 public abstract class ZoneTest(ITestOutputHelper output) : ScriptedTest(output)
 {
-    /// <summary>Their slots are in different halves.</summary>
+    /// <summary>Keys in different halves of the slot range.</summary>
     private protected static readonly string[] Keys = ["a", "b"];
 
     /// <summary>What the sentinels have logged about repairs.</summary>

@@ -45,7 +45,7 @@ internal sealed class SimulatedServer(ClusterWorld world, Host host, int port) :
         {
         }
 
-        // Throws what a checker has found meanwhile.
+        // Throws any violation that a checker has found meanwhile.
         world.Run(0);
     }
 

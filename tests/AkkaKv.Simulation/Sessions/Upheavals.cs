@@ -5,7 +5,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Simulation.Sessions;
 
-/// <summary>What an operator, or bad luck, does to a cluster again and again while sessions run.</summary>
+/// <summary>Operator actions and failures that hit a cluster repeatedly while sessions run.</summary>
 internal sealed class Upheavals(ClusterWorld world)
 {
     private const long DownMs = 2_500;

@@ -229,7 +229,7 @@ public sealed class SimulatedDiskTests
         return disk;
     }
 
-    /// <summary>The different things that are seen after some work and a power cut, over many seeds, in sorted order.</summary>
+    /// <summary>The distinct results of some work followed by a power cut, over many seeds, in sorted order.</summary>
     private static string[] Outcomes(Action<SimulatedDisk, IDisk> work, Func<IDisk, string> look)
     {
         var outcomes = new SortedSet<string>(StringComparer.Ordinal);

@@ -11,7 +11,7 @@ internal enum Outcome
     /// <summary>No part of it was executed, and none will be.</summary>
     Refused,
 
-    /// <summary>It is executed at most once, at any time from now on, or has been.</summary>
+    /// <summary>The request may have been executed, or may still be at any time, but at most once.</summary>
     Unknown,
 }
 

@@ -29,7 +29,7 @@ internal sealed class Client
         _timeoutMs = random.Between(context.Options.TimeoutMaxMs / 5, context.Options.TimeoutMaxMs);
     }
 
-    /// <summary>The link of the last request; null: the client has left it.</summary>
+    /// <summary>The connection of the last request; null if the client has dropped it.</summary>
     public ClientLink? Link { get; private set; }
 
     /// <summary>Whether the next request uses the connection of the last one.</summary>
@@ -117,7 +117,7 @@ internal sealed class Client
         return answers;
     }
 
-    /// <summary>Leaves a data node that cannot serve; true if it has named another.</summary>
+    /// <summary>Disconnects from a data node that cannot serve. Returns true if the node redirected to another.</summary>
     private bool FollowErrors(RespValue?[] replies)
     {
         if (replies.FirstOrDefault(reply => Replies.IsError(reply, "MOVED ")) is { } moved)

@@ -3,7 +3,7 @@ using AkkaKv.Simulation.Engine;
 
 namespace AkkaKv.Simulation.Workloads;
 
-/// <summary>What replies mean according to docs/correctness.md and docs/operations.md, and when two of them say the same.</summary>
+/// <summary>Classifies replies according to docs/correctness.md and docs/operations.md, and compares them.</summary>
 internal static class Replies
 {
     public const string NoFunction = "ERR Function not found";

@@ -1,6 +1,6 @@
 namespace AkkaKv.Simulation.Workloads;
 
-/// <summary>What a server executes in one step: a command, or a transaction with its MULTI and EXEC. Its reply is that of the last command.</summary>
+/// <summary>One atomic request: a command, or a transaction with its MULTI and EXEC. Its reply is that of the last command.</summary>
 internal sealed record Request(string[][] Commands, bool IsWrite)
 {
     private const int ShownArgumentsMax = 10;

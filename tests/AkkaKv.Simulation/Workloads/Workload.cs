@@ -58,7 +58,7 @@ internal sealed class Workload(WorkloadOptions options, WorkloadTarget target, I
     /// <summary>An operator has accepted a loss or restored a backup: until <see cref="EndLoss"/> the keys of a slot may go back to any earlier state, or vanish.</summary>
     public void AllowLoss() => _context.AllowLoss();
 
-    /// <summary>The loss has happened: each group of keys must keep the state in which the next request finds it.</summary>
+    /// <summary>Ends the period of allowed loss: each group of keys must keep the state in which the next request finds it.</summary>
     public void EndLoss() => _context.EndLoss();
 
     /// <inheritdoc cref="WorkloadContext.MayHaveLostSince"/>

@@ -2,10 +2,10 @@ using AkkaKv.Simulation.Engine;
 
 namespace AkkaKv.Simulation.Workloads;
 
-/// <summary>What all clients of a world share.</summary>
+/// <summary>State shared by all clients of a world.</summary>
 internal sealed class WorkloadContext(WorkloadOptions options, WorkloadTarget target, IClientNetwork network, EventQueue queue, Trace trace)
 {
-    /// <summary>Every key of a workload begins so. Other keys are not checked.</summary>
+    /// <summary>The prefix of all workload keys. Other keys are not checked.</summary>
     public const string KeyPrefix = "{w";
 
     private const long DayMs = 24 * 3600 * 1000;
@@ -85,7 +85,7 @@ internal sealed class WorkloadContext(WorkloadOptions options, WorkloadTarget ta
         });
     });
 
-    /// <summary>As above, in bursts, so that a fault often finds a request on its way.</summary>
+    /// <summary>Repeats turns in bursts, so that a fault often finds a request in flight.</summary>
     public void Repeat(SimulationRandom random, long meanPauseMs, Action<Action> turn) =>
         Repeat(() => random.Chance(0.5) ? random.Between(0, 2) : random.Between(1, 4 * meanPauseMs), turn);
 }

@@ -3,7 +3,7 @@ using AkkaKv.Simulation.Engine;
 
 namespace AkkaKv.Simulation.Workloads;
 
-/// <summary>What clients do.</summary>
+/// <summary>The kinds of client workload.</summary>
 internal enum WorkloadKind
 {
     Strings,
@@ -64,7 +64,7 @@ internal sealed record WorkloadOptions
     /// <summary>Further clients write indexed documents, search them, and create and drop indexes. They need database 0.</summary>
     public bool HasSearch { get; init; }
 
-    /// <summary>Roughly, of all clients together while the cluster answers.</summary>
+    /// <summary>The approximate total rate of all clients while the cluster answers.</summary>
     public int RequestsPerSecond { get; init; } = 60;
 
     /// <summary>The share of the clients that talk to data nodes instead of a router.</summary>
@@ -88,7 +88,7 @@ internal sealed record WorkloadOptions
     /// <summary>The version by which all nodes and the reference reply.</summary>
     public RedisVersion RedisVersion { get; init; }
 
-    /// <summary>The words by which <c>--with</c> chooses worlds.</summary>
+    /// <summary>The feature names by which <c>--with</c> selects worlds.</summary>
     public IEnumerable<string> Features =>
     [
         .. Kinds.Select(kind => kind.ToString()),
@@ -106,7 +106,7 @@ internal sealed record WorkloadOptions
     {
         var share = random.Pick(0.15, 0.3, 0.6);
 
-        // Every world has a frequent writer, and keys that nobody touches while faults happen.
+        // Every world has a frequent writer, and keys that no client touches during faults.
         WorkloadKind[] always = [random.Pick(WorkloadKind.Strings, WorkloadKind.Lists, WorkloadKind.Transactions), WorkloadKind.ColdKeys];
         return new WorkloadOptions
         {

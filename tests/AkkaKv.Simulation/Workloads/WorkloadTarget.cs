@@ -12,7 +12,7 @@ internal enum EvictionPolicy
 /// <summary>The cluster as its clients know it, and what it promises them.</summary>
 internal sealed record WorkloadTarget
 {
-    /// <summary>At least one.</summary>
+    /// <summary>The routers' addresses; there is at least one.</summary>
     public required IReadOnlyList<(string Host, int Port)> Routers { get; init; }
 
     /// <summary>The addresses of all data nodes now, whether they run or not.</summary>

@@ -4,7 +4,7 @@ using AkkaKv.Node.Certificates;
 
 namespace AkkaKv.Tests.Certificates;
 
-/// <summary>Which changes of the files are taken, and what the operator is told.</summary>
+/// <summary>Which changes to certificate files are applied, and what is logged.</summary>
 public sealed class CertificateReloadTests : IDisposable
 {
     private readonly TestAuthority _authority = new();

@@ -4,7 +4,7 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Commands;
 
-/// <summary>WAITAOF, BGREWRITEAOF, and what clients are told when the append-only file cannot be written.</summary>
+/// <summary>WAITAOF, BGREWRITEAOF, and the errors that clients get when the append-only file cannot be written.</summary>
 public sealed class AofCommandTests : IDisposable
 {
     private readonly TestNode _node = new();

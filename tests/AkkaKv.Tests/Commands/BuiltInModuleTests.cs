@@ -5,7 +5,7 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Commands;
 
-/// <summary>What the server says of its built-in modules, and their commands in the core's features.</summary>
+/// <summary>How the server reports its built-in modules, and how their commands work with core features.</summary>
 public sealed class BuiltInModuleTests : IDisposable
 {
     private readonly TestNode _node = new();

@@ -2,7 +2,7 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Commands;
 
-/// <summary>What other clients are answered while a script runs for long.</summary>
+/// <summary>The replies that other clients get during a long script.</summary>
 public sealed class BusyScriptTests : IDisposable
 {
     private const string Busy = "(error) BUSY Redis is busy running a script. You can only call SCRIPT KILL or SHUTDOWN NOSAVE.";
@@ -87,7 +87,7 @@ public sealed class BusyScriptTests : IDisposable
     public void Others_are_answered_whatever_takes_a_script_so_long(string work) =>
         WhileBusy(() => Assert.Equal([Busy], _node.Connect().LineWhileBusy("GET a")), work);
 
-    /// <summary>Runs a script and does something once while it is busy; nothing that is done may end it.</summary>
+    /// <summary>Runs a script, and runs the action once while the script is busy. The action must not end the script.</summary>
     private void WhileBusy(Action action, string work = "for i = 1, 300000 do end")
     {
         int times = 0;

@@ -3,7 +3,7 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Commands;
 
-/// <summary>Somebody sets the clock of the host while clients wait.</summary>
+/// <summary>The host's clock is changed while clients wait.</summary>
 public sealed class ClockTests : IDisposable
 {
     private const int Hour = 3_600_000;

@@ -4,7 +4,7 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Commands;
 
-/// <summary>What clients ask a master that has just given its role away, its successor answers.</summary>
+/// <summary>Requests that reach a master just after a handover are forwarded to its successor.</summary>
 public sealed class LateRequestTests : IDisposable
 {
     private readonly TestNode _node = new();
@@ -82,7 +82,7 @@ public sealed class LateRequestTests : IDisposable
         Assert.NotNull(idle.CloseReason);
         Assert.Null(busy.CloseReason);
 
-        // A read would tell of the past here.
+        // A local read would be stale.
         Assert.Empty(busy.DoMany("GET", "key"));
         Assert.Equal(["GET key"], Requests(Assert.Single(_passedOn).Request));
         TestClient script = _node.Connect();

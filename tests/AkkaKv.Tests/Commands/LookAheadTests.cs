@@ -5,7 +5,7 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Commands;
 
-/// <summary>What looking ahead at requests that came together may change: nothing.</summary>
+/// <summary>Prefetching for pipelined requests must not change their results.</summary>
 public sealed class LookAheadTests : IDisposable
 {
     private const int Elements = 4_000;
@@ -65,7 +65,7 @@ public sealed class LookAheadTests : IDisposable
         var output = new OutputBuffer();
         for (int i = 0; i < 200; i++)
         {
-            // Each several times one after the other, as pipelines have them.
+            // Each request is repeated several times in a row, as in real pipelines.
             string[] words = requests[i / 10 % requests.Length].Replace("#", $"{i * 7}", StringComparison.Ordinal).Split(' ');
             RequestWriter.WriteHeader(output, words.Length);
             foreach (string word in words)

@@ -109,7 +109,7 @@ public sealed class MemoryReportTests : IDisposable
 
             for (int i = 0; i < 20_000; i++)
             {
-                // A key in each chunk stays, so that no chunk goes back as a whole.
+                // One key stays in each chunk, so that no whole chunk is returned to the system.
                 if (i % 5000 != 0)
                 {
                     _node.Store[0].Remove(System.Text.Encoding.ASCII.GetBytes($"key{i}"));
@@ -332,7 +332,7 @@ public sealed class MemoryReportTests : IDisposable
         Assert.Equal(counted, InfoField("lazyfree_pending_objects") + InfoField("lazyfreed_objects"));
         while (_node.Store.ReclaimSome(1000))
         {
-            // Between requests a node does this little by little.
+            // A real node frees these values gradually between requests.
         }
 
         Assert.Equal((0, counted), (InfoField("lazyfree_pending_objects"), InfoField("lazyfreed_objects")));

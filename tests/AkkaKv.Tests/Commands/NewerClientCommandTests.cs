@@ -3,7 +3,7 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Commands;
 
-/// <summary>What CLIENT has gained since Redis 7.0, where it depends on time or on the server's role.</summary>
+/// <summary>CLIENT features newer than Redis 7.0 that depend on time or on the server's role.</summary>
 public sealed class NewerClientCommandTests : IDisposable
 {
     private const string Redirect = "(error) REDIRECT 10.0.0.9:7009";

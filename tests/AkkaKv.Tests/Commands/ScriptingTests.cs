@@ -4,7 +4,7 @@ namespace AkkaKv.Tests.Commands;
 
 public sealed class ScriptingTests : IDisposable
 {
-    /// <summary>Redlock's release: only who holds the lock may remove it.</summary>
+    /// <summary>Redlock's release script: only the lock's holder may remove it.</summary>
     private const string Release = "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) else return 0 end";
 
     private readonly TestNode _node = new();

@@ -2,7 +2,7 @@ using AkkaKv.Tests.Commands.Samples;
 
 namespace AkkaKv.Tests.Commands;
 
-/// <summary>What a reply looks like: its form in RESP2 and RESP3.</summary>
+/// <summary>The type of a reply in RESP2 and RESP3.</summary>
 internal enum ReplyShape
 {
     /// <summary>None: the connection is handed over or ends.</summary>
@@ -47,14 +47,14 @@ internal enum ReplyShape
     /// <summary>An array in RESP2, a push in RESP3.</summary>
     Push,
 
-    /// <summary>An error: all that this server can answer, because what the command is about is not there.</summary>
+    /// <summary>An error, because this server lacks the feature that the command needs.</summary>
     Error,
 }
 
-/// <summary>One request that a served row must execute.</summary>
-/// <param name="Row">The row's full name.</param>
+/// <summary>A sample request that a served command must execute.</summary>
+/// <param name="Row">The command's full name.</param>
 /// <param name="Request">The request, its arguments divided by blanks.</param>
-/// <param name="Shape">What it answers.</param>
+/// <param name="Shape">The expected type of the reply.</param>
 /// <param name="Before">Requests that come first.</param>
 internal sealed record CommandSample(string Row, string Request, ReplyShape Shape, params string[] Before)
 {
@@ -62,9 +62,7 @@ internal sealed record CommandSample(string Row, string Request, ReplyShape Shap
     public IEnumerable<string> Preparation => ["SET s abc", "SET n 5", "SET t x EX 100", .. Before];
 }
 
-/// <summary>
-/// A sample for every served row. Beforehand <c>s</c> is "abc", <c>n</c> is "5", and <c>t</c> is "x" and expires in 100 seconds.
-/// </summary>
+/// <summary>A sample for every served command. Beforehand <c>s</c> is "abc", <c>n</c> is "5", and <c>t</c> is "x" and expires in 100 seconds.</summary>
 internal static class ServedCommandSamples
 {
     public static readonly CommandSample[] All = [.. ValueSamples.All, .. StreamSamples.All, .. ModuleSamples.All, .. ServerSamples.All, .. ClusterSamples.All];

@@ -6,7 +6,7 @@ namespace AkkaKv.Tests.Commands;
 
 public sealed class ServedCommandTests
 {
-    /// <summary>The rows that run: plain commands and subcommands.</summary>
+    /// <summary>The commands and subcommands that have a handler.</summary>
     private static readonly string[] ServedRows =
         [.. CommandTable.Default.RowsAndSubcommands.Where(row => row.Handler is not null).Select(row => row.FullName)];
 

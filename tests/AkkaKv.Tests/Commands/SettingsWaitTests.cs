@@ -5,7 +5,7 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Commands;
 
-/// <summary>A node that has just started serves nobody before it has the cluster's users and settings. Shard a has all slots, and shard b is new.</summary>
+/// <summary>A node that has just started serves no client before it has the cluster's users and settings. Shard a has all slots, and shard b is new.</summary>
 public sealed class SettingsWaitTests : IDisposable
 {
     private const string Loading = "(error) LOADING";

@@ -3,7 +3,7 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Commands;
 
-/// <summary>What operators set by way of a router holds for the shard, whoever is its master next.</summary>
+/// <summary>Settings made through a router apply to the whole shard and survive a failover.</summary>
 public sealed class ShardSettingsTests : IDisposable
 {
     private readonly TestNode _node = new();

@@ -3,7 +3,7 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Commands;
 
-/// <summary>Scripts that clients have loaded are known to whoever is the master next.</summary>
+/// <summary>Scripts that clients have loaded survive a failover.</summary>
 public sealed class SharedScriptsTests : IDisposable
 {
     private const string Digest = "e0e1f9fabfc9d4800c877a703b823ac0578ff8db";
@@ -43,7 +43,7 @@ public sealed class SharedScriptsTests : IDisposable
         _node.Client.Line($"EVALSHA {Digest} 0");
         Assert.Empty(_node.Replication.TakePropagated());
 
-        // Until a router's client calls one of them.
+        // The script is replicated once a router's client calls it.
         _routed.Line($"EVALSHA {Digest} 0");
         Assert.Equal(["SCRIPT LOAD return 1"], _node.Replication.TakePropagated());
     }
@@ -69,7 +69,7 @@ public sealed class SharedScriptsTests : IDisposable
             _routed.DoMany("EVAL", $"return {i}", "0");
         Assert.Equal(1_000, _node.Replication.TakePropagated().Count());
 
-        // Until it is called by its digest.
+        // The script is replicated once it is called by its digest.
         _routed.DoMany("SCRIPT", "LOAD", "return 1499");
         Assert.Single(_node.Replication.TakePropagated());
     }

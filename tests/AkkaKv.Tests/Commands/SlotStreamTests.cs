@@ -8,7 +8,7 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Commands;
 
-/// <summary>What the new master of moving slots is sent: all keys as they were at one moment, then every change.</summary>
+/// <summary>The stream that the target of a slot move receives: a snapshot of the keys, then every change.</summary>
 public sealed class SlotStreamTests : IDisposable
 {
     private const int Everywhere = KeySlot.Count - 1;
@@ -187,7 +187,7 @@ public sealed class SlotStreamTests : IDisposable
         Assert.True(stream.IsBroken);
     }
 
-    /// <summary>Whatever is done during the copy, both sides are the same in the end.</summary>
+    /// <summary>Whatever commands run during the copy, source and target end up equal.</summary>
     [Fact]
     public void Random_commands_during_the_copy_leave_the_same_data_on_both_sides()
     {
@@ -237,7 +237,7 @@ public sealed class SlotStreamTests : IDisposable
         };
     }
 
-    /// <summary>What a stream remembers, without how it lies in memory.</summary>
+    /// <summary>A stream's state, without its memory layout.</summary>
     private static string StreamState(TestNode node)
     {
         string state = node.Line("XINFO STREAM events");

@@ -2,7 +2,7 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Commands;
 
-/// <summary>Reads that a client must hear about again.</summary>
+/// <summary>Reads for which client tracking must send an invalidation.</summary>
 public sealed class TrackedReadsTests : IDisposable
 {
     private readonly TestNode _node = new();

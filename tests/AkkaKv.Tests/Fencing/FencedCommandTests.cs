@@ -2,7 +2,7 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Fencing;
 
-/// <summary>What a master does with commands when its lease is over.</summary>
+/// <summary>How a master treats commands after its lease has expired.</summary>
 public sealed class FencedCommandTests : IDisposable
 {
     private const string Fenced = "READONLY This master has no lease from a majority of the sentinels; another node may be the master.";

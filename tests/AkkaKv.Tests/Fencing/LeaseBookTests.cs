@@ -4,7 +4,7 @@ using AkkaKv.Tests.Sentinel.World;
 
 namespace AkkaKv.Tests.Fencing;
 
-/// <summary>To whom a sentinel promises itself, and what it does not do while it has.</summary>
+/// <summary>Which node a sentinel grants a lease to, and which actions an outstanding lease blocks.</summary>
 public class LeaseBookTests
 {
     private static readonly HostPort Replica = new("127.0.0.1", 7002);

@@ -3,7 +3,7 @@ using AkkaKv.Sentinel;
 
 namespace AkkaKv.Tests.Fencing;
 
-/// <summary>Which numbers a sentinel gives to the masters of a shard with a quorum.</summary>
+/// <summary>Which epochs a sentinel gives to the masters of a shard with a quorum.</summary>
 public sealed class MasterEpochTests
 {
     [Fact]

@@ -56,7 +56,7 @@ public class WriteLeaseTests
             _lease.OnGrant(new LeaseGrant("mymaster", "run", 1, 0, sentinel, 1_000, 2) { SlotMap = 4 }, 5);
         Assert.True(_lease.HeldUntil < 5);
 
-        // It is asked at once, and hears of a map that was made meanwhile.
+        // The master asks again at once, and so learns of a slot map that was made meanwhile.
         Assert.Equal(6, _lease.Ask(6)!.AskedAt);
         _lease.OnGrant(new LeaseGrant("mymaster", "run", 1, 6, "s1", 1_000, 2) { SlotMap = 5 }, 8);
         Assert.True(_lease.HeldUntil < 8);
@@ -82,7 +82,7 @@ public class WriteLeaseTests
         Grant("s1", askedAt: 0, now: 5);
         Grant("s2", askedAt: 0, now: 5);
 
-        // The process stands still for a minute and goes on.
+        // The process is paused for a minute and resumes.
         Assert.Equal(long.MaxValue, _lease.RefusesFrom);
         _lease.Ask(60_000);
         Assert.Equal(60_000 + WriteLease.PatienceMs, _lease.RefusesFrom);

@@ -2,7 +2,7 @@ using AkkaKv.Hocon;
 
 namespace AkkaKv.Tests.Hocon;
 
-/// <summary>A text that is not HOCON is refused with the place where it stops being HOCON.</summary>
+/// <summary>Invalid HOCON is refused with the position of the error.</summary>
 public class HoconErrorTests
 {
     [Theory]

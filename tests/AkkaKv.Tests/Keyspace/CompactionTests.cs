@@ -4,7 +4,7 @@ using static AkkaKv.Tests.Keyspace.Keys;
 
 namespace AkkaKv.Tests.Keyspace;
 
-/// <summary>Keys move together when most of their neighbours are gone, and nothing else about them changes.</summary>
+/// <summary>Compaction packs the remaining keys together after most are removed, and changes nothing else about them.</summary>
 public sealed class CompactionTests(ITestOutputHelper output)
 {
     private static double Fragmentation(Store store) => (double)store.DescribeMemory().Active / store.DescribeMemory().Used;

@@ -3,7 +3,7 @@ using AkkaKv.Keyspace.Memory;
 
 namespace AkkaKv.Tests.Keyspace;
 
-/// <summary>Values that are received into the memory in which they stay.</summary>
+/// <summary>Large values that are received directly into their final memory.</summary>
 public sealed unsafe class LargeValueTests
 {
     private const int Length = 100_000;

@@ -3,18 +3,18 @@ using AkkaKv.Keyspace.Memory;
 
 namespace AkkaKv.Tests.Keyspace;
 
-/// <summary>A system that has no more than a test allows, and knows what was not given back.</summary>
+/// <summary>A memory source with a limit that the test sets. It tracks unfreed blocks.</summary>
 internal sealed unsafe class LimitedMemory : MemorySource
 {
     private readonly Dictionary<nint, nuint> _blocks = [];
 
-    /// <summary>Bytes that are out.</summary>
+    /// <summary>The bytes currently allocated.</summary>
     public long Taken { get; private set; }
 
-    /// <summary>How many may be out.</summary>
+    /// <summary>The most bytes that may be allocated.</summary>
     public long Limit { get; set; } = long.MaxValue;
 
-    /// <summary>How often something was refused.</summary>
+    /// <summary>How many allocations were refused.</summary>
     public int Refusals { get; private set; }
 
     /// <summary>The last range whose pages were given back.</summary>
@@ -36,7 +36,7 @@ internal sealed unsafe class LimitedMemory : MemorySource
 
     public override void Populate(byte* block, nuint size)
     {
-        // There is memory behind all blocks.
+        // All blocks are backed by real memory.
     }
 
     public override byte* Allocate(nuint size) => Take((byte*)NativeMemory.Alloc(Check(size)), size, zeroed: false);

@@ -3,7 +3,7 @@ using static AkkaKv.Tests.Keyspace.Keys;
 
 namespace AkkaKv.Tests.Keyspace;
 
-/// <summary>A store on guarded memory beside plain dictionaries, and operations that change both.</summary>
+/// <summary>A store on guarded memory, with plain dictionaries as its model, and operations that change both.</summary>
 internal sealed class ModelledStore(int seed, int keyCount) : IDisposable
 {
     private const long HorizonMs = 10_000;
@@ -15,7 +15,7 @@ internal sealed class ModelledStore(int seed, int keyCount) : IDisposable
     /// <summary>The store, of three databases.</summary>
     public Store Store { get; } = new(3, (ulong)seed, guarded: true);
 
-    /// <summary>What each database must hold.</summary>
+    /// <summary>The expected contents of each database.</summary>
     public Dictionary<string, ModelledValue>[] Models { get; } = [[], [], []];
 
     public void Dispose()
@@ -63,7 +63,7 @@ internal sealed class ModelledStore(int seed, int keyCount) : IDisposable
         }
     }
 
-    /// <summary>Compares everything.</summary>
+    /// <summary>Compares the whole store with the model.</summary>
     public void CheckAll()
     {
         for (var index = 0; index < Models.Length; index++)
@@ -197,7 +197,7 @@ internal sealed class ModelledStore(int seed, int keyCount) : IDisposable
         Assert.Equal(value.ExpireAtMs, entry.ExpireAtMs);
     }
 
-    // Some keys are longer than what a short key's length byte can say.
+    // Some keys are too long for the one-byte length of a short key.
     private string RandomKey()
     {
         var number = _random.Next(keyCount);
@@ -216,7 +216,7 @@ internal sealed class ModelledStore(int seed, int keyCount) : IDisposable
     private static byte[] Bytes(string text) => System.Text.Encoding.Latin1.GetBytes(text);
 }
 
-/// <summary>What the model knows of a key.</summary>
+/// <summary>A key's value and expiry time in the model.</summary>
 internal readonly record struct ModelledValue(string Text, long ExpireAtMs)
 {
     public bool IsExpired(long nowMs) => ExpireAtMs != Database.NoExpiry && nowMs > ExpireAtMs;

@@ -2,7 +2,7 @@ using AkkaKv.Keyspace;
 
 namespace AkkaKv.Tests.Keyspace;
 
-/// <summary>Large string values that somebody reads while the key goes on to change.</summary>
+/// <summary>Large string values that a reader holds while the key changes.</summary>
 public sealed class SharedValueTests
 {
     private const int Length = 200_000;

@@ -203,7 +203,7 @@ public sealed class SnapshotTests
         return store;
     }
 
-    /// <summary>A snapshot beside a plain copy of what it must give; each visited key is struck off.</summary>
+    /// <summary>A snapshot with a plain copy of its expected contents; each visited key is removed from the copy.</summary>
     private sealed class ExpectedSnapshot
     {
         private readonly StoreSnapshot _snapshot;
@@ -246,7 +246,7 @@ public sealed class SnapshotTests
         {
             while (!Continue(50))
             {
-                // Goes on to the end.
+                // Walks the snapshot to its end.
             }
         }
 

@@ -90,7 +90,7 @@ public sealed class StoreTests
         Assert.Equal("new", Text(database.Find(Numbered(3999)).StringValue));
         Assert.False(database.Find(Numbered(999)).Exists);
 
-        // Both go on with the hash secrets that their keys were stored with.
+        // Both stores keep the hash seeds that their keys were stored with.
         other[0].SetString("again"u8, "v"u8, 9);
         database.SetString("again"u8, "v"u8, 9);
         Assert.True(other[0].MoveTo("again"u8, store[1]));

@@ -100,7 +100,7 @@ public sealed class StructureSnapshotTests
 
     private static string Text(ReadOnlySpan<byte> bytes) => Encoding.Latin1.GetString(bytes);
 
-    /// <summary>What every key should hold, as text: type, expiry, and the elements with what belongs to them.</summary>
+    /// <summary>The expected content of every key, as text: type, expiry, and the elements with their values or scores.</summary>
     private sealed class Model(Store store, Random random)
     {
         private readonly Dictionary<(int Database, string Key), Content> _keys = [];
@@ -298,7 +298,7 @@ public sealed class StructureSnapshotTests
         public Content Copy() => this with { Elements = new Dictionary<string, string>(Elements), Items = [.. Items] };
     }
 
-    /// <summary>A snapshot with what it must find and what it has found.</summary>
+    /// <summary>A snapshot with its expected and its actual contents.</summary>
     private sealed class Collected
     {
         private readonly Store _store;

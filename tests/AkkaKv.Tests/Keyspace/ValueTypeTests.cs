@@ -122,7 +122,7 @@ public sealed class ValueTypeTests : IDisposable
     [MemberData(nameof(Types))]
     public void Defragmenting_and_expanding_change_no_content(DataType type)
     {
-        // Neighbours that go leave the pages sparse.
+        // Removing the neighbouring keys leaves the pages sparse.
         for (var number = 0; number < Large; number++)
         {
             foreach (var key in (string[])["gone1", "gone2", "hello", "gone3"])

@@ -16,7 +16,7 @@ public sealed class AttachRehearsalTests
         {
             var rehearsal = system.ActorOf(AttachRehearsal.Props(directory.FullName), "rehearsal");
 
-            // It does not know the message, and must end by itself.
+            // The actor ignores this message, and must stop by itself.
             Assert.True(await rehearsal.GracefulStop(Limit, "nothing"));
             Assert.Empty(directory.EnumerateFileSystemInfos());
         }

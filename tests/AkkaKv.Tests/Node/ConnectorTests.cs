@@ -15,7 +15,7 @@ public sealed class ConnectorTests
         using var listener = new TcpAcceptor(new IPEndPoint(IPAddress.Loopback, 0), 10, accepted => accepted.Dispose());
         listener.Start();
 
-        // Nobody listens at the first one.
+        // Nothing listens at the first address.
         IPAddress[] addresses = [IPAddress.Parse("127.0.0.2"), IPAddress.Loopback];
         using var socket = await Connector.ConnectToAnyAsync(addresses, listener.LocalEndPoint.Port, CancellationToken.None).WaitAsync(Patience);
         Assert.Equal(listener.LocalEndPoint, socket.RemoteEndPoint);

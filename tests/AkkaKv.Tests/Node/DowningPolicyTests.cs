@@ -2,7 +2,7 @@ using AkkaKv.Node.Cluster;
 
 namespace AkkaKv.Tests.Node;
 
-/// <summary>Only members that nobody reaches are removed, and first by the side with most sentinels.</summary>
+/// <summary>Only members that no node reaches are removed, and first by the side with most sentinels.</summary>
 public sealed class DowningPolicyTests
 {
     private const long StableAfterMs = 5_000;

@@ -5,7 +5,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Tests.Node;
 
-/// <summary>What the system is asked, and how often.</summary>
+/// <summary>Which system calls the epoll I/O makes, and how often.</summary>
 public sealed class EpollIoTests
 {
     [Fact]
@@ -31,7 +31,7 @@ public sealed class EpollIoTests
         var unsent = owner.Unsent.Length;
         Assert.True(unsent > 0, "It all fitted into the socket; the test is too small.");
 
-        // Every offer that finds no room asks for the next one: if the end counted as room, they would never stop.
+        // Every send that finds no room asks for another try. If the end of the stream counted as room, the tries would never stop.
         Assert.False(SpinWait.SpinUntil(() => owner.Offers > 100, TimeSpan.FromMilliseconds(200)));
 
         var buffer = new byte[1_000_000];

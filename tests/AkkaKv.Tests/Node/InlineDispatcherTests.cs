@@ -20,7 +20,7 @@ public sealed class InlineDispatcherTests()
         Assert.NotEqual(teller, other);
     }
 
-    /// <summary>The thread has sockets of its own to serve, however much there always is to do for others.</summary>
+    /// <summary>The borrowed thread must return to its own sockets, however much other work keeps coming.</summary>
     [Fact]
     public async Task A_borrowed_thread_is_given_back_though_the_work_never_ends()
     {
@@ -45,7 +45,7 @@ public sealed class InlineDispatcherTests()
                 InlineDispatcher.SpareThisThread();
             actor.Tell(ran);
 
-            // The thread lives until the message has run, or its number could be another's.
+            // Keeps the thread alive until the message has run, so that its id is not reused.
             ran.Task.Wait(TimeSpan.FromSeconds(10));
         });
         thread.Start();

@@ -6,7 +6,7 @@ using AkkaKv.Tests.LifeCycle;
 
 namespace AkkaKv.Tests.Node;
 
-/// <summary>An idle keyspace is looked at every 100 ms in place of every 50, and a stall is still known after 150.</summary>
+/// <summary>An idle keyspace is probed every 100 ms instead of every 50, and a stall is still detected after 150.</summary>
 public sealed class KeyspaceProbeTests : IMailbox, IDisposable
 {
     private readonly TestNode _node = new();
@@ -27,7 +27,7 @@ public sealed class KeyspaceProbeTests : IMailbox, IDisposable
 
     void IMailbox.Post(object message)
     {
-        // The keyspace never gets to it.
+        // The keyspace never processes the probe.
     }
 
     [Fact]

@@ -7,7 +7,7 @@ namespace AkkaKv.Tests.Node;
 /// <summary>Servers that listen on several addresses, named as Redis's <c>bind</c> names them.</summary>
 public sealed class ListenAddressTests
 {
-    /// <summary>An address of a range that nobody is given.</summary>
+    /// <summary>An address in a reserved range, which no host has.</summary>
     private const string Missing = "240.0.0.1";
 
     [Fact]
@@ -37,7 +37,7 @@ public sealed class ListenAddressTests
     public void Each_address_is_listened_on_at_the_same_port(string given)
     {
         if (!OperatingSystem.IsLinux())
-            return; // Others have but one address of loopback.
+            return; // Other systems have only one loopback address.
         var acceptors = TcpAcceptors.Open(ListenAddress.ParseAll(given), 0, 10, accepted => accepted.Dispose());
         try
         {

@@ -8,7 +8,7 @@ using AkkaKv.Tests.Support;
 
 namespace AkkaKv.Tests.Node;
 
-/// <summary>Two nodes in a real cluster on loopback: what one's actors say reaches the other's.</summary>
+/// <summary>Two nodes in a real cluster on loopback: messages from one node's actors reach the other's.</summary>
 public sealed class NodeActorTests : IAsyncLifetime
 {
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(20);

@@ -6,7 +6,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Tests.Node;
 
-/// <summary>What the nodes of a cluster tell each other survives the wire, and nothing else is made of what comes from it.</summary>
+/// <summary>Messages between nodes survive serialisation, and unknown or damaged input is refused.</summary>
 public sealed class NodeMessageSerializerTests : IDisposable
 {
     private readonly ActorSystem _system = ActorSystem.Create("serializer");

@@ -5,7 +5,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Tests.Node;
 
-/// <summary>The sockets of systems that tell the end of a stream only to who receives.</summary>
+/// <summary>Sockets on systems that report the end of a stream only to a pending receive.</summary>
 public sealed class ReadAheadTests
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);

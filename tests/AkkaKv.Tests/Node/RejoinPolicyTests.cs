@@ -2,7 +2,7 @@ using AkkaKv.Node.Cluster;
 
 namespace AkkaKv.Tests.Node;
 
-/// <summary>Of two clusters exactly one gives way.</summary>
+/// <summary>When two clusters meet, exactly one joins the other.</summary>
 public sealed class RejoinPolicyTests
 {
     private const int ManyAnswers = 100;

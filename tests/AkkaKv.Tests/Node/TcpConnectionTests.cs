@@ -161,7 +161,7 @@ public sealed class TcpConnectionTests
                 }
                 catch (IOException)
                 {
-                    // Closed, as it must be.
+                    // The connection was closed, as expected.
                 }
             });
             var closing = Task.WhenAll(Task.Run(pair.Connection.Close), Task.Run(pair.Connection.Close));
@@ -205,7 +205,7 @@ public sealed class TcpConnectionTests
         await pair.EchoAsync(2 * length);
         Assert.True(SpinWait.SpinUntil(() => pair.Traffic.Held == 0, Deadline), $"{pair.Traffic.Held} bytes are held.");
 
-        // Another one, because the system takes more at a time for who has read much.
+        // Uses a new connection, because the kernel enlarges the buffers of a peer that has read much.
         using var leaving = await Pair.ConnectAsync(way);
         leaving.Connection.SendMuch(length);
         Assert.InRange(leaving.Traffic.Held, length / 4, length + 100_000);
@@ -274,7 +274,7 @@ public sealed class TcpConnectionTests
         }
     }
 
-    /// <summary>How often a race gets its chance. Each round has a new connection, and a handshake costs as much as many rounds without one.</summary>
+    /// <summary>How many rounds a race test runs. Each round has a new connection, and a TLS handshake costs as much as many rounds without one.</summary>
     private static int RoundsFor(Way way) => way is Way.AcceptedTls or Way.OutgoingTls ? 20 : 50;
 
     /// <summary>How bytes get through the socket.</summary>
@@ -314,7 +314,7 @@ public sealed class TcpConnectionTests
                     var connecting = SecureAsync(await ConnectAsync(port));
                     var server = await listener.AcceptAsync();
                     var accepted = new SslStream(new NetworkStream(server, ownsSocket: true));
-                    // Of two that fail, the first is told: the other side only sees that it was left.
+                    // If both sides fail, the first failure is reported: the other side only sees a disconnect.
                     await Task.WhenAll(connecting, accepted.AuthenticateAsServerAsync(Tls.Value.ServerOptions()));
                     return Start(server, accepted, new EchoConnection(await connecting, traffic), traffic);
                 case Way.AcceptedTls:
@@ -385,7 +385,7 @@ public sealed class TcpConnectionTests
             return socket;
         }
 
-        /// <summary>What <see cref="Connector"/> does, with the test's deadline: its own is short, and a machine that runs many tests may stand still for longer.</summary>
+        /// <summary>Does the same as <see cref="Connector"/>, but with the test's deadline: its own is short, and a busy test machine may stall for longer.</summary>
         private static async Task<ConnectedSocket> SecureAsync(Socket socket)
         {
             using var deadline = new CancellationTokenSource(Deadline);
@@ -426,7 +426,7 @@ public sealed class TcpConnectionTests
 
         public int TimesClosed { get; private set; }
 
-        /// <summary>So many bytes are answered together.</summary>
+        /// <summary>The number of bytes that are echoed together.</summary>
         public int RequestLength { get; set; }
 
         public bool HasReceiveBuffer => Buffer.Length > 0;

@@ -11,7 +11,7 @@ using AkkaKv.Tests.Support;
 
 namespace AkkaKv.Tests.Node;
 
-/// <summary>No reply about a write that no majority has reaches a client as a success, wherever it lies. Real connections and a real engine, with a quorum that the test controls.</summary>
+/// <summary>A client never gets a success reply for a write that no majority has, wherever that reply is queued. Uses real connections and a real engine, with a quorum that the test controls.</summary>
 public sealed class UnconfirmedReplyTests : IDisposable
 {
     private const string Unknown = $"-{CommitGate.UnknownOutcome}\r\n";

@@ -64,7 +64,7 @@ public sealed class UpstreamClientTests : IDisposable
         Assert.Single(_outside.ToKeyspace, message => message is AppliedCommands);
     }
 
-    /// <summary>Up to where the loaded snapshot is posted to the keyspace.</summary>
+    /// <summary>Runs until the loaded snapshot is posted to the keyspace.</summary>
     private void ReceiveSnapshot()
     {
         _replication.ReplicaOf("master", 6379);

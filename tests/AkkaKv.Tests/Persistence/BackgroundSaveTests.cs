@@ -13,7 +13,7 @@ public sealed class BackgroundSaveTests
 {
     private const int Saves = 50;
 
-    /// <summary>The disk fails while the keyspace is still making pieces: the save then comes to itself twice, and must not free its snapshot twice, which now and then ended the node.</summary>
+    /// <summary>Regression test: the disk fails while the keyspace is still producing pieces. The save then finishes twice, and must not free its snapshot twice, which sometimes crashed the node.</summary>
     [Fact]
     public async Task Saves_whose_file_cannot_be_written_say_why_and_harm_nothing()
     {
@@ -27,7 +27,7 @@ public sealed class BackgroundSaveTests
         await system.Terminate();
     }
 
-    /// <summary>Has a store and does its work one message at a time, as the keyspace actor does; saves again and again where no file can be.</summary>
+    /// <summary>Owns a store and handles one message at a time, as the keyspace actor does. It saves repeatedly to a path that cannot be written.</summary>
     private sealed class SavingActor : ReceiveActor
     {
         private readonly AkkaKv.Keyspace.Store _store = RandomStore.Create(seed: 1, keysOfEachType: 30);
@@ -39,7 +39,7 @@ public sealed class BackgroundSaveTests
             {
                 if (_store.TryBeginSnapshot(inParts: true) is not { } snapshot)
                 {
-                    // The ones before are still on their way to their end.
+                    // The earlier saves are still finishing.
                     Self.Tell("begin");
                     return;
                 }

@@ -2,10 +2,10 @@ using AkkaKv.Persistence.Rdb;
 
 namespace AkkaKv.Tests.Persistence;
 
-/// <summary>Counts what it is given, and keeps nothing.</summary>
+/// <summary>An RDB sink that counts the records and stores nothing.</summary>
 internal sealed class CountingSink : IRdbSink
 {
-    /// <summary>Keys, elements and all else.</summary>
+    /// <summary>The number of keys, elements and other records.</summary>
     public long Count { get; private set; }
 
     public void OnAux(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value) => Count++;

@@ -6,7 +6,7 @@ using AkkaKv.Replication;
 
 namespace AkkaKv.Tests.Persistence;
 
-/// <summary>The seed of the hashes goes with the data, so that a cursor which one node gave means the same on every other that has them.</summary>
+/// <summary>The hash seed is copied with the data, so that a cursor from one node is valid on every node with the same data.</summary>
 public sealed class HashSeedTests
 {
     private static readonly RdbPreamble Preamble = new(RdbPreamble.CompatibleVersion, 1_700_000_000, 12345, null);

@@ -6,7 +6,7 @@ using AkkaKv.Simulation.Engine;
 
 namespace AkkaKv.Tests.Persistence;
 
-/// <summary>What a process relies on survives a power cut, also when the process before it was killed or an fsync has failed.</summary>
+/// <summary>Data that a process relies on survive a power cut, also when the previous process was killed or an fsync has failed.</summary>
 public sealed class PowerCutTests
 {
     private const string Home = "/data/node";

@@ -14,9 +14,9 @@ internal static class RandomStore
 {
     private const long FarAway = 1_900_000_000_000;
 
-    /// <summary>A store with so many keys of each type.</summary>
-    /// <param name="seed">Where the values come from.</param>
-    /// <param name="keysOfEachType">How many.</param>
+    /// <summary>Creates a store with random keys of each type.</summary>
+    /// <param name="seed">The random seed.</param>
+    /// <param name="keysOfEachType">The number of keys of each type.</param>
     /// <param name="fieldsExpire">Whether there are hashes of which fields expire, which Redis 7.0 does not know.</param>
     public static Store Create(int seed, int keysOfEachType, bool fieldsExpire = false)
     {

@@ -17,7 +17,7 @@ public sealed class RdbCollectionFuzzTests
         for (var round = 0; round < 60_000; round++)
             Read(Mutated(Samples[round % Samples.Length], random));
 
-        // What is declared takes no memory: about the size of the input, each time, for what the test itself makes.
+        // Declared lengths cause no allocation: the bound only covers the test's own copies, about the size of the input for each round.
         Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 60_000L * 128 * 1024);
     }
 
@@ -63,7 +63,7 @@ public sealed class RdbCollectionFuzzTests
         }
         catch (RdbFormatException)
         {
-            // Refused, as it should be.
+            // Refused, as expected.
         }
     }
 }

@@ -2,7 +2,7 @@ using static AkkaKv.Tests.Persistence.RdbBytes;
 
 namespace AkkaKv.Tests.Persistence;
 
-/// <summary>Every encoding of collections, by hand, with what must be read from it. All but the last three groups are also read by Redis 7.0.</summary>
+/// <summary>Hand-made samples of every collection encoding, with their expected contents. All but the last three groups are also read by Redis 7.0.</summary>
 internal static class RdbCollections
 {
     private static readonly string Long = new('x', 300);
@@ -65,7 +65,7 @@ internal static class RdbCollections
     public static byte[] Everything() =>
         RdbSamples.Framed([.. KnownToRedis70.SelectMany(value => value.Bytes), .. NewerThanRedis70.SelectMany(value => value.Bytes)]);
 
-    /// <summary>A stream with two entries and a deleted one, a group, a pending entry and a consumer, as versions 1 to 5 of the form have it: the fourth has two producers, the fifth an entry that was given back.</summary>
+    /// <summary>A stream with two entries and a deleted one, a group, a pending entry and a consumer, in versions 1 to 5 of the format. Version 4 adds two producers, and version 5 a nacked entry.</summary>
     private static byte[] Stream(int version)
     {
         var listpack = Listpack(

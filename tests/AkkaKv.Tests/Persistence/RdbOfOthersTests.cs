@@ -6,7 +6,7 @@ using static AkkaKv.Tests.Persistence.RdbBytes;
 
 namespace AkkaKv.Tests.Persistence;
 
-/// <summary>Files and payloads of servers that are newer than what is written here: what is known of them is read, and else it is said what is not.</summary>
+/// <summary>Files and payloads from newer servers: known parts are read, and unknown ones are named in the error.</summary>
 public sealed class RdbOfOthersTests
 {
     /// <summary>A hash as Valkey 9 has it: each field with its time, or -1.</summary>

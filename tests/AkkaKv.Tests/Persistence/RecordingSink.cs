@@ -8,7 +8,7 @@ using AkkaKv.Persistence.Rdb.Packed;
 
 namespace AkkaKv.Tests.Persistence;
 
-/// <summary>Keeps what it was given, as text, in order. A collection is one text of its elements, whatever form they came in.</summary>
+/// <summary>An RDB sink that records its input as text, in order. A collection becomes one text of its elements, whatever their encoding.</summary>
 internal sealed class RecordingSink : IRdbSink
 {
     private readonly List<string> _elements = [];
@@ -29,7 +29,7 @@ internal sealed class RecordingSink : IRdbSink
     /// <summary>Collections by key: their type, then their elements.</summary>
     public Dictionary<string, string> Collections { get; } = [];
 
-    /// <summary>How collections came: a letter for each call that was not the beginning or the end.</summary>
+    /// <summary>The calls that delivered each collection: one letter for each call between its beginning and its end.</summary>
     public Dictionary<string, string> Calls { get; } = [];
 
     public void OnAux(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value)

@@ -10,7 +10,7 @@ using AkkaKv.Tests.Support;
 
 namespace AkkaKv.Tests.Persistence;
 
-/// <summary>Values of every type through an RDB, among ourselves and with a real Redis. Digests are equal exactly if the data are.</summary>
+/// <summary>Values of every type pass through an RDB file, between our stores and with a real Redis. Digests are equal exactly if the data are.</summary>
 public sealed class StoreTypesRdbTests
 {
     private static readonly RdbPreamble Preamble = new(RdbPreamble.CompatibleVersion, 1_700_000_000, 12345, Replication: null);
@@ -158,7 +158,7 @@ public sealed class StoreTypesRdbTests
     [RequiresProgram("redis-server")]
     public void We_load_redis_file_of_every_type_and_have_the_same_digest()
     {
-        // Redis makes the file out of ours, with limits that force other forms, in its own way of compressing.
+        // Redis rewrites our file with its own compression, and with limits that force other encodings.
         foreach (var limit in new[] { "2", "100000" })
         {
             var folder = Directory.CreateTempSubdirectory("akkakv-rdb-").FullName;

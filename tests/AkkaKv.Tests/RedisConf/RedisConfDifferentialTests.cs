@@ -13,7 +13,7 @@ public sealed class RedisConfDifferentialTests
 
     private const int Rounds = 150;
 
-    /// <summary>What random files are made of.</summary>
+    /// <summary>The lines from which random files are built.</summary>
     private static readonly string[] Lines =
     [
         "", "", "  ", "# a comment", "\t# caf\u00e9 \u00ff", "#", "port 6379", "timeout 10", "TIMEOUT 0", "maxmemory 1048576", "maxmemory 1gb", "maxmemory-clients 0", "save 900 1", "save 300 10 60 10000",
@@ -24,7 +24,7 @@ public sealed class RedisConfDifferentialTests
         "repl-backlog-size 1mb", "appendfsync everysec", "loglevel notice", "sentinel monitor a b 1 2", Signature, "proto-max-bulk-len 512mb", "maxmemory-policy noeviction\r", "dbfilename dump.rdb",
     ];
 
-    /// <summary>What is set at the server between two files.</summary>
+    /// <summary>The changes made at the server between two rewrites.</summary>
     private static readonly string[][] Changes =
     [
         ["maxmemory", "104857600"], ["maxmemory", "0"], ["maxmemory", "1000000"], ["maxmemory-clients", "5%"], ["maxmemory-clients", "10mb"], ["maxmemory-clients", "0"], ["timeout", "7"], ["timeout", "0"],

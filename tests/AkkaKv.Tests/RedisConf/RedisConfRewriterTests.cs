@@ -5,7 +5,7 @@ using AkkaKv.Settings.RedisConf;
 
 namespace AkkaKv.Tests.RedisConf;
 
-/// <summary>What becomes of a redis.conf. That Redis does the same is <see cref="RedisConfDifferentialTests"/>' matter.</summary>
+/// <summary>How a redis.conf is rewritten. <see cref="RedisConfDifferentialTests"/> checks that Redis does the same.</summary>
 public sealed class RedisConfRewriterTests
 {
     [Fact]

@@ -17,7 +17,7 @@ public sealed class HeartbeatLinkTests
     [Fact]
     public async Task Heartbeats_come_to_bypass_remoting_and_never_overtake_its_messages()
     {
-        // On the pool, remoting is sure to be the slower way.
+        // On the thread pool, remoting is sure to be slower than the heartbeat path.
         using var a = new NodeSystem(settings: "akka.remote.use-dispatcher = akka.actor.default-dispatcher");
         using var b = new NodeSystem();
         a.Forward("source");

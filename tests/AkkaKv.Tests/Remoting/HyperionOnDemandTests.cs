@@ -9,7 +9,7 @@ using AkkaKv.Node.Operations;
 
 namespace AkkaKv.Tests.Remoting;
 
-/// <summary>Only listed types are sent, and made from what arrives.</summary>
+/// <summary>Only listed types are serialised and deserialised.</summary>
 public sealed class HyperionOnDemandTests : IDisposable
 {
     private readonly ExtendedActorSystem _system = Start("");

@@ -29,7 +29,7 @@ public sealed class NodeHandshakeTests
 
         Assert.Equal("association refused by the other side: the secure cookies differ (akkakv.cluster.secret)", refused.Message);
         Assert.Equal("association refused by this side: the secure cookies differ (akkakv.cluster.secret)", (await answering.WaitAsync(Deadline))!.Message);
-        // Its challenge and the refusal are all that it has sent.
+        // The called node has sent only its challenge and the refusal.
         Assert.Equal((4 + 33) + (4 + 2), far.Written);
     }
 

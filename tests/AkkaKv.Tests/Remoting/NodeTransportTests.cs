@@ -177,7 +177,7 @@ public sealed class NodeTransportTests : IDisposable
         var young = Start(port: old.Address.Port!.Value);
         young.Echo("echo");
 
-        // What is sent while the address is still taken for dead is lost; the next one is not.
+        // A message sent while the address is still considered dead is lost; the next one is not.
         var answer = "";
         using var deadline = new CancellationTokenSource(Deadline);
         while (answer.Length == 0)

@@ -19,7 +19,7 @@ public sealed class ReplicaRosterTests
         Assert.Null(_roster.FindSynced(100));
         Assert.Equal(40, _roster.Find("A", 6380)?.Offset);
 
-        // What was still on its way when the replica lost its power.
+        // An acknowledgement that was still in flight when the replica lost power.
         _roster.Acknowledge(1, 120, 5_000 + ReplicaRoster.TwinAfterMs - 1);
         Assert.Null(_roster.FindSynced(100));
     }

@@ -142,7 +142,7 @@ public sealed class ReplicationBufferTests
         Assert.True(cursor.IsOverrun);
         Assert.Equal(expected, seen.ToArray());
 
-        // From now on anybody may get that memory. Letting go twice gives it back once.
+        // From now on the memory may be reused. A second release has no effect.
         buffer.Release(cursor);
         buffer.Release(cursor);
     }

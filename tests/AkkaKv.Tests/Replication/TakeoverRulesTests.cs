@@ -14,7 +14,7 @@ public sealed class TakeoverRulesTests
     [Theory]
     [InlineData(true, 100, null)]
     [InlineData(true, 101, "ERR PSYNC FAILOVER refused: this replica lacks 1 bytes of the stream.")]
-    [InlineData(false, 101, null)] // Redis's masters do not say it, nor do ours when told to use force.
+    [InlineData(false, 101, null)] // Redis masters do not ask for a lossless takeover, nor do ours with FORCE.
     public void A_replica_that_lacks_something_does_not_take_over_from_a_master_that_wants_to_lose_nothing(bool isLossless, long offset, string? refusal) =>
         Assert.Equal(refusal, Refusal(offset, isLossless));
 

@@ -11,7 +11,7 @@ internal sealed class TestLink
     /// <summary>The link breaks when the replica has received this many bytes.</summary>
     public long CutAfter { get; set; } = long.MaxValue;
 
-    /// <summary>What the replica has received.</summary>
+    /// <summary>The number of bytes that the replica has received.</summary>
     public long Delivered { get; private set; }
 
     public void SendToReplica(ReadOnlySpan<byte> bytes) => Add(_toReplica, bytes);

@@ -30,13 +30,13 @@ internal sealed class TestNode
 
     public string Password { get; init; } = "";
 
-    /// <summary>What the node answers to PSYNC instead of a decision.</summary>
+    /// <summary>The error with which the node answers PSYNC; null: it decides normally.</summary>
     public string? RefusesSync { get; set; }
 
     /// <summary>False refuses connections.</summary>
     public bool Listens { get; set; } = true;
 
-    /// <summary>What every PSYNC got, in order.</summary>
+    /// <summary>The outcome of every PSYNC, in order.</summary>
     public List<string> Syncs { get; } = [];
 
     /// <summary>The connection that the last replica made.</summary>

@@ -30,7 +30,7 @@ internal sealed class TestUplink
 
     public UpstreamView View => _core.View();
 
-    /// <summary>What the link announced, and why it went down.</summary>
+    /// <summary>The link's announcements, and the reasons why it went down.</summary>
     public List<string> Log { get; } = [];
 
     public bool Pump(long now, int pieceMax)

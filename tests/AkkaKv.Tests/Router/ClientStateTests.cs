@@ -2,7 +2,7 @@ using AkkaKv.Tests.Router.Harness;
 
 namespace AkkaKv.Tests.Router;
 
-/// <summary>What a client has set on its connection holds at every shard and every later master, or the connection ends.</summary>
+/// <summary>A client's connection state applies at every shard and every later master, or the connection ends.</summary>
 public sealed class ClientStateTests() : RouterTest(shards: 3)
 {
     [Theory]

@@ -2,7 +2,7 @@ using AkkaKv.Tests.Router.Harness;
 
 namespace AkkaKv.Tests.Router;
 
-/// <summary>What becomes of requests when their master dies or gives its role away.</summary>
+/// <summary>How requests are handled when their master dies or hands over.</summary>
 public sealed class LostMasterTests() : RouterTest(shards: 1)
 {
     [Theory]

@@ -4,7 +4,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Tests.Sentinel;
 
-/// <summary>What a data node keeps of its cluster, and which maps can follow the one that it keeps.</summary>
+/// <summary>The cluster record that a data node stores, and which slot maps may succeed the stored one.</summary>
 public sealed class ClusterRecordTests
 {
     private static readonly SlotMap First = SlotMap.Even(["a", "b"]);

@@ -5,7 +5,7 @@ using AkkaKv.Tests.Sentinel.World;
 
 namespace AkkaKv.Tests.Sentinel;
 
-/// <summary>Sentinels for which no voters are declared: who greets is one. What a whole group of them does is in the scenarios.</summary>
+/// <summary>Sentinels without declared voters: every sentinel that sends a hello is a voter. The scenario tests cover whole groups of them.</summary>
 public class FoundSentinelsTests
 {
     private const string Master = "mymaster 127.0.0.1 7001";

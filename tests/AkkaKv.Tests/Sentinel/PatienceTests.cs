@@ -3,7 +3,7 @@ using AkkaKv.Tests.Sentinel.World;
 
 namespace AkkaKv.Tests.Sentinel;
 
-/// <summary>How long a silence is borne, with a down-after of a second.</summary>
+/// <summary>How long a sentinel tolerates silence, with a down-after of one second.</summary>
 public class PatienceTests
 {
     [Fact]
@@ -51,12 +51,12 @@ public class PatienceTests
         Assert.Equal(10_000, probe.Monitor.SilenceMaxMs);
     }
 
-    /// <summary>PINGs are answered that late, for so long.</summary>
+    /// <summary>Answers PINGs <paramref name="lateMs"/> late, for <paramref name="seconds"/> seconds.</summary>
     private static void Answer(MonitorProbe probe, int seconds, long lateMs)
     {
         for (var end = probe.Now + (seconds * 1_000); probe.Now < end;)
         {
-            // The next PING is due, and its answer takes its time; a link that is replaced meanwhile stands at once.
+            // The next PING is due, and its answer is delayed. A link that is replaced meanwhile connects at once.
             probe.Pass(200);
             var link = probe.LastLink;
             probe.Pass(lateMs);

@@ -3,7 +3,7 @@ using AkkaKv.Tests.Sentinel.World;
 
 namespace AkkaKv.Tests.Sentinel;
 
-/// <summary>Who is promoted in a shard whose three data nodes have a quorum, after the master has died.</summary>
+/// <summary>Which node is promoted after the master has died, in a shard whose three data nodes form a quorum.</summary>
 public class QuorumChoiceTests
 {
     private static readonly string[] Members = ["127.0.0.1:7001", "127.0.0.1:7002", "127.0.0.1:7003"];

@@ -4,7 +4,7 @@ using AkkaKv.Tests.Sentinel.World;
 
 namespace AkkaKv.Tests.Sentinel;
 
-/// <summary>Redis Sentinels among the voters: how they are met, asked, believed and told.</summary>
+/// <summary>Redis Sentinels among the voters: how they are discovered, queried, trusted and notified.</summary>
 public class RedisSentinelsTests
 {
     private const string Foreign = "ffffffffffffffffffffffffffffffffffffffff";

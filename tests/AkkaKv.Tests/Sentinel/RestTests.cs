@@ -4,7 +4,7 @@ using AkkaKv.Tests.Sentinel.World;
 
 namespace AkkaKv.Tests.Sentinel;
 
-/// <summary>A monitor does no more than note a PONG or a repeated hello while all are up. Nothing comes later for that.</summary>
+/// <summary>While all nodes are up, a monitor only records a PONG or a repeated hello. That shortcut must not delay any reaction.</summary>
 public class RestTests
 {
     private const string Peer = "sentinel s2 127.0.0.1 26002 @ mymaster 127.0.0.1 7001";

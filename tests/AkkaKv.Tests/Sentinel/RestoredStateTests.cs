@@ -4,7 +4,7 @@ using AkkaKv.Tests.Sentinel.World;
 
 namespace AkkaKv.Tests.Sentinel;
 
-/// <summary>Whom a sentinel that has restarted still watches, while no failover has decided who is the master and the declaration counts.</summary>
+/// <summary>Which nodes a restarted sentinel still watches while no failover has happened, so that the declared master still applies.</summary>
 public class RestoredStateTests
 {
     private static readonly HostPort Second = new("127.0.0.1", 7002);

@@ -27,7 +27,7 @@ public sealed class RoleCorrectionTests
         Assert.Contains(Converted, _probe.Events);
     }
 
-    /// <summary>Time passes; both instances answer all that they are asked, and that peer says what this sentinel takes for true as well.</summary>
+    /// <summary>Lets time pass. Both instances answer every request, and the given peer reports the same configuration as this sentinel.</summary>
     private void Pass(long durationMs, string? heard = null)
     {
         for (long passed = 0; passed < durationMs; passed += 50)

@@ -97,7 +97,7 @@ public class SentinelCommandTests
             ["debug"] = -2,
             ["failover"] = 3,
             ["flushconfig"] = 2,
-            // Those that Redis does not have, and PLAN.
+            // The subcommands that Redis does not have, and PLAN.
             ["forget"] = 4,
             ["accept-data-loss"] = 3,
             ["timeline"] = 3,

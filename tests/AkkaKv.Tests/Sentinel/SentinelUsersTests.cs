@@ -6,7 +6,7 @@ using AkkaKv.Sentinel;
 
 namespace AkkaKv.Tests.Sentinel;
 
-/// <summary>ACL at a sentinel's port. Where bytes stand, redis-sentinel 7.0.15 sent them to the same requests.</summary>
+/// <summary>ACL at a sentinel's port. Expected bytes are those that redis-sentinel 7.0.15 sent for the same requests.</summary>
 public class SentinelUsersTests
 {
     private const string Hash = "#30c952fab122c3f9759f02a6d95c3758b246b4fee239957b2d4fee46e26170c4";

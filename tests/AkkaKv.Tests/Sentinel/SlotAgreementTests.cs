@@ -73,7 +73,7 @@ public sealed class SlotAgreementTests
         Assert.All(Enumerable.Range(0, 3), i => Assert.Equal(world.Newest!, world.ChosenBy(i)));
     }
 
-    /// <summary>Whatever happens there is one map for each version, and in the end everybody knows the last one.</summary>
+    /// <summary>Whatever happens, there is one map for each version, and in the end every sentinel knows the last one.</summary>
     [Fact]
     public void Worlds_full_of_faults_have_one_map_for_each_version()
     {
@@ -111,7 +111,6 @@ public sealed class SlotAgreementTests
         }
     }
 
-    /// <summary>The sentinels, their disks and the network between them, in virtual time.</summary>
     [Fact]
     public void Sentinels_without_state_found_no_map_before_data_nodes_have_spoken()
     {
@@ -184,6 +183,7 @@ public sealed class SlotAgreementTests
         return world;
     }
 
+    /// <summary>The sentinels, their disks and the network between them, in virtual time.</summary>
     private sealed class World
     {
         private const int DelayMaxMs = 60;
@@ -216,10 +216,10 @@ public sealed class SlotAgreementTests
 
         public int LossPercent { get; set; }
 
-        /// <summary>How often a process ends in the middle of what it does.</summary>
+        /// <summary>The chance, in percent, that a process crashes in the middle of an action.</summary>
         public int CrashPercent { get; set; } = 2;
 
-        /// <summary>The map of the largest version that was ever the cluster's.</summary>
+        /// <summary>The newest map that the cluster has ever agreed on.</summary>
         public SlotMap? Newest => _chosen.Count == 0 ? null : _chosen[_chosen.Keys.Max()];
 
         public SlotMap? ChosenBy(int i) => _sentinels[i]?.Chosen;
@@ -264,7 +264,7 @@ public sealed class SlotAgreementTests
 
         public void LoseDisk(int i) => _disks[i] = SlotMemory.Empty;
 
-        /// <summary>Asks for a change that nobody else asks for.</summary>
+        /// <summary>Proposes a change that no other sentinel proposes.</summary>
         public void Propose(int i)
         {
             if (_sentinels[i] is { Chosen: { } map } sentinel)

@@ -3,7 +3,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Tests.Slots;
 
-/// <summary>Nodes that are put together by hand, as redis-cli does it, and come to know the same in whatever order they speak to each other.</summary>
+/// <summary>Nodes that are joined by hand, as by redis-cli, reach the same view in whatever order they talk to each other.</summary>
 public sealed class GatheringTests
 {
     private const long Start = 1_000_000;
@@ -126,7 +126,7 @@ public sealed class GatheringTests
             }
             catch (FormatException)
             {
-                // As it is to be.
+                // Refused, as expected.
             }
         }
 
@@ -136,7 +136,7 @@ public sealed class GatheringTests
 
     private Gathering NodeAt(int number) => new(new ShardNode($"10.0.0.{number}", 6379), 16379, _now);
 
-    /// <summary>What redis-cli --cluster create does, while the nodes speak to each other at random.</summary>
+    /// <summary>Does the steps of redis-cli --cluster create, while the nodes talk to each other at random.</summary>
     private List<Gathering> Create(int masters, int replicasPerMaster, Random random)
     {
         List<Gathering> nodes = [.. Enumerable.Range(1, masters * (1 + replicasPerMaster)).Select(NodeAt)];

@@ -2,7 +2,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Tests.Slots;
 
-/// <summary>Data nodes without a place become what is missing, then new shards.</summary>
+/// <summary>Data nodes without a shard assignment first fill incomplete shards, then form new ones.</summary>
 public sealed class NodePlacementTests
 {
     private static readonly ShardNode[] Nodes = [.. Enumerable.Range(1, 9).Select(number => new ShardNode($"10.0.0.{number}", 6379))];
@@ -44,7 +44,7 @@ public sealed class NodePlacementTests
         Assert.Equal(["a", "b", "c"], NodePlacement.NextMembers(["a", "b"], ["a", "b", "c"], nobody, 3));
     }
 
-    /// <summary>Whatever comes and goes: in the end no shard lacks a node that is there, and nobody waits who could be a shard.</summary>
+    /// <summary>Whatever nodes come and go, in the end no shard is incomplete while a spare exists, and no spares wait that could form a shard.</summary>
     [Theory]
     [InlineData(1)]
     [InlineData(2)]

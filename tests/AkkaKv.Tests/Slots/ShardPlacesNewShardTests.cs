@@ -2,7 +2,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Tests.Slots;
 
-/// <summary>What becomes of a shard that is added to a running cluster, before it has slots.</summary>
+/// <summary>How a shard that is added to a running cluster is treated before it has slots.</summary>
 public sealed class ShardPlacesNewShardTests : IPlaceEffects
 {
     private static readonly ShardNode[] Nodes = [.. Enumerable.Range(7000, 6).Select(port => new ShardNode("127.0.0.1", port))];

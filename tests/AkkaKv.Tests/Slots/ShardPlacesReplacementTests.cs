@@ -2,7 +2,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Tests.Slots;
 
-/// <summary>Which spare nodes a sentinel gives to a shard that has lost nodes, and who then counts in its quorum.</summary>
+/// <summary>Which spare nodes a sentinel gives to a shard that has lost nodes, and which nodes then count in its quorum.</summary>
 public sealed class ShardPlacesReplacementTests : IPlaceEffects
 {
     private const string Name = "shard1";

@@ -47,7 +47,7 @@ public sealed class SlotSharingTests
         Assert.Equal(2, _movedAt.Count);
     }
 
-    /// <summary>By Zipf's law, as most loads are; a fourth shard is new.</summary>
+    /// <summary>The load follows Zipf's law, as most loads do; a fourth shard is new.</summary>
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
@@ -93,7 +93,7 @@ public sealed class SlotSharingTests
         Assert.Equal("s7", share?.From);
     }
 
-    /// <summary>All have reported once. The list gets the time of each comparison from now on.</summary>
+    /// <summary>A hundred shards that have all reported once. The list gets the time of each later comparison.</summary>
     private static (SlotSharing Sharing, ClusterView View, List<long> Plans) HundredShards()
     {
         string[] names = [.. Enumerable.Range(0, 100).Select(index => $"s{index}")];

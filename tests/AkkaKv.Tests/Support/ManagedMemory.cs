@@ -1,12 +1,9 @@
 namespace AkkaKv.Tests.Support;
 
-/// <summary>What code takes of the managed heap.</summary>
+/// <summary>Measures allocations on the managed heap.</summary>
 internal static class ManagedMemory
 {
-    /// <summary>
-    /// The least that <paramref name="work"/> allocates in one of ten times, in bytes. What it allocates itself is there every time; now and then the runtime
-    /// allocates for itself, on whatever thread it is. What takes segments out of the output buffers' pool is measured while no other test runs.
-    /// </summary>
+    /// <summary>The fewest bytes that <paramref name="work"/> allocates in ten runs. Its own allocations occur in every run, while the runtime only occasionally allocates on the same thread. Work that takes segments from the output buffers' pool must be measured while no other test runs.</summary>
     public static long TakenBy(Action work)
     {
         long least = long.MaxValue;

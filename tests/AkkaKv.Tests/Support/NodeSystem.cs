@@ -17,27 +17,27 @@ internal sealed class NodeSystem : TestKit
     public const string Secret = "known-to-all-of-them";
 
     /// <param name="secret">The cluster's secret.</param>
-    /// <param name="settings">Settings that stand over the node's.</param>
+    /// <param name="settings">Settings that override the node's.</param>
     /// <param name="tls">With TLS, by these certificates.</param>
     /// <param name="port">Where it listens; 0: anywhere.</param>
     /// <param name="name">The cluster's name.</param>
-    /// <param name="rotating">Takes the place of the secret.</param>
+    /// <param name="rotating">A rotating secret to use instead of the fixed one.</param>
     public NodeSystem(string secret = Secret, string settings = "", TlsSettings? tls = null, int port = 0, string name = "nodes", RotatingSecret? rotating = null)
         : base(ActorSystemSetup.Create(BootstrapSetup.Create().WithConfig(Configuration(secret, settings, tls, port)), new NodeTransportSetup(new TlsContext(tls ?? new TlsSettings()), rotating)), name)
     {
         Address = ((ExtendedActorSystem)Sys).Provider.DefaultAddress;
     }
 
-    /// <summary>Where others reach it.</summary>
+    /// <summary>The address at which other systems reach this one.</summary>
     public Address Address { get; }
 
     /// <summary>An actor of another system, by its name.</summary>
     public ActorSelection At(NodeSystem other, string name) => Sys.ActorSelection(new RootActorPath(other.Address) / "user" / name);
 
-    /// <summary>Starts an actor that answers with what it is told.</summary>
+    /// <summary>Starts an actor that echoes each message to its sender.</summary>
     public void Echo(string name) => Sys.ActorOf(Props.Create(() => new EchoActor()), name);
 
-    /// <summary>Starts an actor that hands on what it is told to <see cref="TestKitBase.TestActor"/>, which has no name for others.</summary>
+    /// <summary>Starts an actor that forwards its messages to <see cref="TestKitBase.TestActor"/>, which other systems cannot address by name.</summary>
     public void Forward(string name) => Sys.ActorOf(Props.Create(() => new ForwardingActor(TestActor)), name);
 
     private static Config Configuration(string secret, string settings, TlsSettings? tls, int port) => ConfigurationFactory.ParseString(settings)

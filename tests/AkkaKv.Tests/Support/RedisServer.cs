@@ -25,10 +25,10 @@ internal sealed class RedisServer : IDisposable
     /// <summary>Starts the server in <paramref name="folder"/> (a fresh one by default) and waits until it answers.</summary>
     public static RedisServer Start(string? folder = null, params string[] arguments) => StartWith(configurationFile: null, folder, arguments);
 
-    /// <summary>The same with a configuration file, over which the arguments stand.</summary>
+    /// <summary>Starts the server with a configuration file, which the arguments override.</summary>
     public static RedisServer StartWith(string? configurationFile, string? folder, params string[] arguments) => StartProgram("redis-server", configurationFile, folder, arguments);
 
-    /// <summary>The same with another version, or with Valkey.</summary>
+    /// <summary>Starts another version of Redis, or Valkey.</summary>
     public static RedisServer StartProgram(string program, string? configurationFile, string? folder, params string[] arguments)
     {
         folder ??= Directory.CreateTempSubdirectory("akkakv-redis-").FullName;
@@ -102,7 +102,7 @@ internal sealed class RedisServer : IDisposable
             }
             catch (SocketException)
             {
-                // Somebody has it; the next one.
+                // The port is in use; try the next one.
             }
         }
 

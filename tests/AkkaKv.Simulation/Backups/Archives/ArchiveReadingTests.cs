@@ -153,7 +153,7 @@ public sealed class ArchiveReadingTests(ITestOutputHelper output) : ArchiveTest(
         AssertTidy();
     }
 
-    /// <summary>Users have archives like this one, so it must never be written anew.</summary>
+    /// <summary>Users have archives in this format, so the fixture must never be regenerated.</summary>
     private void LoadVersion1()
     {
         var folder = Path.Combine(AppContext.BaseDirectory, "Backups", "Archives", "Version1");

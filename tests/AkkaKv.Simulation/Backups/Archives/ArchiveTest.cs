@@ -30,7 +30,7 @@ public abstract class ArchiveTest : BackupTest
         return source;
     }
 
-    /// <summary>One whole run. Returns its last point.</summary>
+    /// <summary>Runs an archive writer from start to end. Returns its last restore point.</summary>
     private protected RestorePoint Store(ArchiveOptions options, Func<MadeUpSource, Task>? before = null) => Run(async (loop, stop) =>
     {
         var source = await BeginAsync(loop, options);
@@ -40,7 +40,7 @@ public abstract class ArchiveTest : BackupTest
         return point;
     });
 
-    /// <summary>Finds the last point up to a time, and checks all of its data.</summary>
+    /// <summary>Finds the last restore point up to a time, and checks all of its data.</summary>
     private protected RestorePoint? Read(long timeMs = long.MaxValue) => Run(async (loop, stop) =>
     {
         var reader = await ArchiveReader.OpenAsync(loop, StoreOf(loop), stop);

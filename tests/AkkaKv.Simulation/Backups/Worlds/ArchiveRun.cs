@@ -8,7 +8,7 @@ using AkkaKv.Simulation.Failures;
 
 namespace AkkaKv.Simulation.Backups.Worlds;
 
-/// <summary>A world with an archive. It is verified after each end of its writer, and restored to several times at the end.</summary>
+/// <summary>A simulation run with a backup archive. The archive is verified whenever its writer ends, and finally restored to several points in time.</summary>
 internal abstract class ArchiveRun(ClusterWorld source, BackupPlan plan, LossBudget budget) : ToolRun(source, plan, budget)
 {
     /// <summary>A point may have writes that were sent this long after its time.</summary>

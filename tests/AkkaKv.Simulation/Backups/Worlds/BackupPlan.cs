@@ -5,7 +5,7 @@ using AkkaKv.Simulation.Engine;
 
 namespace AkkaKv.Simulation.Backups.Worlds;
 
-/// <summary>Which tool runs in a world, with which options, and what its target is like.</summary>
+/// <summary>Which backup tool runs in a simulation, its options, and the configuration of its target cluster.</summary>
 internal sealed record BackupPlan
 {
     public const string Follow = "backup-follow", Create = "backup-create", Copy = "copy";
@@ -33,7 +33,7 @@ internal sealed record BackupPlan
     /// <summary>The copy ends with <c>--promote</c> during faults, instead of a cutover.</summary>
     public bool HasPromotion { get => field && Job == Copy && Target.HasQuorum; init; }
 
-    /// <summary>The words by which <c>--with</c> chooses worlds.</summary>
+    /// <summary>The feature names by which <c>--with</c> selects worlds.</summary>
     public IEnumerable<string> Features =>
     [
         "tool",

@@ -37,7 +37,7 @@ internal sealed class FollowRun(ClusterWorld source, BackupPlan plan, LossBudget
         NoteProgress();
     }
 
-    /// <summary>Without retention the follower goes on during the restores. With it, their times would expire.</summary>
+    /// <summary>Without retention the follower keeps running during the restores. With retention it is stopped, because their restore points would expire.</summary>
     protected override void StoreFinalData()
     {
         Recover();

@@ -31,11 +31,11 @@ internal sealed class Ledger(ClusterWorld source, SimulationRandom random)
     }
 
     /// <summary>Checks a restored or copied state.</summary>
-    /// <param name="what">Its name in a failure.</param>
-    /// <param name="numbers">What its lists have.</param>
+    /// <param name="what">The state's name in failure messages.</param>
+    /// <param name="numbers">The numbers found in its lists.</param>
     /// <param name="completeUntilMs">It must have the writes that were acknowledged before this true time.</param>
     /// <param name="emptyFromMs">It must lack the writes that were sent after this true time.</param>
-    /// <param name="isOrdered">Whether it claims to be one moment of all shards.</param>
+    /// <param name="isOrdered">Whether the state is promised to be one consistent moment across all shards.</param>
     public void Check(string what, List<int> numbers, long completeUntilMs, long emptyFromMs, bool isOrdered)
     {
         var (present, kept) = (new HashSet<int>(), Read(source).ToHashSet());

@@ -22,7 +22,7 @@ internal sealed class TargetCluster
     private readonly Recovery _recovery;
     private int _aimedStrikesLeft;
 
-    /// <summary>Starts it, and runs until it is in order.</summary>
+    /// <summary>Starts the cluster, and runs until it is healthy.</summary>
     public TargetCluster(ClusterWorld source, ClusterOptions options, SimulationRandom random)
     {
         World = source.AddSite(options, random);
@@ -50,7 +50,7 @@ internal sealed class TargetCluster
         World.MoveChecker.AwaitEnd();
     }
 
-    /// <summary>A node that stays in import-mode would let nothing expire as a master. A shard without slots leaves it when it gets some.</summary>
+    /// <summary>A node that stays in import-mode would expire no keys as a master. A shard without slots leaves that mode when it gets slots.</summary>
     public void ExpectRelease(string what)
     {
         if (World.DataHosts.FirstOrDefault(node => ClusterData.TrySend(node, ["CONFIG", "GET", "import-mode"]) is [{ Items: [_, { Text: "yes" }] }] && ServesSlots(node)) is { } importing)

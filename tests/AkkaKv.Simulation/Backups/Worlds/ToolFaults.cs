@@ -3,7 +3,7 @@ using AkkaKv.Simulation.Failures;
 
 namespace AkkaKv.Simulation.Backups.Worlds;
 
-/// <summary>What happens to a tool's process, its links and the disk with its archive.</summary>
+/// <summary>Faults that hit a tool's process, its connections and the disk with its archive.</summary>
 internal sealed class ToolFaults(ToolHost host, IReadOnlyList<string> names, FaultScene scene)
 {
     private static readonly (string Name, Action<ToolFaults, ToolProcess> Happen)[] All =

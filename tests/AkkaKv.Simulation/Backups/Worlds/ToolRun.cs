@@ -6,7 +6,7 @@ using AkkaKv.Simulation.Failures;
 
 namespace AkkaKv.Simulation.Backups.Worlds;
 
-/// <summary>A tool's part in the course of a world, whose cluster is its source.</summary>
+/// <summary>Runs a backup or copy tool during a simulation, with the simulated cluster as its source.</summary>
 internal abstract class ToolRun
 {
     /// <summary>How long a tool may need once the faults have ended.</summary>
@@ -37,7 +37,7 @@ internal abstract class ToolRun
 
     protected Ledger Ledger { get; }
 
-    /// <summary>Whether a node of the source has been given the files of another cluster. A tool that asks it would mean that cluster.</summary>
+    /// <summary>Whether a source node has been given the files of another cluster. A tool that connects to it would find that cluster.</summary>
     private bool HasForeignNode => Source.Counts.ContainsKey("foreign-directory");
 
     /// <summary>Null: the world has no tool.</summary>
@@ -64,7 +64,7 @@ internal abstract class ToolRun
 
     public virtual void Heal() => Faults.Heal();
 
-    /// <summary>The source is in order again, and the tool must follow suit.</summary>
+    /// <summary>Called when the source is healthy again: the tool must recover, too.</summary>
     public abstract void Recover();
 
     public void PauseClients() => (Ledger.IsPaused, _scratch.IsStopped) = (true, true);
@@ -100,7 +100,7 @@ internal abstract class ToolRun
             Faults.StrikeAfter(Random.Between(0, 100 * Source.Options.Weather.DelayMaxUs / 1000));
     }
 
-    /// <summary>Whether a job may give up in this way.</summary>
+    /// <summary>Whether this failure is an acceptable outcome of the job.</summary>
     protected virtual bool IsExpected(BackupException failure, long startedAtMs) =>
         failure.IsTransient || (Faults.WereOnSince(startedAtMs) && failure.Message.Contains("has no cluster id", StringComparison.Ordinal));
 

@@ -5,7 +5,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Simulation.Workloads.Reference;
 
-/// <summary>What an engine needs around it to be a master without replicas, files or a clock.</summary>
+/// <summary>The host services that an engine needs to run as a master without replicas, files or a clock.</summary>
 internal sealed class EngineHost : IServerControl, IReplicationControl, IReplicationStream, ISessionHost
 {
     private const string Unsupported = "ERR not in a lone engine";

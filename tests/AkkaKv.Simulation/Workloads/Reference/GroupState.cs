@@ -1,6 +1,6 @@
 namespace AkkaKv.Simulation.Workloads.Reference;
 
-/// <summary>What a key holds.</summary>
+/// <summary>The value and expiry time of a key.</summary>
 /// <param name="Payload">Its DUMP.</param>
 /// <param name="DeadlineMs">The Unix time at which it expires; 0: never.</param>
 internal sealed record KeyState(byte[] Payload, long DeadlineMs)

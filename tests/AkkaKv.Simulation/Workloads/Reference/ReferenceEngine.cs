@@ -8,7 +8,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Simulation.Workloads.Reference;
 
-/// <summary>One real engine that says what a command answers and does. Its time stands still, so nothing expires in it.</summary>
+/// <summary>A real command engine that predicts each command's reply and effect. Its clock is stopped, so nothing expires in it.</summary>
 internal sealed class ReferenceEngine : IDisposable
 {
     private readonly Store _store = new(databaseCount: 1, hashSeed: 1);

@@ -2,7 +2,7 @@ using AkkaKv.Simulation.Engine;
 
 namespace AkkaKv.Simulation.Workloads.Scenarios;
 
-/// <summary>What a sequential client keeps in a group of keys. Its commands must not depend on time or chance, which differ in the reference.</summary>
+/// <summary>The value types and writes that a sequential client uses for a group of keys. Its commands must not depend on time or randomness, which differ in the reference engine.</summary>
 /// <param name="Types">The type of each key, which is also the end of its name.</param>
 /// <param name="Write">Draws the next write.</param>
 internal sealed record DataShape(string[] Types, Func<WriteDraw, Request> Write)
@@ -33,9 +33,9 @@ internal sealed record DataShape(string[] Types, Func<WriteDraw, Request> Write)
     };
 }
 
-/// <summary>What a write is made from.</summary>
+/// <summary>The inputs for drawing a write.</summary>
 /// <param name="Context">The workload.</param>
-/// <param name="Random">The client's chance.</param>
+/// <param name="Random">The client's random source.</param>
 /// <param name="Keys">The keys of the group.</param>
 /// <param name="Number">How many writes the group has had that were not refused.</param>
 internal sealed record WriteDraw(WorkloadContext Context, SimulationRandom Random, IReadOnlyList<string> Keys, int Number)

@@ -116,7 +116,7 @@ internal static class DataShapes
 
     public static DataShape HugeStream { get; } = new(["stream"], draw => Write("EVAL", FillStream, "1", draw.Key, "150", draw.Text(60), "1000"));
 
-    /// <summary>Keys that one write makes.</summary>
+    /// <summary>Keys that are created by a single write.</summary>
     public static DataShape[] Cold { get; } =
     [
         new(["string"], draw => Write("SET", draw.Key, draw.Value)),

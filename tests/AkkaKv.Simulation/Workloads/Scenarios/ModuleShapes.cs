@@ -10,7 +10,7 @@ internal static class ModuleShapes
         return redis.call('JSON.NUMINCRBY', KEYS[1], '$.count', 1)
         """;
 
-    /// <summary>All that is ever added to a filter or sketch, so that one read can ask for all of it.</summary>
+    /// <summary>All items that are ever added to a filter or sketch, so that one read can query them all.</summary>
     private static readonly string[] Items = [.. Enumerable.Range(0, 48).Select(index => $"i{index}")];
 
     private static readonly DataShape SmallDocument = Document(records: 2, textLength: 8);
@@ -83,7 +83,7 @@ internal static class ModuleShapes
         // The rank of a value above all others is the number of observations.
         "tdigest" => [Read("TDIGEST.RANK", key, "500", "2000"), Read("TDIGEST.QUANTILE", key, "0", "0.5", "0.9"), Read("DUMP", key)],
 
-        // Only what does not depend on the graph, which may be linked differently after a load.
+        // Reads only results that do not depend on the graph, which may be linked differently after a load.
         "vectorset" => [Read("VRANGE", key, "-", "+"), Read("VSIM", key, "VALUES", "4", "1", "2", "3", "4", "TRUTH", "COUNT", "100", "WITHSCORES", "WITHATTRIBS")],
         _ => null,
     };

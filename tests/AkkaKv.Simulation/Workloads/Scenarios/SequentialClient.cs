@@ -27,7 +27,7 @@ internal sealed class SequentialClient(WorkloadContext context, ReferenceEngine 
     /// <summary>The most requests that a group gets.</summary>
     public int GroupLengthMax { get; init; } = 120;
 
-    /// <summary>The client ends when it has finished so many groups.</summary>
+    /// <summary>The client stops after this many groups.</summary>
     public int GroupsMax { get; init; } = int.MaxValue;
 
     public double ReadShare { get; init; } = 0.35;

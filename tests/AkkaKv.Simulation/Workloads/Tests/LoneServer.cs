@@ -10,7 +10,7 @@ using AkkaKv.Simulation.Workloads.Reference;
 
 namespace AkkaKv.Simulation.Workloads.Tests;
 
-/// <summary>A mistake that <see cref="LoneServer"/> makes now and then.</summary>
+/// <summary>A bug that <see cref="LoneServer"/> simulates now and then.</summary>
 internal enum ServerMistake
 {
     None,

@@ -8,7 +8,7 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Backups.Replay;
 
-/// <summary>A target that executes each command at once on an engine in import-mode. It is always full, so it sees every place where a batch may end.</summary>
+/// <summary>A target that executes each command at once on an engine in import-mode. It always reports itself full, so it sees every position at which a batch may end.</summary>
 internal sealed class EngineTarget : ITarget
 {
     public const string EndOfBatch = "|";
@@ -29,7 +29,7 @@ internal sealed class EngineTarget : ITarget
 
     public long LargestCommandBytes { get; private set; }
 
-    /// <summary>What the next commit reports.</summary>
+    /// <summary>The lost slots that the next commit reports.</summary>
     public SlotSet Lost { get; set; } = SlotSet.None;
 
     public bool IsFull => true;
@@ -58,7 +58,7 @@ internal sealed class EngineTarget : ITarget
     {
         Cleared.Add(slots);
 
-        // A real target flushes then.
+        // A real target flushes in this case.
         if (slots.IsAll && database is null or 0)
             Node.Engine.Definitions.ReplaceIndexes(IndexSet.Empty);
         foreach (var (index, key, _) in ReplayTest.KeysOf(Node).Where(it => it.Database == (database ?? it.Database) && slots.Has(KeySlot.Of(it.Key))))
@@ -68,7 +68,7 @@ internal sealed class EngineTarget : ITarget
 
     public Task BroadcastAsync(OwnedArguments command, CancellationToken stop)
     {
-        // A real target may repeat it.
+        // A real target may repeat the command.
         Write(0, command.View);
         Write(0, command.View);
         return Task.CompletedTask;

@@ -14,7 +14,7 @@ internal sealed class MemoryArchive : IArchiveReader
 
     public int BaseReads { get; private set; }
 
-    /// <summary>Adds a chain whose base stands at the present end of a stream, and returns its id. Both lists may grow later.</summary>
+    /// <summary>Adds a chain whose base is at the current end of a stream, and returns its id. Both lists may grow later.</summary>
     public string Add(byte[] rdb, List<byte> stream, List<DatabaseEvent> events, string? replaces = null)
     {
         var id = $"chain-{_chains.Count}";

@@ -71,7 +71,7 @@ internal sealed class FakeReplication : IReplicationControl, IReplicationStream
         return commands;
     }
 
-    /// <summary>Slots that are moved to another shard.</summary>
+    /// <summary>The stream of the slots that are being moved to another shard.</summary>
     public SlotStream? Moving { get; set; }
 
     public void Append(ReadOnlySpan<byte> bytes)
@@ -107,7 +107,7 @@ internal sealed class FakeReplication : IReplicationControl, IReplicationStream
         return Refusal;
     }
 
-    /// <summary>How often what was propagated was not what is stored.</summary>
+    /// <summary>How often the engine reported that the propagated commands differ from the stored data.</summary>
     public int Divergences { get; private set; }
 
     public void Diverged() => Divergences++;

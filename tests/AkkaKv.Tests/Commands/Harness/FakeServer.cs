@@ -16,10 +16,10 @@ internal sealed class FakeServer : IServerControl
         set => _timestamp = value;
     }
 
-    /// <summary>The shard that the node was last told to join; empty: none.</summary>
+    /// <summary>The shard that the node was last ordered to join; empty: none.</summary>
     public string? ChosenShard { get; private set; }
 
-    /// <summary>How much time passes whenever somebody looks at the clock.</summary>
+    /// <summary>How much time passes at each reading of the clock.</summary>
     public long NanosecondsPerLook { get; set; }
 
     /// <summary>How often the engine asked to be called again.</summary>
@@ -50,10 +50,10 @@ internal sealed class FakeServer : IServerControl
 
     public List<string> AppliedSettings { get; } = [];
 
-    /// <summary>What <see cref="ApplySetting"/> and the other operations answer; null: they succeed.</summary>
+    /// <summary>The error that <see cref="ApplySetting"/> and the other operations return; null: they succeed.</summary>
     public string? Refusal { get; set; }
 
-    /// <summary>What was passed on to the present master; null: this host opens no connections.</summary>
+    /// <summary>The requests forwarded to the current master; null: this host opens no connections.</summary>
     public List<LateRequest>? PassedOn { get; set; }
 
     public ShutdownOptions? ShutdownRequested { get; private set; }
@@ -68,24 +68,24 @@ internal sealed class FakeServer : IServerControl
 
     public AofFacts Aof { get; set; } = new();
 
-    /// <summary>How often a command has asked to be told of the disk's progress.</summary>
+    /// <summary>How often a command has asked to be notified of an fsync.</summary>
     public int FsyncsAwaited { get; private set; }
 
     public SaveResult AofRewrite { get; set; } = SaveResult.Done;
 
-    /// <summary>What was given to the background to be freed; the test disposes of it.</summary>
+    /// <summary>Objects handed over to be freed in the background; the test disposes of them.</summary>
     public List<IDisposable> Freeing { get; } = [];
 
     public TimeSpan Slept { get; private set; }
 
     public ProcessCounters GetCounters() => Counters;
 
-    /// <summary>What LASTSAVE fails with: a defect inside a command.</summary>
+    /// <summary>The exception that LASTSAVE throws, to simulate a defect inside a command.</summary>
     public Exception? Defect { get; set; }
 
     public PersistenceFacts GetPersistence() => Defect is null ? Persistence : throw Defect;
 
-    /// <summary>What other clients do while a script keeps them waiting.</summary>
+    /// <summary>Simulates the actions of other clients while a script is busy.</summary>
     public Action? WhileBusy { get; set; }
 
     public void ServeWhileBusy() => WhileBusy?.Invoke();

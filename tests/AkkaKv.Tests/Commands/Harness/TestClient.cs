@@ -25,10 +25,10 @@ internal sealed class TestClient : ISessionHost
 
     public ClientSession Session { get; }
 
-    /// <summary>What the last request told the host to do.</summary>
+    /// <summary>The result of the last request: the action that the host must take.</summary>
     public ExecutionResult LastResult { get; private set; }
 
-    /// <summary>How often the host was told that there is output.</summary>
+    /// <summary>How often the host was notified of pending output.</summary>
     public int OutputReadyCount { get; private set; }
 
     public int UnblockedCount { get; private set; }
@@ -44,10 +44,10 @@ internal sealed class TestClient : ISessionHost
         set => _buffers = value;
     }
 
-    /// <summary>What the host says that this connection holds, the request that is executed included; nothing once the client has left.</summary>
+    /// <summary>The memory that the host reports for this connection, including the running request; 0 once the client has left.</summary>
     public long HeldBytes => _hasLeft || Session.Kind == SessionKind.Replica ? 0 : Buffers.Received + Buffers.ReceiveFree + Buffers.Unsent + _requestBytes;
 
-    /// <summary>The client hangs up; the engine does not hear of it yet.</summary>
+    /// <summary>Disconnects the client without notifying the engine yet.</summary>
     public void Leave() => _hasLeft = true;
 
     /// <summary>Sends one request and returns the one reply it gets; text is Latin-1, so any bytes can be sent.</summary>
@@ -97,7 +97,7 @@ internal sealed class TestClient : ISessionHost
         return _batch[0];
     }
 
-    /// <summary>What the connection has received since it was last asked.</summary>
+    /// <summary>The replies that the connection has received since the last call.</summary>
     public RespValue[] Received()
     {
         byte[] bytes = Session.Output.ToArray();

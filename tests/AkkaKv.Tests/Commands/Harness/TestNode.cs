@@ -36,7 +36,7 @@ internal sealed class TestNode : IDisposable
 
     public CommandEngine Engine { get; }
 
-    /// <summary>A connection that is there from the first use on.</summary>
+    /// <summary>The default connection, opened on first use.</summary>
     public TestClient Client => _client ??= Connect();
 
     /// <summary>The propagated commands since the last call, the first SELECT 0 left out.</summary>

@@ -4,7 +4,7 @@ using static AkkaKv.Tests.Commands.Imports.MovingSlot;
 
 namespace AkkaKv.Tests.Commands.Imports;
 
-/// <summary>What the source has sent can arrive long after its import has ended.</summary>
+/// <summary>Commands from the source can arrive long after their import has ended.</summary>
 public sealed class EndedImportTests
 {
     private const string Ended = "(error) ERR The import of these slots has ended";

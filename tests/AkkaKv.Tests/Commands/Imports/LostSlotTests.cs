@@ -3,7 +3,7 @@ using static AkkaKv.Tests.Commands.Imports.MovingSlot;
 
 namespace AkkaKv.Tests.Commands.Imports;
 
-/// <summary>What the clients of a shard's nodes hear when it has given slots away.</summary>
+/// <summary>The notifications that clients get when their shard has given slots away.</summary>
 public sealed class LostSlotTests
 {
     [Theory]

@@ -14,7 +14,7 @@ internal static class MovingSlot
     public static readonly SlotMap Begun = First.Begin(Move)!;
     public static readonly SlotMap Completed = Begun.Complete("m1")!;
 
-    /// <summary>A node of a shard that has heard these maps.</summary>
+    /// <summary>Creates a node of a shard that has received these slot maps.</summary>
     public static TestNode NodeOf(string shard, params SlotMap[] maps)
     {
         var node = new TestNode();

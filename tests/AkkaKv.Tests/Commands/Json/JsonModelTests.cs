@@ -123,7 +123,7 @@ public sealed class JsonModelTests : JsonNodeTest
         }
     }
 
-    /// <summary>What lies now where the place was, by names and indexes.</summary>
+    /// <summary>Finds the current value at a location, following its names and indexes.</summary>
     private static bool Find(JsonPlace place, out JsonNode? value)
     {
         value = place.Value;

@@ -4,7 +4,7 @@ using System.Text.Json.Nodes;
 
 namespace AkkaKv.Tests.Commands.Json;
 
-/// <summary>A place in a document of System.Text.Json: the child of <paramref name="Parent"/> that has a name or an index.</summary>
+/// <summary>A location in a System.Text.Json document: the child of <paramref name="Parent"/> that has a name or an index.</summary>
 internal sealed record JsonPlace(JsonNode? Value, JsonPlace? Parent = null, string? Name = null, int Index = 0)
 {
     public IEnumerable<JsonPlace> Children => Value switch
@@ -16,7 +16,7 @@ internal sealed record JsonPlace(JsonNode? Value, JsonPlace? Parent = null, stri
 
     public IEnumerable<JsonPlace> WithDescendants => Children.SelectMany(child => child.WithDescendants).Prepend(this);
 
-    /// <summary>Sorts as the places stand in the document's text.</summary>
+    /// <summary>A key that sorts locations in the order of the document's text.</summary>
     public string Address => Parent is null ? "" : $"{Parent.Address}{Index:D4}/";
 
     public JsonValueKind Kind => Value?.GetValueKind() ?? JsonValueKind.Null;

@@ -3,7 +3,7 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Commands.Keys;
 
-/// <summary>A replica that its clients may write to: what they wrote expires there, and the master's keys wait for the master.</summary>
+/// <summary>A writable replica: keys that its clients wrote expire locally, and the master's keys wait for the master's DEL.</summary>
 public sealed class ReplicaExpiryTests : IDisposable
 {
     private readonly TestNode _node = new();

@@ -233,7 +233,7 @@ public sealed class BlockingTests : IDisposable
         Assert.Contains("cmdstat_blpop:calls=1,", _node.Do("INFO", "commandstats").Text);
     }
 
-    /// <summary>What the connection has received, without quotation marks.</summary>
+    /// <summary>The replies that the connection has received, without quotation marks.</summary>
     private static string[] Heard(TestClient client) => [.. client.ReceivedText().Select(text => text.Replace("\"", "", StringComparison.Ordinal))];
 
     private TestClient Waiting(string line)

@@ -5,7 +5,7 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Commands.Memory;
 
-/// <summary>What counts against maxmemory, at the very moment at which it decides something: nothing here lets time pass.</summary>
+/// <summary>Which memory counts against maxmemory at the moment of an eviction decision. These tests let no time pass.</summary>
 public sealed class CountedMemoryTests : IDisposable
 {
     private const int Megabyte = 1024 * 1024;

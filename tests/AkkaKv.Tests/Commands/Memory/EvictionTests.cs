@@ -6,7 +6,7 @@ using AkkaKv.Tests.Protocol;
 
 namespace AkkaKv.Tests.Commands.Memory;
 
-/// <summary>maxmemory: what goes, what is refused, what others hear of it.</summary>
+/// <summary>maxmemory: which keys are evicted, which commands are refused, and which notifications are sent.</summary>
 [Collection(AllocationCollection.Name)]
 public sealed class EvictionTests : IDisposable
 {

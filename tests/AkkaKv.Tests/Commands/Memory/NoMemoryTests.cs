@@ -5,7 +5,7 @@ using AkkaKv.Tests.Keyspace;
 
 namespace AkkaKv.Tests.Commands.Memory;
 
-/// <summary>The operating system gives no more memory: clients are told, and nothing else happens.</summary>
+/// <summary>The operating system refuses more memory: clients get an error, and nothing else happens.</summary>
 public sealed class NoMemoryTests : IDisposable
 {
     private const string NoMemory = "(error) OOM the system gives no more memory, the command was not executed";

@@ -4,7 +4,7 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Commands.Memory;
 
-/// <summary>Work that must keep pace with what clients do: how much time it gets, and that the time is used for everything there is.</summary>
+/// <summary>Background work that must keep pace with clients: how much time it gets, and that every task gets a share.</summary>
 public sealed class UpkeepTests : IDisposable
 {
     private const long NanosecondsPerLook = 50_000;
@@ -65,7 +65,7 @@ public sealed class UpkeepTests : IDisposable
             _node.Engine.Housekeeping.EndTurn(_node.NowMs);
             long taken = _node.Server.TimestampNanoseconds - before;
 
-            // To see that it is not time yet takes a look at the clock, too.
+            // Finding that no work is due also reads the clock.
             upkeep += taken > 100_000 ? taken : 0;
             longest = Math.Max(longest, taken);
         }

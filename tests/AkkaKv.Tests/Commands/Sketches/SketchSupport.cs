@@ -9,7 +9,7 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Commands.Sketches;
 
-/// <summary>What the tests of sketches share.</summary>
+/// <summary>Helpers shared by the sketch tests.</summary>
 internal static class SketchSupport
 {
     private const int FooterSize = 10;

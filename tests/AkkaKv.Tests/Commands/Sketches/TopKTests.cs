@@ -145,7 +145,7 @@ public sealed class TopKTests(ITestOutputHelper output) : IDisposable
     [Fact]
     public void The_largest_increments_take_no_time_for_each_unit()
     {
-        // One try at a time, these would be two billion.
+        // Simulating each try separately would take two billion steps.
         _node.Run("TOPK.RESERVE t 1 1 1000 0.9999999", "TOPK.INCRBY t " + string.Join(' ', Enumerable.Range(0, 21).Select(item => $"{item} 100000")));
         Assert.Single(_node.Do("TOPK.LIST", "t").Items);
     }

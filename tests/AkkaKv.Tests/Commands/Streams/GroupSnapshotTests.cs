@@ -56,13 +56,13 @@ public sealed class GroupSnapshotTests
         Assert.True(compared > 10, $"Only {compared} snapshots came to their end.");
         while (dumps.RemoveAll(dump => dump.IsEqualAtItsEnd()) >= 0 && dumps.Count > 0)
         {
-            // One piece of each after the other.
+            // Writes one piece of each snapshot in turn.
         }
 
         node.Ask("FLUSHALL");
         while (node.Store.ReclaimSome(1000))
         {
-            // A little at a time.
+            // Each call frees a little.
         }
 
         Assert.Equal(0, node.Store.UsedMemory);
@@ -116,7 +116,7 @@ public sealed class GroupSnapshotTests
         };
     }
 
-    /// <summary>A snapshot that is being written, and what must be in it: that which one has that is written at once and in one piece.</summary>
+    /// <summary>A snapshot in progress, and its expected content: that of a snapshot written in one step at the same moment.</summary>
     private sealed class Dump
     {
         private readonly byte[][] _expected;

@@ -90,7 +90,7 @@ public sealed class IdempotentAddTests : IDisposable
 
         Assert.All((string[])["s", "u", "w"], key => Assert.Equal(0, IdsTracked(key)));
 
-        // The heads of heap pages count for the value that opens or empties them.
+        // The header of a heap page counts for the value that opens or empties the page.
         Assert.InRange(_node.Do("MEMORY", "USAGE", "s").Integer, 0, plain + 1024);
         _node.Line("SELECT 1");
         Assert.Equal(0, IdsTracked("v"));

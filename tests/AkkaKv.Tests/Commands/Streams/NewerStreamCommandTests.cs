@@ -4,7 +4,7 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Commands.Streams;
 
-/// <summary>What Redis has added to streams since 7.0, on a stream of four entries that are pending at a consumer.</summary>
+/// <summary>Stream features newer than Redis 7.0, on a stream of four entries that are pending at a consumer.</summary>
 public sealed class NewerStreamCommandTests : IDisposable
 {
     private readonly TestNode _node = new();

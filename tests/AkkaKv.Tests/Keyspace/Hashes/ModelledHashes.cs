@@ -5,7 +5,7 @@ using static AkkaKv.Tests.Keyspace.Keys;
 
 namespace AkkaKv.Tests.Keyspace.Hashes;
 
-/// <summary>Hashes in two databases on guarded memory beside plain dictionaries, and operations that change both.</summary>
+/// <summary>Hashes in two databases on guarded memory, with plain dictionaries as their model, and operations that change both.</summary>
 internal sealed class ModelledHashes(int seed, int fieldCount) : IDisposable
 {
     private readonly Random _random = new(seed);
@@ -71,7 +71,7 @@ internal sealed class ModelledHashes(int seed, int fieldCount) : IDisposable
         }
     }
 
-    /// <summary>Removes every key, and all memory must be back.</summary>
+    /// <summary>Removes every key, and checks that all memory is freed.</summary>
     public void RemoveAll()
     {
         for (var index = 0; index < Models.Length; index++)
@@ -123,7 +123,7 @@ internal sealed class ModelledHashes(int seed, int fieldCount) : IDisposable
             model[field] = old with { ExpireAtMs = expireAtMs };
     }
 
-    /// <summary>Whether the database knows its hashes with fields that expire, and the next one.</summary>
+    /// <summary>Checks that the database tracks its hashes with expiring fields, and the next expiry.</summary>
     public void CheckNextExpiries()
     {
         for (var index = 0; index < Models.Length; index++)
@@ -165,7 +165,7 @@ internal sealed class ModelledHashes(int seed, int fieldCount) : IDisposable
             CheckAt(_random.Next(1, 1_000), Store[index], entry, model);
     }
 
-    /// <summary>What has expired is not seen by who says what time it is.</summary>
+    /// <summary>Checks that reads at the given time do not see expired fields.</summary>
     private void CheckAt(long nowMs, Database database, Entry entry, Dictionary<string, ModelledField> model)
     {
         var view = database.ReadHash(entry, nowMs);

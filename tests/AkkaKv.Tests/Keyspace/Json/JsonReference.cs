@@ -4,7 +4,7 @@ using AkkaKv.Keyspace.Values.Json;
 
 namespace AkkaKv.Tests.Keyspace.Json;
 
-/// <summary>Holds our parser and writer against System.Text.Json. The fuzzer uses it, too.</summary>
+/// <summary>Compares our parser and writer with System.Text.Json. The fuzzer uses it, too.</summary>
 internal static class JsonReference
 {
     private static readonly JsonDocumentOptions Options = new() { MaxDepth = JsonLimits.DepthMax };

@@ -5,7 +5,7 @@ using static AkkaKv.Tests.Keyspace.Keys;
 
 namespace AkkaKv.Tests.Keyspace.Lists;
 
-/// <summary>Lists in two databases on guarded memory beside plain lists, and operations that change both.</summary>
+/// <summary>Lists in two databases on guarded memory, with plain lists as their model, and operations that change both.</summary>
 internal sealed class ModelledLists(int seed, int lengthWanted) : IDisposable
 {
     private readonly Random _random = new(seed);
@@ -111,7 +111,7 @@ internal sealed class ModelledLists(int seed, int lengthWanted) : IDisposable
         }
     }
 
-    /// <summary>Removes every key, and all memory must be back.</summary>
+    /// <summary>Removes every key, and checks that all memory is freed.</summary>
     public void RemoveAll()
     {
         for (var index = 0; index < Models.Length; index++)

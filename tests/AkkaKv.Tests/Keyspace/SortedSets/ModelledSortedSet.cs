@@ -4,7 +4,7 @@ using AkkaKv.Keyspace.Values.SortedSets;
 
 namespace AkkaKv.Tests.Keyspace.SortedSets;
 
-/// <summary>A key with a sorted set on guarded memory beside a plain dictionary, and operations that change both.</summary>
+/// <summary>A sorted set on guarded memory, with a plain dictionary as its model, and operations that change both.</summary>
 internal sealed class ModelledSortedSet : IDisposable
 {
     private readonly Dictionary<string, double> _scores = [];
@@ -22,7 +22,7 @@ internal sealed class ModelledSortedSet : IDisposable
 
     private Database Database => Store[0];
 
-    // A character of a name is a byte.
+    // Each character of a member's name represents one byte.
     private List<(double Score, string Member)> Ordered => [.. _scores
         .Select(pair => (Score: pair.Value, Member: pair.Key))
         .OrderBy(element => element.Score).ThenBy(element => element.Member, StringComparer.Ordinal)];
@@ -60,7 +60,7 @@ internal sealed class ModelledSortedSet : IDisposable
         RemoveIfEmpty(editor.View.Count);
     }
 
-    /// <summary>Compares everything that can be asked.</summary>
+    /// <summary>Compares the result of every kind of query with the model.</summary>
     public void Check(Random random, byte[] missing)
     {
         var entry = Database.Find(Key);
@@ -103,7 +103,7 @@ internal sealed class ModelledSortedSet : IDisposable
             var seen = new List<(double, string)>();
             while (!snapshot.Continue(1, ref seen, (ref List<(double, string)> list, int _, Entry entry) => list.AddRange(Elements(Database.ReadSortedSet(entry).GetEnumerator()))))
             {
-                // Until all is seen.
+                // Walks the snapshot to its end.
             }
 
             Assert.Equal(before, seen);
@@ -118,7 +118,7 @@ internal sealed class ModelledSortedSet : IDisposable
         Assert.True(Store[1].Remove("renamed"u8));
         while (Store.ReclaimSome(100))
         {
-            // A little at a time.
+            // Each call frees a little.
         }
 
         Assert.Equal(0, Store[1].UsedMemory);
@@ -129,7 +129,7 @@ internal sealed class ModelledSortedSet : IDisposable
         Database.Remove(Key);
         while (Store.ReclaimSome(1000))
         {
-            // A little at a time.
+            // Each call frees a little.
         }
 
         Assert.Equal(0, Store.UsedMemory);

@@ -4,7 +4,7 @@ using AkkaKv.Keyspace.Values.SortedSets;
 
 namespace AkkaKv.Tests.Keyspace.SortedSets;
 
-/// <summary>A counted tree on guarded memory beside a plain sorted list, and operations that change both.</summary>
+/// <summary>A counted tree on guarded memory, with a plain sorted list as its model, and operations that change both.</summary>
 internal sealed unsafe class ModelledTree : IDisposable
 {
     private static readonly Comparer<(double Score, byte[] Member)> Order = Comparer<(double Score, byte[] Member)>.Create((left, right) =>
@@ -87,7 +87,7 @@ internal sealed unsafe class ModelledTree : IDisposable
         }
     }
 
-    /// <summary>Compares everything, in both directions, and the structure with itself.</summary>
+    /// <summary>Compares the tree with the model in both directions, and checks its internal consistency.</summary>
     public void CheckAll()
     {
         Assert.Equal(_model.Count, Tree.Count);

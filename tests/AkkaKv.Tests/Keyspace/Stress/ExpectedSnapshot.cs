@@ -39,7 +39,7 @@ internal sealed class ExpectedSnapshot : IDisposable
             Assert.Empty(_expected);
     }
 
-    /// <summary>Nobody wants the rest.</summary>
+    /// <summary>Abandons the snapshot before its end.</summary>
     public void Abandon()
     {
         _snapshot.Abandon();

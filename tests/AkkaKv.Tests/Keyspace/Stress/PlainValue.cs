@@ -19,7 +19,7 @@ internal sealed class PlainValue(DataType type)
     /// <summary>The elements of a list.</summary>
     public List<string> Items { get; } = [];
 
-    /// <summary>Fields with values; members with nothing, or with a score.</summary>
+    /// <summary>Hash fields with their values, set members with an empty text, or sorted set members with their scores.</summary>
     public Dictionary<string, string> Elements { get; } = [];
 
     /// <summary>The entries of a stream, each with the one field and value it has.</summary>
@@ -38,7 +38,7 @@ internal sealed class PlainValue(DataType type)
         return copy;
     }
 
-    /// <summary>All of it as one text: equal values have equal texts.</summary>
+    /// <summary>The whole value as text: equal values have equal texts.</summary>
     public string Describe() => $"{Type} {ExpireAtMs}: " + Type switch
     {
         DataType.String => Content,

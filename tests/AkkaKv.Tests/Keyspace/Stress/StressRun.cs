@@ -4,11 +4,7 @@ using static AkkaKv.Tests.Keyspace.Keys;
 
 namespace AkkaKv.Tests.Keyspace.Stress;
 
-/// <summary>
-/// Everything that can happen to a store, at random, beside ordinary collections: values of all types change, are renamed, copied, moved, swapped, expire, are removed
-/// and flushed, while snapshots walk, keys move together, large values are freed bit by bit and free pages go back. Memory is guarded: what is
-/// freed is poisoned, a write to it or a second free throws. In the end nothing may be left.
-/// </summary>
+/// <summary>Applies every store operation at random, with ordinary collections as the model. Values of all types are changed, renamed, copied, moved, swapped, expired, removed and flushed, during snapshots, compaction, incremental freeing and the release of free pages. Memory is guarded: freed blocks are poisoned, and a write to one or a second free throws. Nothing may leak.</summary>
 internal sealed class StressRun : IDisposable
 {
     private const int Databases = 3;
@@ -216,7 +212,7 @@ internal sealed class StressRun : IDisposable
             Assert.Equal(plain!.Describe(), StoredValues.Read(database, entry).Describe());
     }
 
-    /// <summary>Ends the snapshots, removes key by key what is left, and counts what did not come back: nothing.</summary>
+    /// <summary>Ends the snapshots, removes the remaining keys one by one, and checks that no memory has leaked.</summary>
     private void End()
     {
         while (_snapshots.Count > 0)

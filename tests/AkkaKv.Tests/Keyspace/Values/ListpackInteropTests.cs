@@ -11,7 +11,7 @@ public sealed class ListpackInteropTests
     private const string DumpAsHex =
         "return (redis.call('DUMP', KEYS[1]):gsub('.', function(c) return string.format('%02X', string.byte(c)) end))";
 
-    // Behind the value: the RDB version and a checksum.
+    // The size of a DUMP's footer: the RDB version and a checksum.
     private const int DumpFooterSize = 10;
 
     [RequiresProgram("redis-server")]

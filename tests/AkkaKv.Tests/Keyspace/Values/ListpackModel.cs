@@ -3,7 +3,7 @@ using AkkaKv.Keyspace.Values.Packed;
 
 namespace AkkaKv.Tests.Keyspace.Values;
 
-/// <summary>A listpack and a plain list that must hold the same. The pack lies in a buffer of exactly its size: a byte too much throws.</summary>
+/// <summary>A listpack and a plain list that must be equal. The listpack's buffer has exactly its size, so any overrun throws.</summary>
 internal sealed class ListpackModel
 {
     private byte[] _pack = NewPack();

@@ -7,7 +7,7 @@ using static AkkaKv.Tests.Keyspace.Keys;
 
 namespace AkkaKv.Tests.Keyspace.Values;
 
-/// <summary>A store of sets on guarded memory beside plain ones, and operations that change both.</summary>
+/// <summary>Sets on guarded memory, with plain sets as their model, and operations that change both.</summary>
 internal sealed class ModelledSets : IDisposable
 {
     private const int KeyCount = 5;
@@ -69,7 +69,7 @@ internal sealed class ModelledSets : IDisposable
         }
     }
 
-    /// <summary>Compares everything.</summary>
+    /// <summary>Compares all sets with the model.</summary>
     public void CheckAll()
     {
         for (var index = 0; index < _models.Length; index++)
@@ -80,7 +80,7 @@ internal sealed class ModelledSets : IDisposable
         }
     }
 
-    /// <summary>What is there now, to be compared with a snapshot that begins now.</summary>
+    /// <summary>Copies the model, for comparison with a snapshot that begins now.</summary>
     public Dictionary<string, SortedSet<string>>[] Copy() =>
         [.. _models.Select(model => model.ToDictionary(pair => pair.Key, pair => new SortedSet<string>(pair.Value, StringComparer.Ordinal)))];
 
@@ -233,7 +233,7 @@ internal sealed class ModelledSets : IDisposable
 
     private string RandomMember(SortedSet<string>? members)
     {
-        // Sets of integers stay such for a while.
+        // Keeps sets of integers free of other members for a while.
         var number = _random.Next(_memberCount);
         if (members is null || (AreIntegers(members) && _random.Next(200) > 0))
             return (number % 3 == 0 ? number * 5_000_000_000 : number % 3 == 1 ? number * 50_000 : -number).ToString(CultureInfo.InvariantCulture);

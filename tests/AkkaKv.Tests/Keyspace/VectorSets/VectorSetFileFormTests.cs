@@ -10,7 +10,7 @@ namespace AkkaKv.Tests.Keyspace.VectorSets;
 
 public sealed class VectorSetFileFormTests
 {
-    // What Redis 8.8 dumps after the changes that the first test makes.
+    // The DUMP of Redis 8.8 after the changes that the first test makes.
     private const string Floats =
         """
         B4G95y2iux60AAIFAgYCRAACAgUCZTYFAAUU/PtcP/z7XD6oUhO+/PvcvqhSEz0CCgIHAoABAAAAAgQCCAIGAgUCAgIEAoE/Va82AAAAAgKBGQISAkDebEsFAmU1BQd7Im4iOjV9BRSmvmQ/MT+JPgAAAADr/ra+

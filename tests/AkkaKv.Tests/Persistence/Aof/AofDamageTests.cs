@@ -168,7 +168,7 @@ public sealed class AofDamageTests : IDisposable
         return [.. Enumerable.Range(0, count).Select(block => block == 1 ? Command("MULTI") + Any() + Command("EXEC") : Any() + Any())];
     }
 
-    /// <summary>The file, and what is to be loaded after no block, one block and so on.</summary>
+    /// <summary>Returns the file, and the expected loaded state after zero blocks, one block and so on.</summary>
     private (byte[] File, List<Loaded> States) Write(bool withPlaces, params string[] blocks)
     {
         var file = new FailingFile();

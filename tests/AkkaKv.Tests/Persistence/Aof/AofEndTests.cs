@@ -3,7 +3,7 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Tests.Persistence.Aof;
 
-/// <summary>An end that a killed process left, and one that zeros have replaced.</summary>
+/// <summary>Distinguishes a file end left by a killed process from one overwritten with zeros.</summary>
 public sealed class AofEndTests : IDisposable
 {
     private readonly string _path = Path.GetTempFileName();

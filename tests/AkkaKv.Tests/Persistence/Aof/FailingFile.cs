@@ -2,23 +2,23 @@ using AkkaKv.Persistence.Aof;
 
 namespace AkkaKv.Tests.Persistence.Aof;
 
-/// <summary>A file in memory whose disk the test breaks. What was not fsynced is what a loss of power takes.</summary>
+/// <summary>An in-memory file with injectable failures. A power loss discards the bytes that were not fsynced.</summary>
 internal sealed class FailingFile : IAofFile
 {
     private readonly Lock _gate = new();
     private readonly List<byte> _bytes = [];
     private int _fsyncedLength;
 
-    /// <summary>What writes fail with; null: they succeed.</summary>
+    /// <summary>The error with which writes fail; null: they succeed.</summary>
     public string? WriteFailure { get; set; }
 
-    /// <summary>What an fsync fails with; null: it succeeds. What was to be fsynced is lost then, as on a real disk.</summary>
+    /// <summary>The error with which fsync fails; null: it succeeds. A failure loses the unsynced bytes, as on a real disk.</summary>
     public string? FsyncFailure { get; set; }
 
-    /// <summary>While it is not set the disk is busy being fsynced.</summary>
+    /// <summary>An fsync blocks until this event is set.</summary>
     public ManualResetEventSlim CanFsync { get; } = new(initialState: true);
 
-    /// <summary>What cutting the file fails with; null: it succeeds.</summary>
+    /// <summary>The error with which truncation fails; null: it succeeds.</summary>
     public string? TruncateFailure { get; set; }
 
     /// <summary>A write beyond this length fails.</summary>
@@ -41,7 +41,7 @@ internal sealed class FailingFile : IAofFile
         }
     }
 
-    /// <summary>What survives the end of the process.</summary>
+    /// <summary>The bytes that survive the end of the process.</summary>
     public byte[] Written
     {
         get
@@ -51,7 +51,7 @@ internal sealed class FailingFile : IAofFile
         }
     }
 
-    /// <summary>What survives a loss of power.</summary>
+    /// <summary>The bytes that survive a power loss.</summary>
     public byte[] OnDisk
     {
         get

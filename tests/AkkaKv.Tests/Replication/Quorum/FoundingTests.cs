@@ -5,7 +5,7 @@ using AkkaKv.Sentinel;
 
 namespace AkkaKv.Tests.Replication.Quorum;
 
-/// <summary>Who leads where the sentinels know of no past: at the first start, after an accepted loss, and after they lost their state.</summary>
+/// <summary>Which node leads when the sentinels have no history: at the first start, after an accepted loss, and after they lost their state.</summary>
 public class FoundingTests
 {
     private const long AfterLoss = EpochGeneration.Length + 1;
@@ -126,11 +126,11 @@ public class FoundingTests
         var master = Master(epoch: 1, isWhole: true, lease: AfterLoss);
         master.Attach(1, Hear(master, "b:1", epoch: 1, offset: 50, isWhole: true));
 
-        // A full resynchronisation is no silence.
+        // A full resynchronisation does not count as silence.
         Pass(master, 20_000);
         Assert.False(master.IsCutOff);
 
-        // Nor is a pause of the master itself.
+        // A pause of the master itself does not count as silence either.
         master.Acknowledge(1, 100);
         Pass(master, 100);
         master.Tick(_now += 20_000);

@@ -7,7 +7,7 @@ using AkkaKv.Replication;
 
 namespace AkkaKv.Tests.Replication.Quorum;
 
-/// <summary>One life of a data node, as far as its quorum.json is concerned: the real journal and file, with the data files given as values.</summary>
+/// <summary>One process run of a data node, reduced to its quorum.json: the real journal and file, with the data files given as values.</summary>
 internal sealed class JournalledNode
 {
     public const string Boot = "first boot";

@@ -3,7 +3,7 @@ using AkkaKv.Replication;
 
 namespace AkkaKv.Tests.Replication.Quorum;
 
-/// <summary>What a master tells the operator about the members of its shard.</summary>
+/// <summary>The master's messages to the operator about the members of its shard.</summary>
 public sealed class MemberRollTests
 {
     private readonly MemberRoll _roll = new();

@@ -130,7 +130,7 @@ public class QuorumLeadershipTests
         leadership.Acknowledge(1, 150);
         leadership.Count(150);
 
-        // The new one does not have everything yet, and the old one stays until it has.
+        // The new member has not caught up yet, and the old one stays until it has.
         Assert.Null(leadership.NextMark());
         leadership.Attach(2, d);
         leadership.Acknowledge(2, 150);

@@ -6,7 +6,7 @@ using AkkaKv.Replication;
 
 namespace AkkaKv.Tests.Replication.Quorum;
 
-/// <summary>What a data node claims about its data after a restart. A node that is simply not used any more has been killed.</summary>
+/// <summary>What a data node claims about its data after a restart. A test simulates a kill by simply no longer using a node.</summary>
 public sealed class StandingJournalTests : IDisposable
 {
     private const string Rebooted = "second boot";
@@ -248,7 +248,7 @@ public sealed class StandingJournalTests : IDisposable
         return node;
     }
 
-    /// <summary>A directory in the place of the temporary file makes every write fail, also for root.</summary>
+    /// <summary>A directory at the path of the temporary file makes every write fail, also for root.</summary>
     private void BreakWrites() => Directory.CreateDirectory(FilePath + ".new");
 
     private void RepairWrites() => Directory.Delete(FilePath + ".new");

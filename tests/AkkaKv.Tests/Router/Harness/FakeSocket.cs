@@ -10,10 +10,10 @@ internal sealed class FakeSocket(RouterEndpoint endpoint) : IRouterSocket
     private bool _hasNews;
     private bool _isEndReported;
 
-    /// <summary>What the router has sent, until the peer takes it.</summary>
+    /// <summary>The bytes that the router has sent and the peer has not read yet.</summary>
     public List<byte> FromRouter { get; } = [];
 
-    /// <summary>What the peer has sent and the router has not consumed.</summary>
+    /// <summary>The bytes that the peer has sent and the router has not consumed yet.</summary>
     public List<byte> ToRouter { get; } = [];
 
     public bool IsClosedByRouter { get; private set; }
@@ -24,7 +24,7 @@ internal sealed class FakeSocket(RouterEndpoint endpoint) : IRouterSocket
     /// <summary>The peer does not read, so what the router sends counts as unsent.</summary>
     public bool IsStalled { get; set; }
 
-    /// <summary>What the router has allocated while it took this socket's input.</summary>
+    /// <summary>The managed memory that the router allocated while processing this socket's input.</summary>
     public long AllocatedBytes { get; private set; }
 
     public long UnsentBytes => IsStalled ? FromRouter.Count : 0;

@@ -29,7 +29,7 @@ internal sealed class MasterLink : ISessionHost
 
     public void OutputReady()
     {
-        // Each call of Work looks at the output.
+        // No notification is needed: each call of Work checks the output.
     }
 
     public void Close(string reason) => _isClosing = true;

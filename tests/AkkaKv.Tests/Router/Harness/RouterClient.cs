@@ -43,7 +43,7 @@ internal sealed class RouterClient(RouterWorld world, FakeSocket socket)
         return Read();
     }
 
-    /// <summary><see cref="Read"/>, after some time has passed.</summary>
+    /// <summary>Lets time pass, then calls <see cref="Read"/>.</summary>
     public string ReadAfter(long milliseconds)
     {
         world.Pass(milliseconds);

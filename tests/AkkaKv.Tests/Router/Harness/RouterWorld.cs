@@ -61,7 +61,7 @@ internal sealed class RouterWorld : IRouterHost, IClock, IDisposable
     /// <summary>The connections that the router has open, to clients and masters.</summary>
     public int OpenSockets => _sockets.Count(socket => !socket.IsClosedByRouter);
 
-    /// <summary>What the router has allocated for input and output.</summary>
+    /// <summary>The managed memory that the router has allocated for input and output.</summary>
     public long AllocatedBytes => _allocatedByFlushes + _sockets.Sum(socket => socket.AllocatedBytes);
 
     private ClusterView View => ClusterView.Unknown.With(Map).With([.. _masters.Select(master => new Shard(master.Shard, master.Epoch, master.Address, []))]);
@@ -81,7 +81,7 @@ internal sealed class RouterWorld : IRouterHost, IClock, IDisposable
         return new RouterClient(this, socket);
     }
 
-    /// <summary>Runs a command at every master, and at those that follow.</summary>
+    /// <summary>Runs a command at every master, current and future.</summary>
     public void Configure(string line)
     {
         _setup.Add(line);
@@ -109,7 +109,7 @@ internal sealed class RouterWorld : IRouterHost, IClock, IDisposable
         return Replace(shard);
     }
 
-    /// <summary>A shard's master becomes a replica, and the router hears of its successor a moment later.</summary>
+    /// <summary>Makes a shard's master a replica. The router learns of its successor a moment later.</summary>
     public TestMaster HandOver(int shard = 0)
     {
         _masters[shard].Demote();
@@ -117,7 +117,7 @@ internal sealed class RouterWorld : IRouterHost, IClock, IDisposable
         return Replace(shard);
     }
 
-    /// <summary>Begins to move a key's slot. Only the router hears of it, so that the source does not hold requests.</summary>
+    /// <summary>Begins to move a key's slot. Only the router is notified, so that the source does not hold requests.</summary>
     public void BeginMove(string key, int to)
     {
         var slot = KeySlot.Of(Encoding.ASCII.GetBytes(key));
@@ -125,14 +125,14 @@ internal sealed class RouterWorld : IRouterHost, IClock, IDisposable
         TellRouter();
     }
 
-    /// <summary>Completes the move, without its keys. Only the masters hear of it.</summary>
+    /// <summary>Completes the move, without its keys. Only the masters are notified.</summary>
     public void CompleteMove()
     {
         Map = Map.Complete($"m{_moves}")!;
         TellMasters();
     }
 
-    /// <summary>Moves a key's slot, and tells everybody.</summary>
+    /// <summary>Moves a key's slot, and notifies the router and the masters.</summary>
     public void Move(string key, int to)
     {
         BeginMove(key, to);
@@ -142,7 +142,7 @@ internal sealed class RouterWorld : IRouterHost, IClock, IDisposable
         Pass(100);
     }
 
-    /// <summary>Completes the move, without its keys. Only the router hears of it.</summary>
+    /// <summary>Completes the move, without its keys. Only the router is notified.</summary>
     public void CompleteMoveAtRouter()
     {
         Map = Map.Complete($"m{_moves}")!;
@@ -198,7 +198,7 @@ internal sealed class RouterWorld : IRouterHost, IClock, IDisposable
 
     void IRouterHost.Warn(string message)
     {
-        // Tests look at what happens to the client.
+        // Ignored: the tests check the effect on the client instead.
     }
 
     private TestMaster AddNode(string shard, bool isTrusted)

@@ -27,13 +27,13 @@ internal sealed class TestMaster : IDisposable
 
     public TestNode Node { get; }
 
-    /// <summary>The requests that it has read, without the router's own.</summary>
+    /// <summary>The requests that this master has read, without the router's own.</summary>
     public List<string> Requests { get; } = [];
 
-    /// <summary>It reads no requests.</summary>
+    /// <summary>While set, the master reads no requests.</summary>
     public bool IsFrozen { get; set; }
 
-    /// <summary>It executes requests, but its replies do not arrive.</summary>
+    /// <summary>While set, the master executes requests, but its replies do not arrive.</summary>
     public bool HoldsReplies { get; set; }
 
     public bool IsDead { get; private set; }

@@ -5,7 +5,7 @@ using static AkkaKv.Tests.Persistence.RdbBytes;
 
 namespace AkkaKv.Tests.Search.Definitions;
 
-/// <summary>What Redis's search module saves, put together by hand. No file that the module itself has written was at hand.</summary>
+/// <summary>Hand-made samples of the data that Redis's search module saves. No file written by the module itself was available.</summary>
 internal static class RedisSearchBytes
 {
     /// <summary>An index that keeps offsets, fields and frequencies.</summary>

@@ -3,7 +3,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Tests.Search.Recorded;
 
-/// <summary>Compares two replies in all that Redis promises, and in nothing else.</summary>
+/// <summary>Compares two replies, but only in the respects that Redis guarantees.</summary>
 internal static class AnswerComparison
 {
     /// <summary>The rules, as the test prints them.</summary>
@@ -22,8 +22,8 @@ internal static class AnswerComparison
 
     /// <summary>The kind of the first difference; null if the replies match.</summary>
     /// <param name="command">The request.</param>
-    /// <param name="expected">What Redis replied.</param>
-    /// <param name="actual">What the node replied.</param>
+    /// <param name="expected">The reply of Redis.</param>
+    /// <param name="actual">The reply of our node.</param>
     /// <param name="ask">Sends another request to the node.</param>
     public static string? FindDifference(string[] command, Answer expected, Answer actual, Func<string[], Answer> ask)
     {

@@ -3,7 +3,7 @@ using AkkaKv.Sentinel;
 
 namespace AkkaKv.Tests.Sentinel.World;
 
-/// <summary>A whole sentinel around the monitor of a world, as the commands see it, and requests typed at it.</summary>
+/// <summary>A fake sentinel around a world's monitor, as the commands see it, with helpers that send it requests.</summary>
 internal sealed class FakeDirectory(SentinelWorld world, string sentinelId) : ISentinelDirectory
 {
     public string MyId => sentinelId;

@@ -17,19 +17,19 @@ internal sealed class FakeInstance(SentinelWorld world, int port)
     /// <summary>SIGSTOP: connections are still accepted by the kernel, nothing is answered.</summary>
     public bool IsFrozen { get; set; }
 
-    /// <summary>It stays what it is, whatever it is told.</summary>
+    /// <summary>The instance ignores orders to change its role.</summary>
     public bool Disobeys { get; set; }
 
-    /// <summary>Sentinels have no password for it, or a wrong one.</summary>
+    /// <summary>The instance refuses the sentinels' logins: they have no password for it, or a wrong one.</summary>
     public bool KnowsNobody { get; set; }
 
-    /// <summary>It says that it could not execute everything that its master has.</summary>
+    /// <summary>The instance reports that it could not execute all of its master's stream.</summary>
     public bool MayDiffer { get; set; }
 
-    /// <summary>What it says as a member of its shard's quorum; null: there is none.</summary>
+    /// <summary>The instance's report as a quorum member; null: there is no quorum.</summary>
     public QuorumReport? Quorum { get; set; }
 
-    /// <summary>As a master it says that it refuses writes for want of a lease.</summary>
+    /// <summary>As a master, the instance reports that it refuses writes because it has no lease.</summary>
     public bool HasLostLease { get; set; }
 
     /// <summary>The port of the master it follows; 0 for a master.</summary>
@@ -44,7 +44,7 @@ internal sealed class FakeInstance(SentinelWorld world, int port)
     /// <summary>The sentinel behind each INFO that it has answered.</summary>
     public List<string> InfoAskers { get; } = [];
 
-    /// <summary>What it says about its link to its master while that is down.</summary>
+    /// <summary>The downtime that the instance reports while its link to its master is down.</summary>
     public int LinkDownSeconds { get; set; } = 1;
 
     public string RunId => $"{Port}{_starts:D2}".PadLeft(40, 'a');

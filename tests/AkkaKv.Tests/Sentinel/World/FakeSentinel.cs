@@ -22,10 +22,10 @@ internal sealed class FakeSentinel(SentinelWorld world, string id, MasterSetting
 
     public bool IsRunning => Monitor is not null;
 
-    /// <summary>The process stands still until then; what arrives waits in its sockets.</summary>
+    /// <summary>The process is paused until this time; incoming data wait in its sockets.</summary>
     public long PausedUntil { get; set; }
 
-    /// <summary>The last thing that was written down.</summary>
+    /// <summary>The last persisted state.</summary>
     public MasterState? Disk { get; set; }
 
     /// <summary>How often it has written its state.</summary>
@@ -146,7 +146,7 @@ internal sealed class FakeSentinel(SentinelWorld world, string id, MasterSetting
                 WriteCount++;
                 WriteDown(persist.State);
                 break;
-            // Without a cluster nobody hears it.
+            // Without a cluster the message has no receiver.
             case TellPeer { Message: var message } when voters is null:
                 Checked(message);
                 break;
@@ -160,7 +160,7 @@ internal sealed class FakeSentinel(SentinelWorld world, string id, MasterSetting
                 world.Broadcast(Id, Checked(tell.Message));
                 break;
             case PublishEvent { Level: EventLevel.Verbose }:
-                // What an instance says of itself is in the script of a scenario; Redis's logs do not show it either.
+                // An instance's own reports are already in the scenario's script, and Redis's logs do not show them either.
                 break;
             case PublishEvent happened:
                 world.Log(Id, $"{happened.Channel} {happened.Message}");
@@ -231,11 +231,11 @@ internal sealed class FakeSentinel(SentinelWorld world, string id, MasterSetting
                 $"{Id} voted twice in epoch {state.LeaderEpoch}.");
             _votes[state.LeaderEpoch] = state.Leader;
         }
-        // What is written can be read.
+        // Encodes and decodes the state, to check that it can be read back.
         Disk = SentinelStateCodec.Decode(SentinelStateCodec.Encode(SentinelState.New(Id).With(state))).Find(state.Name);
     }
 
-    /// <summary>Nothing is told that is not durable.</summary>
+    /// <summary>Checks that a message reveals no state that is not durable yet.</summary>
     private PeerMessage Checked(PeerMessage message)
     {
         var leaderEpoch = message switch

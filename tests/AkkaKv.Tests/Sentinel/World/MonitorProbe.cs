@@ -45,7 +45,7 @@ internal sealed class MonitorProbe
         return this;
     }
 
-    /// <summary>The host's clock is set.</summary>
+    /// <summary>Makes the host's clock jump.</summary>
     public MonitorProbe SetClock(long stepMs)
     {
         Now += stepMs;

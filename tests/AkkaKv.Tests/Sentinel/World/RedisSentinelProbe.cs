@@ -32,7 +32,7 @@ internal sealed class RedisSentinelProbe
 
     public IEnumerable<SendCommand> Sent(string command) => Effects.OfType<SendCommand>().Where(send => send.Arguments[0] == command);
 
-    /// <summary>The first step, and the master's link is up.</summary>
+    /// <summary>Runs the first step, and opens the link to the master.</summary>
     public RedisSentinelProbe Settle() => Feed(TimePassed.Instance).OpenLinkTo(7001);
 
     public RedisSentinelProbe OpenLinkTo(int port)

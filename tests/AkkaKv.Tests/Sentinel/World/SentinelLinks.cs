@@ -2,7 +2,7 @@ using AkkaKv.Sentinel;
 
 namespace AkkaKv.Tests.Sentinel.World;
 
-/// <summary>One sentinel's RESP connections to the ports of others, as Redis's have them.</summary>
+/// <summary>One sentinel's RESP connections to other sentinels, as Redis Sentinel has them.</summary>
 internal sealed class SentinelLinks(SentinelWorld world, string id)
 {
     private readonly Dictionary<int, FakeSentinel> _links = [];
@@ -11,7 +11,7 @@ internal sealed class SentinelLinks(SentinelWorld world, string id)
 
     public void Close(int link) => _links.Remove(link);
 
-    /// <summary>Whether the address is a sentinel's; then it is connected to, if it lives and can be reached.</summary>
+    /// <summary>Returns whether the address is a sentinel's. If so, connects to it, provided that it is alive and reachable.</summary>
     public bool Open(FakeSentinel owner, OpenLink open)
     {
         if (world.Sentinels.FirstOrDefault(sentinel => sentinel.Port == open.Address.Port) is not { } other)
@@ -24,7 +24,7 @@ internal sealed class SentinelLinks(SentinelWorld world, string id)
         return true;
     }
 
-    /// <summary>Whether the link leads to a sentinel; then that one answers, if it can.</summary>
+    /// <summary>Returns whether the link leads to a sentinel. If so, that sentinel answers if it can.</summary>
     public bool Send(FakeSentinel owner, SendCommand send)
     {
         if (!_links.TryGetValue(send.Link, out var other))
@@ -33,7 +33,7 @@ internal sealed class SentinelLinks(SentinelWorld world, string id)
         return true;
     }
 
-    /// <summary>The other one's process has ended.</summary>
+    /// <summary>Closes the links to a sentinel whose process has ended.</summary>
     public void Lose(FakeSentinel other)
     {
         foreach (var (link, _) in _links.Where(entry => entry.Value == other).ToList())

@@ -3,10 +3,7 @@ using AkkaKv.Sentinel;
 
 namespace AkkaKv.Tests.Sentinel.World;
 
-/// <summary>
-/// Sentinels and data nodes on a virtual clock and a network with one millisecond of latency. Deterministic: the same orders give the
-/// same trace. Checks as it goes that no vote is told before it is written, none given twice, and no epoch has two leaders.
-/// </summary>
+/// <summary>Sentinels and data nodes on a virtual clock and a network with one millisecond of latency. Deterministic: the same orders give the same trace. It checks continuously that no vote is sent before it is persisted, none is given twice, and no epoch has two leaders.</summary>
 internal sealed class SentinelWorld
 {
     public const long LatencyMs = 1;
@@ -80,7 +77,7 @@ internal sealed class SentinelWorld
             sentinel.LoseLinks(instance, LinkFailure.Reset);
     }
 
-    /// <summary>A message of a channel of the instance, for all who listen there.</summary>
+    /// <summary>Publishes a message to the sentinels that subscribe at the instance.</summary>
     public void Publish(FakeInstance instance, string payload)
     {
         foreach (var sentinel in _sentinels.Values.Where(sentinel => CanTalk(sentinel.Id, instance.Port.ToString())))
@@ -106,7 +103,7 @@ internal sealed class SentinelWorld
         }
     }
 
-    /// <summary>Only members of the same island can talk; without islands everybody can.</summary>
+    /// <summary>Partitions the network into islands: only members of the same island can talk. Without islands all can.</summary>
     public void Partition(IEnumerable<IEnumerable<string>> islands) => _islands = [.. islands.Select(island => island.ToHashSet())];
 
     public bool CanTalk(string one, string other) =>
