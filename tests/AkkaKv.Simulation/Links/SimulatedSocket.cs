@@ -39,7 +39,7 @@ internal sealed class SimulatedSocket(TcpEnd end, Life life, IWorkers workers) :
 
     internal override void HoldOutputUntilClosed()
     {
-        // A plain close is enough: a real shutdown only saves a client one retry.
+        // Not simulated: holding the output only saves a client one retry.
     }
 
     internal override void Shutdown() => end.Close();
