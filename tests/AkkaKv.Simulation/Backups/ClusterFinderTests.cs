@@ -67,7 +67,7 @@ public sealed class ClusterFinderTests(ITestOutputHelper output) : BackupTest(ou
     }
 
     [Fact]
-    public void A_former_master_that_has_lost_its_disk_does_not_stand_for_the_cluster()
+    public void A_former_master_that_has_lost_its_disk_does_not_identify_the_cluster()
     {
         Start(Options(hasShards: false) with { HasQuorum = false });
         var id = Info(Node(1), "replication", "cluster_id");
@@ -85,7 +85,7 @@ public sealed class ClusterFinderTests(ITestOutputHelper output) : BackupTest(ou
     }
 
     [Fact]
-    public void A_master_with_the_directory_of_another_cluster_does_not_stand_for_the_routers_cluster()
+    public void A_master_with_the_directory_of_another_cluster_does_not_identify_the_routers_cluster()
     {
         Start(new ClusterOptions());
         var id = Info(Node(1), "replication", "cluster_id");

@@ -9,7 +9,7 @@ public sealed class AcceptedLossTests(ITestOutputHelper output) : ScriptedTest(o
     private static readonly ClusterOptions InMemory = new() { AppendFsync = null };
 
     [Fact]
-    public void When_a_majority_has_lost_its_data_nobody_leads_before_a_user_accepts_that()
+    public void When_a_majority_has_lost_its_data_no_node_leads_until_an_operator_accepts_the_loss()
     {
         Start(InMemory);
         Assert.Equal("OK", Ask(Router, "SET", "key", "value"));
@@ -24,7 +24,7 @@ public sealed class AcceptedLossTests(ITestOutputHelper output) : ScriptedTest(o
     }
 
     [Fact]
-    public void An_accepted_loss_ends_the_pause_after_failovers_that_found_nobody()
+    public void An_accepted_loss_ends_the_pause_after_failovers_that_found_no_candidate()
     {
         Start(InMemory);
         var (master, forgetful) = (Master, Replicas[0]);
@@ -38,7 +38,7 @@ public sealed class AcceptedLossTests(ITestOutputHelper output) : ScriptedTest(o
     }
 
     [Fact]
-    public void A_member_that_returns_with_its_data_ends_the_pause_after_failovers_that_found_nobody()
+    public void A_member_that_returns_with_its_data_ends_the_pause_after_failovers_that_found_no_candidate()
     {
         Start(new());
         var (master, late) = (Master, Replicas[0]);
@@ -51,7 +51,7 @@ public sealed class AcceptedLossTests(ITestOutputHelper output) : ScriptedTest(o
     }
 
     [Fact]
-    public void A_master_whose_lease_ends_while_it_waits_for_a_member_does_not_found_the_shard()
+    public void A_master_whose_lease_ends_while_it_waits_for_a_member_does_not_bootstrap_the_shard()
     {
         Launch(InMemory);
         Kill(Node(3));

@@ -8,7 +8,7 @@ namespace AkkaKv.Simulation.Scripted;
 public sealed class CoordinatedFailoverTests(ITestOutputHelper output) : ScriptedTest(output)
 {
     [Fact]
-    public void A_master_hands_over_when_a_sentinel_asks_when_it_is_told_itself_and_before_it_stops()
+    public void A_master_hands_over_on_request_of_a_sentinel_or_a_client_and_before_it_stops()
     {
         Start(new());
         var link = Connect(Router);

@@ -71,7 +71,7 @@ public sealed class FencingTests(ITestOutputHelper output) : ScriptedTest(output
     }
 
     [Fact]
-    public void A_machine_that_stood_still_costs_time_and_no_request()
+    public void A_paused_machine_delays_requests_but_fails_none()
     {
         Start(new() { DownAfterMs = 500 });
         var master = Master;

@@ -11,7 +11,7 @@ namespace AkkaKv.Simulation.Scripted;
 public sealed class ForeignNodeTests(ITestOutputHelper output) : ScriptedTest(output)
 {
     [Fact]
-    public void It_ignores_news_of_a_failover_that_arrive_before_it_has_heard_the_sentinels_cluster_id()
+    public void A_foreign_node_ignores_failover_notices_that_arrive_before_the_sentinels_cluster_id()
     {
         Start(new ClusterOptions());
         var node = Master;
@@ -30,7 +30,7 @@ public sealed class ForeignNodeTests(ITestOutputHelper output) : ScriptedTest(ou
     }
 
     [Fact]
-    public void It_does_not_take_the_place_that_was_meant_for_the_spare_at_its_address()
+    public void A_foreign_node_does_not_take_the_shard_assignment_of_the_spare_at_its_address()
     {
         Start(new() { Layout = Layout.FoundShards });
         var (first, last, node) = (Node(4), Node(5), Node(6));

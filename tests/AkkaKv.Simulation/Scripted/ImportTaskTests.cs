@@ -25,7 +25,7 @@ public sealed class ImportTaskTests(ITestOutputHelper output) : ScriptedTest(out
     }
 
     [Fact]
-    public void Either_master_can_cancel_it()
+    public void Either_master_can_cancel_an_import()
     {
         var (source, target) = StartWithKey(TwoNodes);
         foreach (var cancelling in (Host[])[target, source])
@@ -42,7 +42,7 @@ public sealed class ImportTaskTests(ITestOutputHelper output) : ScriptedTest(out
     }
 
     [Fact]
-    public void It_waits_behind_another_move_and_fails_if_the_source_refuses()
+    public void An_import_waits_behind_another_move_and_fails_if_the_source_refuses()
     {
         var (source, target) = StartWithKey(TwoNodes);
         Assert.Equal("OK", Ask(source, "CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", "1", "2", "NODE", Ask(target, "CLUSTER", "MYID")));
@@ -56,7 +56,7 @@ public sealed class ImportTaskTests(ITestOutputHelper output) : ScriptedTest(out
     }
 
     [Fact]
-    public void It_fails_when_the_source_dies_and_can_be_asked_for_again()
+    public void An_import_fails_when_the_source_dies_and_can_be_requested_again()
     {
         var (source, target) = StartWithKey(new() { Layout = Layout.DeclaredShards, Shards = 2 });
         var id = Import(target);

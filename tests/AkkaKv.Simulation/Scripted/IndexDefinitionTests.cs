@@ -12,7 +12,7 @@ public sealed class IndexDefinitionTests(ITestOutputHelper output) : ScriptedTes
     [InlineData(null, "DEBUG RELOAD")]
     [InlineData("always", "DEBUG LOADAOF")]
     [InlineData("always", "BGREWRITEAOF")]
-    public void They_survive_a_reload_and_a_restart(string? fsync, string command)
+    public void Definitions_survive_a_reload_and_a_restart(string? fsync, string command)
     {
         Start(Single with { AppendFsync = fsync });
         var node = Node(1);
@@ -28,7 +28,7 @@ public sealed class IndexDefinitionTests(ITestOutputHelper output) : ScriptedTes
     }
 
     [Fact]
-    public void They_reach_the_first_append_only_file_from_the_RDB_file()
+    public void Definitions_reach_the_first_append_only_file_from_the_RDB_file()
     {
         Start(Single with { AppendFsync = "always" });
         var node = Node(1);
@@ -47,7 +47,7 @@ public sealed class IndexDefinitionTests(ITestOutputHelper output) : ScriptedTes
     }
 
     [Fact]
-    public void A_full_resynchronisation_replaces_them_also_by_none()
+    public void A_full_resynchronisation_replaces_the_definitions_even_if_the_master_has_none()
     {
         Start(new() { NodesPerShard = 2, HasQuorum = false, AppendFsync = "always" });
         var (master, replica) = (Master, Replicas[0]);
@@ -76,7 +76,7 @@ public sealed class IndexDefinitionTests(ITestOutputHelper output) : ScriptedTes
     }
 
     [Fact]
-    public void They_survive_a_failover()
+    public void Definitions_survive_a_failover()
     {
         Start(new());
         var failed = Master;
@@ -87,7 +87,7 @@ public sealed class IndexDefinitionTests(ITestOutputHelper output) : ScriptedTes
     }
 
     [Fact]
-    public void A_shard_that_had_no_slots_has_those_of_the_source_when_it_serves_again()
+    public void A_shard_that_had_no_slots_has_the_definitions_of_the_source_when_it_serves_again()
     {
         Start(new() { Layout = Layout.DeclaredShards, Shards = 2, AppendFsync = null, DownAfterMs = 30_000 });
         var (source, target) = (MasterOf("shard1"), MasterOf("shard2"));

@@ -12,7 +12,7 @@ public sealed class OlderReplicaTests(ITestOutputHelper output) : ScriptedTest(o
     [Theory]
     [InlineData("8.0.0", "HSETEX too-new EX 9000 FIELDS 1 field value", "HPEXPIREAT")]
     [InlineData("9.1.0", "XADD too-new IDMP producer message * field value", "XIDMPRECORD")]
-    public void It_never_confirms_a_key_that_it_cannot_hold_and_returns_when_the_key_is_gone(string version, string write, string unknownCommand)
+    public void An_older_replica_never_confirms_a_key_that_it_cannot_hold_and_returns_when_the_key_is_gone(string version, string write, string unknownCommand)
     {
         Start(new() { HasQuorum = false, NodesPerShard = 2, DownAfterMs = 30_000 });
         var master = Master;

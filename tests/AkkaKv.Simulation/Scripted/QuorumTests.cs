@@ -7,7 +7,7 @@ namespace AkkaKv.Simulation.Scripted;
 public sealed class QuorumTests(ITestOutputHelper output) : ScriptedTest(output)
 {
     [Fact]
-    public void While_two_of_three_are_away_nothing_is_executed_and_with_one_of_them_it_goes_on()
+    public void Nothing_is_executed_while_two_of_three_members_are_down_and_writes_resume_when_one_returns()
     {
         Start(new());
         var (master, replicas) = (Master, Replicas);
@@ -129,7 +129,7 @@ public sealed class QuorumTests(ITestOutputHelper output) : ScriptedTest(output)
     }
 
     [Fact]
-    public void With_found_shards_a_lost_member_is_replaced_by_a_node_that_is_left_over()
+    public void With_automatic_shards_a_lost_member_is_replaced_by_a_spare()
     {
         Start(new() { Layout = Layout.FoundShards, SentinelTuning = ["sentinel.replace-after=3s"] });
         Assert.Equal("OK", Ask(Router, "SET", "key", "value"));

@@ -31,7 +31,7 @@ public sealed class ZoneOutageTests(ITestOutputHelper output) : ZoneTest(output)
     }
 
     [Fact]
-    public void A_zone_that_returns_after_its_node_was_replaced_gets_its_place_back()
+    public void A_zone_that_returns_after_its_node_was_replaced_gets_a_member_again()
     {
         StartInZones("abc", shards: 1);
         Add("a");

@@ -44,7 +44,7 @@ public sealed class CopyDigestTests
     [InlineData("PING", "BF.ADD k a;PEXPIRE k 5")]
     [InlineData("PING", "HSET k a 1;HPEXPIRE k 5 FIELDS 1 a")]
     [InlineData("HSET k b 2", "HSET k a 1 b 2;HPEXPIRE k 5 FIELDS 1 a")]
-    public void What_may_differ_on_a_replica_does_not_count(string one, string other) => Assert.Equal(Digest(one), Digest(other));
+    public void Allowed_differences_on_a_replica_do_not_change_the_digest(string one, string other) => Assert.Equal(Digest(one), Digest(other));
 
     [Fact]
     public void Keys_in_the_slots_of_other_masters_do_not_count() => Assert.Equal(Digest("SET bar 1"), Digest("SET bar 1;SET foo 1", new SlotSet([new SlotRange(0, 8191)])));

@@ -19,7 +19,7 @@ public sealed class CertificateReloadTests : IDisposable
     }
 
     [Fact]
-    public void A_renewal_is_taken_with_one_line_and_unchanged_files_cause_none()
+    public void A_renewal_is_applied_with_one_log_line_and_unchanged_files_cause_none()
     {
         _process.Poll();
         _process.Install(_authority.Issue("renewed"));

@@ -63,7 +63,7 @@ public sealed class AofCommandTests : IDisposable
     }
 
     [Fact]
-    public void A_file_without_its_base_satisfies_nobody()
+    public void An_AOF_without_its_base_does_not_satisfy_WAITAOF()
     {
         _node.Server.Aof = new AofFacts { IsEnabled = true };
         Assert.Empty(_node.Client.DoMany("WAITAOF", "1", "0", "10"));

@@ -29,7 +29,7 @@ public sealed class BusyScriptTests : IDisposable
     }
 
     [Fact]
-    public void Who_has_not_logged_in_ends_no_script()
+    public void An_unauthenticated_client_cannot_kill_a_script()
     {
         _node.Line("ACL SETUSER default >p");
         TestClient stranger = _node.Connect();
@@ -54,7 +54,7 @@ public sealed class BusyScriptTests : IDisposable
     }
 
     [Fact]
-    public void What_is_no_command_is_answered_as_at_any_other_time()
+    public void An_unknown_command_gets_its_usual_error_during_a_busy_script()
     {
         TestClient client = _node.Connect();
         WhileBusy(() =>
@@ -84,7 +84,7 @@ public sealed class BusyScriptTests : IDisposable
     [InlineData("local function down(n) if n > 0 then return down(n - 1) end end down(300000)")]
     [InlineData("loadstring('for i = 1, 300000 do end')()")]
     [InlineData("string.gsub(string.rep('a', 100000), 'a', tostring)")]
-    public void Others_are_answered_whatever_takes_a_script_so_long(string work) =>
+    public void Other_clients_are_answered_whatever_keeps_the_script_busy(string work) =>
         WhileBusy(() => Assert.Equal([Busy], _node.Connect().LineWhileBusy("GET a")), work);
 
     /// <summary>Runs a script, and runs the action once while the script is busy. The action must not end the script.</summary>

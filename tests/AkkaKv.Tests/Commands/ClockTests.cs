@@ -76,7 +76,7 @@ public sealed class ClockTests : IDisposable
     }
 
     [Fact]
-    public void That_the_clock_was_set_is_seen_beside_one_that_only_goes_on()
+    public void A_clock_change_is_detected_by_comparison_with_the_monotonic_clock()
     {
         var comparison = new ClockComparison();
         Assert.Equal(0, comparison.Compare(1_700_000_000_000, 5000));

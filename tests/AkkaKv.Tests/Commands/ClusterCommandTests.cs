@@ -27,7 +27,7 @@ public sealed class ClusterCommandTests : IDisposable
         .With(new Shard("c", 2, new ShardNode("10.0.0.3", 7003), [new ShardNode("10.0.0.3", 7006) { IsDown = true }])));
 
     [Fact]
-    public void What_the_node_says_of_itself_needs_no_client()
+    public void The_node_describes_itself_without_a_client()
     {
         Assert.Contains("redis_mode:cluster", _node.Engine.Describe(0), StringComparison.Ordinal);
         Assert.Contains("cluster_enabled:1", _node.Line("INFO cluster"), StringComparison.Ordinal);
@@ -36,7 +36,7 @@ public sealed class ClusterCommandTests : IDisposable
     }
 
     [Fact]
-    public void Keys_of_this_shard_are_served_and_others_are_where_the_error_says()
+    public void Keys_of_this_shard_are_served_and_others_are_redirected()
     {
         Assert.Equal("OK", _node.Line("SET hello 1"));
         Assert.Equal("(error) MOVED 12182 10.0.0.3:7003", _node.Line("GET foo"));
@@ -50,7 +50,7 @@ public sealed class ClusterCommandTests : IDisposable
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void A_former_master_keeps_its_clients_and_sends_them_on_when_its_successor_is_named_or_time_is_over(bool isNamed)
+    public void A_former_master_keeps_its_clients_and_redirects_them_when_its_successor_is_named_or_on_timeout(bool isNamed)
     {
         Assert.Equal("OK", _node.Line("SET hello 1"));
         _node.Replication.IsReplica = true;
@@ -99,7 +99,7 @@ public sealed class ClusterCommandTests : IDisposable
     }
 
     [Fact]
-    public void Clients_are_not_told_hosts_that_they_could_not_reach()
+    public void Unreachable_hosts_are_not_reported_to_clients()
     {
         Assert.Equal("OK", _node.Line("CONFIG SET cluster-preferred-endpoint-type unknown-endpoint"));
         Assert.Equal("(error) MOVED 12182 :7003", _node.Line("GET foo"));
@@ -112,7 +112,7 @@ public sealed class ClusterCommandTests : IDisposable
     }
 
     [Fact]
-    public void A_host_name_stands_beside_the_address_or_in_its_place()
+    public void A_host_name_is_reported_beside_or_instead_of_the_address()
     {
         ClusterState cluster = _node.Engine.Cluster!;
         cluster.Learn(cluster.View.With(cluster.View.Find("c")! with { Hostnames = ["c.example", ""] }));
@@ -193,7 +193,7 @@ public sealed class ClusterCommandTests : IDisposable
     }
 
     [Fact]
-    public void A_replica_answers_who_asks_it_to_and_sends_all_others_to_its_master()
+    public void A_replica_serves_clients_that_opt_in_and_redirects_all_others_to_its_master()
     {
         _node.Line("SET hello 1");
         _node.Replication.IsReplica = true;
@@ -228,7 +228,7 @@ public sealed class ClusterCommandTests : IDisposable
     }
 
     [Fact]
-    public void The_slots_are_told_with_their_nodes_without_those_that_are_down()
+    public void Slots_are_listed_with_their_nodes_except_those_that_are_down()
     {
         string own = $"\"10.0.0.1\", 7001, \"{Self.Id}\"";
         string slots = _node.Line("CLUSTER SLOTS").Replace("(integer) ", "", StringComparison.Ordinal);
@@ -240,7 +240,7 @@ public sealed class ClusterCommandTests : IDisposable
     }
 
     [Fact]
-    public void The_nodes_are_told_a_line_each()
+    public void Nodes_are_listed_one_per_line()
     {
         string[] lines = _node.Do("CLUSTER", "NODES").Text.TrimEnd().Split('\n');
         Assert.Equal(5, lines.Length);
@@ -270,7 +270,7 @@ public sealed class ClusterCommandTests : IDisposable
     }
 
     [Fact]
-    public void Before_everything_is_known_nobody_is_told_a_part()
+    public void No_partial_topology_is_reported_before_all_of_it_is_known()
     {
         _node.Engine.Cluster!.Learn(ClusterView.Unknown.With(SlotMap.Even(["a", "b"])).With(new Shard("a", 0, Self, [])));
         Assert.StartsWith("(error) CLUSTERDOWN", _node.Line("CLUSTER SLOTS"), StringComparison.Ordinal);
@@ -281,7 +281,7 @@ public sealed class ClusterCommandTests : IDisposable
     }
 
     [Fact]
-    public void A_node_that_belongs_to_no_shard_follows_nobody()
+    public void A_node_without_a_shard_follows_no_master()
     {
         _node.Engine.Cluster = new ClusterState("", Self) { IsArranged = true };
         Assert.StartsWith("(error) ERR This node belongs to no shard", _node.Line("REPLICAOF 10.0.0.2 7002"), StringComparison.Ordinal);

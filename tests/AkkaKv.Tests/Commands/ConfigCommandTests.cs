@@ -69,7 +69,7 @@ public sealed class ConfigCommandTests : IDisposable
     }
 
     [Fact]
-    public void A_parameter_that_nothing_obeys_is_kept_unless_it_would_promise_something()
+    public void A_parameter_without_effect_is_stored_unless_it_would_imply_a_guarantee()
     {
         Assert.Equal("OK", _node.Line("CONFIG SET activerehashing no"));
         Assert.Equal("[\"activerehashing\", \"no\"]", _node.Line("CONFIG GET activerehashing"));

@@ -82,7 +82,7 @@ public sealed class ConnectionCommandTests : IDisposable
         Assert.Equal("(error) ERR Client names cannot contain spaces, newlines or special characters.", _node.Ask("CLIENT", "SETNAME", "a b"));
 
     [Fact]
-    public void With_a_password_nothing_works_before_AUTH_except_what_leads_to_it()
+    public void With_a_password_only_login_commands_work_before_AUTH()
     {
         using var node = new TestNode(new ServerSettings { RequirePass = "secret" });
         Assert.Equal("(error) NOAUTH Authentication required.", node.Line("PING"));
@@ -273,7 +273,7 @@ public sealed class ConnectionCommandTests : IDisposable
     }
 
     [Fact]
-    public void CLIENT_REPLY_OFF_in_a_transaction_silences_what_is_left_of_it()
+    public void CLIENT_REPLY_OFF_in_a_transaction_silences_the_remaining_replies()
     {
         TestClient client = _node.Connect();
         foreach (string line in (string[])["MULTI", "ECHO a", "CLIENT REPLY OFF", "ECHO b"])

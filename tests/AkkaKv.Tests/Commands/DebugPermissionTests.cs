@@ -15,7 +15,7 @@ public sealed class DebugPermissionTests
     [InlineData(ProtectedAction.Local, "[::1]:5", true)]
     [InlineData(ProtectedAction.Local, "[::ffff:127.0.0.1]:5", true)]
     [InlineData(ProtectedAction.Local, "10.0.0.9:5", false)]
-    public void DEBUG_is_for_whom_the_setting_allows_it(ProtectedAction setting, string address, bool allowed)
+    public void DEBUG_is_allowed_only_for_the_clients_that_the_setting_permits(ProtectedAction setting, string address, bool allowed)
     {
         using var node = new TestNode(new ServerSettings { DebugCommand = setting });
         var client = new TestClient(node, address);

@@ -14,7 +14,7 @@ public sealed class FailoverCommandTests : IDisposable
     [InlineData("FAILOVER TIMEOUT 100", " 0 False 100")]
     [InlineData("failover to db-2 7002 force timeout 5", "db-2 7002 True 5")]
     [InlineData("FAILOVER FORCE TIMEOUT 5 TO db-2 7002", "db-2 7002 True 5")]
-    public void Options_may_stand_in_any_order(string request, string expected)
+    public void Options_may_come_in_any_order(string request, string expected)
     {
         Assert.Equal("OK", _node.Line(request));
         Assert.Equal(expected, _node.Replication.FailoverRequested);
@@ -37,7 +37,7 @@ public sealed class FailoverCommandTests : IDisposable
     }
 
     [Fact]
-    public void While_one_is_under_way_REPLICAOF_is_refused_and_writes_wait_whatever_CLIENT_UNPAUSE_says()
+    public void During_a_failover_REPLICAOF_is_refused_and_writes_wait_despite_CLIENT_UNPAUSE()
     {
         _node.Replication.IsFailingOver = true;
         Assert.Equal("(error) ERR REPLICAOF not allowed while failing over.", _node.Line("REPLICAOF NO ONE"));

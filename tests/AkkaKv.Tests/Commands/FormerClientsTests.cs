@@ -22,7 +22,7 @@ public sealed class FormerClientsTests : IDisposable
     }
 
     [Fact]
-    public void Who_orders_the_change_and_who_notices_it_stays_connected()
+    public void Clients_that_order_or_notice_the_role_change_stay_connected()
     {
         TestClient sentinel = _node.Connect();
         sentinel.Line("CLIENT SETNAME sentinel-1234abcd-cmd");
@@ -49,7 +49,7 @@ public sealed class FormerClientsTests : IDisposable
     }
 
     [Fact]
-    public void Who_comes_back_before_the_news_has_spread_is_disconnected_once_a_write_is_refused()
+    public void A_client_that_reconnects_too_early_is_disconnected_once_a_write_is_refused()
     {
         BecomeReplica();
         TestClient reader = _node.Connect();
@@ -64,7 +64,7 @@ public sealed class FormerClientsTests : IDisposable
     }
 
     [Fact]
-    public void A_sentinel_disconnects_who_was_there_before_the_server_became_the_master_and_nobody_who_has_found_it_since()
+    public void A_sentinel_disconnects_only_clients_that_connected_before_the_promotion()
     {
         TestClient sentinel = _node.Connect();
         sentinel.Line("CLIENT SETNAME sentinel-1234abcd-cmd");
@@ -103,7 +103,7 @@ public sealed class FormerClientsTests : IDisposable
     }
 
     [Fact]
-    public void The_client_of_a_router_that_waits_is_told_that_nothing_was_executed()
+    public void A_waiting_client_of_a_router_gets_an_error_that_nothing_was_executed()
     {
         TestClient routed = _node.Connect();
         routed.Line("CLIENT ROUTED 1099511627776");

@@ -54,7 +54,7 @@ public sealed class GatheringCommandTests : IDisposable
     }
 
     [Fact]
-    public void Nodes_tell_each_other_whom_they_know()
+    public void Nodes_exchange_their_lists_of_known_nodes()
     {
         var other = new GatheredNode(new ShardNode("10.0.0.2", 7001), 17001, 5, [new SlotRange(0, 16383)], "");
         Assert.Contains("10.0.0.1 7001 17001", _node.Ask("CLUSTER", "GATHER", other.ToString()));

@@ -15,7 +15,7 @@ public sealed class LateRequestTests : IDisposable
     public void Dispose() => _node.Dispose();
 
     [Fact]
-    public void What_was_held_back_for_the_failover_is_passed_on_and_its_client_leaves_with_the_answer()
+    public void A_request_held_during_the_failover_is_forwarded_and_its_client_is_disconnected_after_the_reply()
     {
         TestClient client = _node.Connect();
         client.Line("SELECT 3");
@@ -36,7 +36,7 @@ public sealed class LateRequestTests : IDisposable
     }
 
     [Fact]
-    public void Who_has_asked_for_more_already_leaves_behind_the_last_answer()
+    public void A_pipelining_client_is_disconnected_after_its_last_reply()
     {
         HandOver();
         TestClient client = _node.Connect();
@@ -107,7 +107,7 @@ public sealed class LateRequestTests : IDisposable
     }
 
     [Fact]
-    public void Who_may_do_less_than_this_node_is_not_passed_on()
+    public void Requests_of_a_user_with_fewer_rights_than_this_node_are_not_forwarded()
     {
         _node.Line("ACL SETUSER few on >few ~app:* +@all");
         TestClient client = _node.Connect();
@@ -122,7 +122,7 @@ public sealed class LateRequestTests : IDisposable
     }
 
     [Fact]
-    public void What_the_new_master_sends_is_executed_here()
+    public void Commands_from_the_new_master_are_executed_locally()
     {
         HandOver();
         TestClient master = _node.Connect();
@@ -133,7 +133,7 @@ public sealed class LateRequestTests : IDisposable
     }
 
     [Fact]
-    public void A_transaction_of_who_had_old_news_is_passed_on_as_a_whole()
+    public void A_transaction_of_a_client_with_a_stale_topology_is_forwarded_whole()
     {
         HandOver();
         TestClient client = _node.Connect();
@@ -148,7 +148,7 @@ public sealed class LateRequestTests : IDisposable
     }
 
     [Fact]
-    public void Who_reads_from_a_replica_or_waits_for_work_is_not_passed_on()
+    public void Replica_reads_and_blocking_requests_are_not_forwarded()
     {
         HandOver();
         TestClient client = _node.Connect();
@@ -162,7 +162,7 @@ public sealed class LateRequestTests : IDisposable
     [InlineData("INCR counter", false, null)]
     [InlineData("SADD set member", true, null)]
     [InlineData("SET lock id NX", true, "(error) UNKNOWNOUTCOME The master has changed and did not answer; the command may or may not have been executed")]
-    public void Without_an_answer_nobody_is_led_to_repeat_what_adds_up(string request, bool wasSent, string? expected)
+    public void A_missing_reply_never_leads_a_client_to_repeat_a_non_idempotent_request(string request, bool wasSent, string? expected)
     {
         HandOver();
         TestClient client = _node.Connect();
@@ -189,7 +189,7 @@ public sealed class LateRequestTests : IDisposable
     }
 
     [Fact]
-    public void A_request_whose_client_has_gone_is_wanted_no_longer()
+    public void A_request_is_cancelled_when_its_client_disconnects()
     {
         HandOver();
         TestClient client = _node.Connect();

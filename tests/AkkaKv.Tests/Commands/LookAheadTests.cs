@@ -38,7 +38,7 @@ public sealed class LookAheadTests : IDisposable
 
     [Theory]
     [MemberData(nameof(Pipelines))]
-    public void Requests_are_answered_as_without_it(string[] requests)
+    public void Prefetching_does_not_change_the_replies(string[] requests)
     {
         var plain = Run(_plain, requests, looksAhead: false);
         Assert.Equal(plain, Run(_looking, requests, looksAhead: true));
@@ -46,7 +46,7 @@ public sealed class LookAheadTests : IDisposable
     }
 
     [Fact]
-    public void A_command_that_tells_what_it_touches_has_its_key_first()
+    public void A_command_with_a_prefetch_hint_has_its_key_first()
     {
         foreach (CommandRow row in CommandTable.Default.Rows.Where(row => row.Touches != TouchedElements.Unknown))
         {

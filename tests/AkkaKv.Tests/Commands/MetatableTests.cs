@@ -31,7 +31,7 @@ public sealed class MetatableTests : IDisposable
     [InlineData("1 + 1 <= 2 and a <= b", "\"true\"")]
     [InlineData("a <= {}", "(error) ERR user_script:1: attempt to compare two table values script: ")]
     [InlineData("a <= 1", "(error) ERR user_script:1: attempt to compare table with number script: ")]
-    public void Without_an_event_of_its_own_less_or_equal_is_not_greater(string comparison, string expected) => Answers(
+    public void Without_a_le_metamethod_less_or_equal_means_not_greater(string comparison, string expected) => Answers(
         expected,
         $"local m = {{__lt = function(a, b) return a.v < b.v end}} local a, b = setmetatable({{v = 1}}, m), setmetatable({{v = 2}}, m) return tostring({comparison})");
 

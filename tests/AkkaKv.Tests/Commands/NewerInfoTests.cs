@@ -8,7 +8,7 @@ namespace AkkaKv.Tests.Commands;
 public sealed class NewerInfoTests
 {
     [Fact]
-    public void Clients_are_counted_by_what_they_wait_for()
+    public void Clients_are_counted_by_the_kind_of_their_wait()
     {
         using TestNode node = new();
         node.Connect().Line("WATCH a b");

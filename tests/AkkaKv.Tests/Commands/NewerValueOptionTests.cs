@@ -64,7 +64,7 @@ public sealed class NewerValueOptionTests
     }
 
     [Fact]
-    public void A_replica_at_version_8_executes_what_only_an_older_master_accepts()
+    public void A_replica_at_version_8_executes_commands_that_only_an_older_master_accepts()
     {
         using TestNode node = Prepared(RedisVersion.Redis88);
         node.Do("RPUSH", "n", "2", " 1", "2");

@@ -64,7 +64,7 @@ public sealed class PubSubTests : IDisposable
     }
 
     [Fact]
-    public void A_RESP2_listener_may_only_do_what_belongs_to_listening()
+    public void A_RESP2_subscriber_may_only_run_subscription_commands()
     {
         Listener("SUBSCRIBE a");
         Assert.Equal(
@@ -87,7 +87,7 @@ public sealed class PubSubTests : IDisposable
     }
 
     [Fact]
-    public void PUBSUB_tells_who_listens()
+    public void PUBSUB_reports_the_subscriptions()
     {
         Listener("SUBSCRIBE a ab");
         Listener("PSUBSCRIBE x* y*");

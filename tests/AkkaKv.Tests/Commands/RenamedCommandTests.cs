@@ -66,7 +66,7 @@ public sealed class RenamedCommandTests : IDisposable
     }
 
     [Fact]
-    public void One_that_is_taken_away_is_not_counted_and_can_still_be_named_by_access_rules()
+    public void A_disabled_command_is_not_counted_and_can_still_be_named_by_access_rules()
     {
         using var usual = new TestNode();
         Assert.Equal(usual.Do("COMMAND", "COUNT").Integer - 1, _node.Do("COMMAND", "COUNT").Integer);
@@ -74,7 +74,7 @@ public sealed class RenamedCommandTests : IDisposable
     }
 
     [Fact]
-    public void What_watches_shows_what_the_client_wrote_and_what_counts_shows_what_it_is()
+    public void Monitoring_shows_the_new_name_and_statistics_show_the_original_name()
     {
         TestClient monitor = _node.Connect();
         monitor.Line("MONITOR");
@@ -162,7 +162,7 @@ public sealed class RenamedCommandTests : IDisposable
     [InlineData("CLIENT ROUTED 1000", "OK")]
     [InlineData("CLIENT ID", "(error) ERR unknown command 'CLIENT', with args beginning with: 'ID' ")]
     [InlineData("PING", "PONG")]
-    public void Other_nodes_are_understood_whatever_clients_have_to_say(string line, string reply)
+    public void Other_nodes_are_understood_even_if_commands_are_renamed_for_clients(string line, string reply)
     {
         using TestNode node = NodeWith("AUTH=login", "REPLCONF=", "PSYNC=", "CLIENT=", "PING=pong");
         Assert.Equal(reply, node.Line(line));
@@ -178,7 +178,7 @@ public sealed class RenamedCommandTests : IDisposable
     [InlineData("the new name of 'get' has other characters than those of ASCII", "GET=hiddén")]
     [InlineData("expected a list of COMMAND=NAME, or COMMAND= to take the command away; item 1 is neither", "hidden")]
     [InlineData("expected a list of COMMAND=NAME, or COMMAND= to take the command away; item 1 is neither", "=hidden")]
-    public void What_cannot_be_is_refused_without_telling_the_new_name(string problem, params string[] items)
+    public void An_invalid_rename_is_refused_without_revealing_the_new_name(string problem, params string[] items)
     {
         Read(out IReadOnlyList<SettingsProblem> problems, items);
         Assert.Equal([new SettingsProblem(Setting, problem)], problems);
@@ -194,7 +194,7 @@ public sealed class RenamedCommandTests : IDisposable
     }
 
     [Fact]
-    public void The_names_hold_while_a_script_keeps_everybody_waiting()
+    public void Renames_apply_during_a_busy_script()
     {
         using TestNode node = NodeWith("SCRIPT=scripts", "REPLCONF=");
         TestClient other = node.Connect();

@@ -10,7 +10,7 @@ public sealed class RepeatableCommandTests
 
     [Theory]
     [MemberData(nameof(Writing))]
-    public void What_counts_as_repeatable_leaves_the_same_data_when_it_is_repeated(string name)
+    public void A_repeatable_command_leaves_the_same_data_when_it_is_repeated(string name)
     {
         CommandSample sample = ServedCommandSamples.All.Single(sample => sample.Row == name);
         using var node = new TestNode();
@@ -52,7 +52,7 @@ public sealed class RepeatableCommandTests
     [InlineData("MULTI;BLPOP k 0;EXEC", false)]
     [InlineData("BLPOP k 0", true)]
     [InlineData("INCR n;BLPOP k 0", false)]
-    public void Requests_may_be_repeated_only_if_none_of_them_adds_up_or_decides_something(string requests, bool isRepeatable)
+    public void Requests_are_repeatable_only_if_none_is_cumulative_or_conditional(string requests, bool isRepeatable)
     {
         using var node = new TestNode();
         TestClient client = node.Connect();
@@ -69,6 +69,6 @@ public sealed class RepeatableCommandTests
     [InlineData("rpush", false)]
     [InlineData("zadd", false)]
     [InlineData("eval", false)]
-    public void What_adds_up_does_not_count_as_repeatable(string name, bool isRepeatable) =>
+    public void Cumulative_commands_are_not_repeatable(string name, bool isRepeatable) =>
         Assert.Equal(isRepeatable, RepeatableCommands.Has(CommandTable.Default.FindServed(System.Text.Encoding.ASCII.GetBytes(name))!));
 }

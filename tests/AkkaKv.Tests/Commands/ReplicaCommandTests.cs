@@ -18,7 +18,7 @@ public sealed class ReplicaCommandTests : IDisposable
         _node.Store[database].SetString(System.Text.Encoding.ASCII.GetBytes(key), "v"u8, expireAtMs);
 
     [Fact]
-    public void Expired_keys_vanish_in_the_background_and_replicas_are_told()
+    public void Expired_keys_are_removed_in_the_background_and_the_removal_is_propagated()
     {
         Put("a", _node.NowMs + 100);
         Put("b", _node.NowMs + 100, database: 5);
@@ -86,7 +86,7 @@ public sealed class ReplicaCommandTests : IDisposable
     }
 
     [Fact]
-    public void DEBUG_PAUSE_CRON_stops_what_is_done_regularly()
+    public void DEBUG_PAUSE_CRON_stops_periodic_work()
     {
         Put("a", _node.NowMs + 100);
         Assert.Equal("OK", _node.Line("DEBUG PAUSE-CRON 1"));
@@ -98,7 +98,7 @@ public sealed class ReplicaCommandTests : IDisposable
     }
 
     [Fact]
-    public void DEBUG_REPLICATE_sends_replicas_what_is_not_executed_here()
+    public void DEBUG_REPLICATE_sends_a_command_to_replicas_without_executing_it()
     {
         Assert.Equal("OK", _node.Line("DEBUG REPLICATE SET a b"));
         Assert.Equal(["SET a b"], _node.Propagated);

@@ -31,7 +31,7 @@ public sealed class ScriptingTests : IDisposable
     }
 
     [Fact]
-    public void What_a_script_did_before_it_failed_stays_and_is_propagated()
+    public void Writes_of_a_script_before_its_failure_stay_and_are_propagated()
     {
         Assert.StartsWith("ERR user_script:1: boom", _node.Do("EVAL", "redis.call('set', 'a', 1) error('boom')", "0").Text);
         Assert.Equal("1", _node.Do("GET", "a").Text);
@@ -49,7 +49,7 @@ public sealed class ScriptingTests : IDisposable
     }
 
     [Fact]
-    public void What_has_expired_is_removed_from_replicas_even_by_a_script_that_propagates_nothing()
+    public void Expired_keys_are_removed_from_replicas_even_by_a_script_that_propagates_nothing()
     {
         _node.Line("SET a 1 PX 10");
         _node.Line("HSET h f 1 g 2");

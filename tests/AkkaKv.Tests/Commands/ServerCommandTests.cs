@@ -178,7 +178,7 @@ public sealed class ServerCommandTests : IDisposable
     }
 
     [Fact]
-    public void CONFIG_RESETSTAT_starts_counting_anew()
+    public void CONFIG_RESETSTAT_resets_the_counters()
     {
         _node.Line("foo");
         _node.Line("CONFIG RESETSTAT");
@@ -216,7 +216,7 @@ public sealed class ServerCommandTests : IDisposable
     public void COMMAND_GETKEYS_finds_the_keys(string request, string expected) => Assert.Equal(expected, _node.Line(request));
 
     [Fact]
-    public void MONITOR_shows_what_others_do_but_no_secrets()
+    public void MONITOR_shows_the_commands_of_other_clients_but_no_secrets()
     {
         TestClient monitor = _node.Connect();
         Assert.Equal("OK", monitor.Line("MONITOR"));
@@ -258,7 +258,7 @@ public sealed class ServerCommandTests : IDisposable
     }
 
     [Fact]
-    public void The_slow_log_shows_what_was_done_but_no_password()
+    public void The_slow_log_shows_the_command_but_no_password()
     {
         _node.Line("CONFIG SET slowlog-log-slower-than 0");
         _node.Line("ACL SETUSER alice on >secret");
@@ -314,7 +314,7 @@ public sealed class ServerCommandTests : IDisposable
     }
 
     [Fact]
-    public void CONFIG_RESETSTAT_forgets_what_sockets_replication_and_files_have_counted()
+    public void CONFIG_RESETSTAT_resets_the_counters_of_sockets_replication_and_files()
     {
         _node.Server.Counters = _node.Server.Counters with { Reads = 7, Writes = 8 };
         _node.Server.Persistence = _node.Server.Persistence with { Saves = 3 };

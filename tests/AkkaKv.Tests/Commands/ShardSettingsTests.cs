@@ -18,7 +18,7 @@ public sealed class ShardSettingsTests : IDisposable
     public void Dispose() => _node.Dispose();
 
     [Fact]
-    public void What_is_set_through_a_router_is_sent_to_the_replicas_and_passwords_as_hashes_only()
+    public void Settings_made_through_a_router_are_replicated_with_passwords_as_hashes_only()
     {
         Assert.Equal("OK", _routed.Line("CONFIG SET notify-keyspace-events KEA"));
         Assert.Equal(["CONFIG SET notify-keyspace-events KEA"], _node.Replication.TakePropagated());
@@ -31,7 +31,7 @@ public sealed class ShardSettingsTests : IDisposable
     }
 
     [Fact]
-    public void What_is_set_at_a_node_itself_holds_there_alone()
+    public void Settings_made_directly_at_a_node_are_not_replicated()
     {
         _node.Line("CONFIG SET notify-keyspace-events KEA");
         _node.Line("ACL SETUSER app on");
@@ -41,7 +41,7 @@ public sealed class ShardSettingsTests : IDisposable
     }
 
     [Fact]
-    public void A_replica_does_as_its_master_says_and_tells_the_next_replicas_once_it_is_the_master()
+    public void A_replica_applies_the_settings_of_its_master_and_sends_them_to_replicas_once_promoted()
     {
         using TestNode replica = new();
         replica.Replication.IsReplica = true;
@@ -59,14 +59,14 @@ public sealed class ShardSettingsTests : IDisposable
     }
 
     [Fact]
-    public void What_can_only_mean_one_node_is_refused_through_a_router_with_that_nodes_address()
+    public void Node_specific_settings_are_refused_through_a_router_with_the_address_of_the_node()
     {
         Assert.Contains($"now {_routed.Session.LocalAddress}", _routed.Line("CONFIG SET replica-priority 0"));
         Assert.Equal("OK", _node.Line("CONFIG SET replica-priority 0"));
     }
 
     [Fact]
-    public void While_the_master_hands_over_what_is_set_waits_for_the_next_one()
+    public void During_a_handover_settings_wait_for_the_next_master()
     {
         _node.Engine.Pause.IsForFailover = true;
         Assert.Empty(_routed.DoMany("CONFIG", "SET", "hz", "20"));

@@ -20,7 +20,7 @@ public sealed class SharedScriptsTests : IDisposable
     public void Dispose() => _node.Dispose();
 
     [Fact]
-    public void Replicas_are_told_each_script_once_and_again_when_one_attaches()
+    public void Each_script_is_sent_to_replicas_once_and_again_when_one_attaches()
     {
         _routed.DoMany("SCRIPT", "LOAD", "return 1");
         _routed.DoMany("EVAL", "return 2", "0");
@@ -37,7 +37,7 @@ public sealed class SharedScriptsTests : IDisposable
     }
 
     [Fact]
-    public void Nobody_is_told_of_the_scripts_of_a_client_that_is_connected_to_the_node_itself()
+    public void Scripts_of_a_directly_connected_client_are_not_replicated()
     {
         _node.Client.DoMany("SCRIPT", "LOAD", "return 1");
         _node.Client.Line($"EVALSHA {Digest} 0");

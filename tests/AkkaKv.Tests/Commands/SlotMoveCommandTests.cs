@@ -21,7 +21,7 @@ public sealed class SlotMoveCommandTests : IDisposable
     }
 
     [Fact]
-    public void Requests_for_slots_that_are_given_away_wait_and_are_sent_on()
+    public void Requests_for_slots_that_are_being_handed_over_wait_and_are_redirected()
     {
         _source.Line("SET hello 1");
         _source.Engine.Slots.SetOwnMove(Move, 0);
@@ -56,7 +56,7 @@ public sealed class SlotMoveCommandTests : IDisposable
     }
 
     [Fact]
-    public void Who_waits_for_a_key_of_these_slots_looks_elsewhere()
+    public void Clients_that_wait_for_a_key_of_a_moved_slot_are_redirected()
     {
         TestClient waiting = _source.Connect();
         Assert.Empty(waiting.DoMany("BLPOP", "{hello}list", "0"));
@@ -79,7 +79,7 @@ public sealed class SlotMoveCommandTests : IDisposable
     }
 
     [Fact]
-    public void Nobody_sees_keys_before_their_slots_are_here()
+    public void Imported_keys_are_hidden_until_their_slots_are_owned()
     {
         TestClient bringer = _target.Connect();
         Assert.StartsWith("(error) TRYAGAIN", bringer.Line("CLUSTER IMPORTSLOTS START m1"));
@@ -118,7 +118,7 @@ public sealed class SlotMoveCommandTests : IDisposable
     }
 
     [Fact]
-    public void What_has_moved_is_removed_only_when_the_map_is_on_the_disk()
+    public void Moved_keys_are_removed_only_when_the_map_is_on_disk()
     {
         SlotMap moved = First.Begin(Move)!.Complete("m1")!;
         _source.Line("SET hello 1");
@@ -134,7 +134,7 @@ public sealed class SlotMoveCommandTests : IDisposable
     }
 
     [Fact]
-    public void What_has_moved_is_removed_and_what_was_never_moved_stays()
+    public void Moved_keys_are_removed_and_keys_that_never_moved_stay()
     {
         _source.Line("SET hello 1");
         _source.Line("SET bar 1");
@@ -152,7 +152,7 @@ public sealed class SlotMoveCommandTests : IDisposable
     }
 
     [Fact]
-    public void All_keys_vanish_before_they_are_complete_and_the_move_begins_anew()
+    public void Removing_all_keys_during_the_copy_restarts_the_move()
     {
         Learn(_target, First.Begin(Move)!);
         TestClient bringer = _target.Connect();
@@ -168,7 +168,7 @@ public sealed class SlotMoveCommandTests : IDisposable
     [InlineData("SLOTSRANGE 0 16384 NODE x", "ERR Invalid or out of range slot")]
     [InlineData("SLOTSRANGE 0 9 10 x", "ERR Invalid or out of range slot")]
     [InlineData("SLOTS 0 9 NODE x", "ERR syntax error")]
-    public void What_cannot_be_moved_is_refused(string words, string error) => Assert.Equal($"(error) {error}", _source.Line($"CLUSTER MIGRATESLOTS {words}"));
+    public void An_invalid_move_is_refused(string words, string error) => Assert.Equal($"(error) {error}", _source.Line($"CLUSTER MIGRATESLOTS {words}"));
 
     [Fact]
     public void The_requests_of_valkey_cli_are_understood()

@@ -101,7 +101,7 @@ public sealed class SlotNoticeTests : IDisposable
     [Theory]
     [InlineData("CLIENT MAINT_NOTIFICATIONS OFF")]
     [InlineData("RESET")]
-    public void Who_does_not_want_it_hears_nothing(string request)
+    public void Clients_that_have_not_opted_in_get_no_notices(string request)
     {
         _client.Line("CLIENT MAINT_NOTIFICATIONS ON");
         _client.Line(request);

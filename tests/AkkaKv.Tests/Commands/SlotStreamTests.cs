@@ -158,7 +158,7 @@ public sealed class SlotStreamTests : IDisposable
     }
 
     [Fact]
-    public void A_command_with_keys_of_other_slots_is_told_by_what_it_has_made()
+    public void A_command_with_keys_of_other_slots_is_sent_as_its_effects()
     {
         SlotStream stream = Follow(new SlotRange(866, 866));
         _source.Line("SADD bar a b");
@@ -178,7 +178,7 @@ public sealed class SlotStreamTests : IDisposable
     [InlineData("FLUSHALL")]
     [InlineData("FLUSHDB")]
     [InlineData("SWAPDB 0 1")]
-    public void What_changes_keys_without_naming_them_breaks_the_move(string command)
+    public void A_command_that_changes_keys_without_naming_them_breaks_the_move(string command)
     {
         SlotStream stream = Follow(new SlotRange(866, 866));
         _source.Line("SET hello 1");

@@ -24,7 +24,7 @@ public sealed class TrackingOrderTests : IDisposable
     }
 
     [Fact]
-    public void Who_serves_a_waiting_client_reads_its_own_reply_first()
+    public void A_client_that_serves_a_waiting_client_reads_its_own_reply_first()
     {
         TestClient waiting = _node.Connect();
         waiting.DoMany("BLMOVE", "src", "dst", "LEFT", "LEFT", "0");

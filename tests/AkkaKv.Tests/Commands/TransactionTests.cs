@@ -110,7 +110,7 @@ public sealed class TransactionTests : IDisposable
     }
 
     [Fact]
-    public void A_watched_key_that_somebody_changes_makes_EXEC_answer_nil()
+    public void A_watched_key_that_is_changed_makes_EXEC_answer_nil()
     {
         Put("a", "1");
         _node.Line("WATCH a b");

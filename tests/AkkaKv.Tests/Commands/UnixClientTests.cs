@@ -13,7 +13,7 @@ public sealed class UnixClientTests : IDisposable
     public void Dispose() => _node.Dispose();
 
     [Fact]
-    public void CLIENT_LIST_shows_them_with_a_flag()
+    public void CLIENT_LIST_shows_Unix_clients_with_a_flag()
     {
         TestClient client = Connect();
         Assert.Contains(" flags=U ", LineOf(client));
@@ -25,7 +25,7 @@ public sealed class UnixClientTests : IDisposable
     }
 
     [Fact]
-    public void CLIENT_KILL_takes_their_address()
+    public void CLIENT_KILL_accepts_the_address_of_a_Unix_client()
     {
         TestClient client = Connect();
         Assert.Equal("(error) ERR No such client", _node.Line("CLIENT KILL /run/akkakv.sock"));
@@ -46,7 +46,7 @@ public sealed class UnixClientTests : IDisposable
     }
 
     [Fact]
-    public void They_may_do_what_is_for_clients_of_the_same_machine()
+    public void Unix_clients_count_as_local_clients()
     {
         TestClient client = Connect();
         Assert.Equal("OK", client.Line("DEBUG SLEEP 0"));

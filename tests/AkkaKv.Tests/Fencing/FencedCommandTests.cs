@@ -12,7 +12,7 @@ public sealed class FencedCommandTests : IDisposable
     public void Dispose() => _node.Dispose();
 
     [Fact]
-    public void It_refuses_writes_and_goes_on_reading()
+    public void A_fenced_master_refuses_writes_and_still_serves_reads()
     {
         _node.Line("SET a 1");
         _node.Replication.IsFenced = true;
@@ -61,7 +61,7 @@ public sealed class FencedCommandTests : IDisposable
     }
 
     [Fact]
-    public void Those_that_waited_in_vain_are_refused()
+    public void Writes_that_waited_for_the_lease_in_vain_are_refused()
     {
         _node.Engine.Pause.AwaitsLease = true;
         TestClient writer = _node.Connect();

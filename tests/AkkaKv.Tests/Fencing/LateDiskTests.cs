@@ -42,7 +42,7 @@ public sealed class LateDiskTests : IMailbox
     [Theory]
     [InlineData(2, false)]
     [InlineData(1, true)]
-    public void What_the_same_process_asks_beyond_that_waits_for_the_disk(long epoch, bool establishes)
+    public void Requests_beyond_a_plain_renewal_wait_for_the_disk(long epoch, bool establishes)
     {
         Ask(First with { Epoch = epoch, Establishes = establishes });
         Assert.Empty(_grants);

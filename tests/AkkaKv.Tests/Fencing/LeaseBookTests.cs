@@ -31,7 +31,7 @@ public class LeaseBookTests
     }
 
     [Fact]
-    public void A_process_that_took_the_masters_place_waits_for_the_end_of_its_lease()
+    public void A_process_that_replaced_the_master_waits_for_the_end_of_its_lease()
     {
         var probe = new MonitorProbe().Connect();
         Ask(probe, "a", MonitorProbe.Master);
@@ -47,7 +47,7 @@ public class LeaseBookTests
     }
 
     [Fact]
-    public void It_need_not_wait_when_the_lease_was_given_back()
+    public void A_successor_need_not_wait_when_the_lease_was_released()
     {
         var probe = new MonitorProbe().Connect();
         Ask(probe, "a", MonitorProbe.Master);
@@ -61,7 +61,7 @@ public class LeaseBookTests
     [Theory]
     [InlineData(true, true)]
     [InlineData(false, false)]
-    public void Nor_when_the_process_is_proven_dead_and_nothing_stands_before_it_that_could_have_refused(bool isDirect, bool isFree)
+    public void A_successor_need_not_wait_when_the_process_is_proven_dead_over_a_direct_connection(bool isDirect, bool isFree)
     {
         var probe = new MonitorProbe().Connect();
         Ask(probe, "a", MonitorProbe.Master, isDirect);
@@ -107,7 +107,7 @@ public class LeaseBookTests
     }
 
     [Fact]
-    public void What_was_promised_stays_promised_when_down_after_is_lowered()
+    public void A_granted_lease_keeps_its_length_when_down_after_is_lowered()
     {
         var probe = new MonitorProbe().Connect();
         Ask(probe, "a", MonitorProbe.Master);
@@ -142,7 +142,7 @@ public class LeaseBookTests
     }
 
     [Fact]
-    public void A_vote_that_a_user_wants_does_not()
+    public void A_vote_for_a_manual_failover_does_not_wait_for_the_lease()
     {
         var probe = new MonitorProbe(quorum: 2, DeclaredVoters.Of("s1", "s2", "s3"), Remembered());
         probe.Connect();
@@ -201,7 +201,7 @@ public class LeaseBookTests
     }
 
     [Fact]
-    public void What_is_written_down_while_another_node_has_the_lease_says_so()
+    public void State_persisted_while_another_node_has_the_lease_records_that_lease()
     {
         var probe = new MonitorProbe(voters: DeclaredVoters.Of("s1", "s2", "s3"), restored: Remembered());
         probe.Connect();

@@ -29,7 +29,7 @@ public sealed class LeaseMessageSerializerTests : IDisposable
 
     [Theory]
     [MemberData(nameof(Messages))]
-    public void What_is_written_is_read(LeaseMessage message) =>
+    public void Messages_survive_a_round_trip(LeaseMessage message) =>
         Assert.Equal(message, _serializer.FromBinary(_serializer.ToBinary(message), _serializer.Manifest(message)));
 
     [Theory]
@@ -56,7 +56,7 @@ public sealed class LeaseMessageSerializerTests : IDisposable
     [Theory]
     [InlineData("")]
     [InlineData("b")]
-    public void A_cluster_id_follows_the_beacon_or_its_empty_place(string beacon)
+    public void A_cluster_id_follows_the_beacon_even_if_that_is_empty(string beacon)
     {
         var plain = new LeaseRequest("mymaster", "a", 3, 12, new HostPort("db-1.local", 6379), IsDirect: true) { Beacon = beacon };
         var (earlier, bytes) = (_serializer.ToBinary(plain), _serializer.ToBinary(plain with { ClusterId = "c" }));

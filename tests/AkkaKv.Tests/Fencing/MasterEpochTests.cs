@@ -26,7 +26,7 @@ public sealed class MasterEpochTests
     }
 
     [Fact]
-    public void A_newer_master_does_not_make_forget_that_clients_were_answered()
+    public void A_newer_master_does_not_erase_the_record_that_clients_were_answered()
     {
         MasterEpoch established = MasterEpoch.None.After(Ask("a", 1) with { Establishes = true });
         MasterEpoch heard = MasterEpoch.None.After(Ask("b", 2));

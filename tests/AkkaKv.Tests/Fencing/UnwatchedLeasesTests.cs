@@ -9,11 +9,11 @@ public class UnwatchedLeasesTests
     private readonly UnwatchedLeases _leases = new("s1", DeclaredVoters.Of("s1", "s2", "s3"));
 
     [Fact]
-    public void A_sentinel_stands_behind_a_master_that_it_does_not_watch() =>
+    public void A_sentinel_grants_a_lease_to_a_master_that_it_does_not_watch() =>
         Assert.Equal(new LeaseGrant("other", "a", 1, 7, "s1", 1_000, 2), _leases.On(Request("a"), 0));
 
     [Fact]
-    public void But_behind_one_node_at_a_time()
+    public void Only_one_unwatched_node_has_the_lease_at_a_time()
     {
         _leases.On(Request("a"), 0);
 

@@ -19,7 +19,7 @@ public class WriteLeaseTests
     }
 
     [Fact]
-    public void It_ends_when_the_majority_does_and_not_with_the_last_grant()
+    public void The_lease_ends_with_the_majority_of_grants_and_not_with_the_last_one()
     {
         Grant("s1", askedAt: 0, now: 5);
         Grant("s2", askedAt: 250, now: 255);
@@ -65,7 +65,7 @@ public class WriteLeaseTests
     }
 
     [Fact]
-    public void It_is_renewed_long_before_it_ends()
+    public void The_lease_is_renewed_long_before_it_ends()
     {
         Assert.NotNull(_lease.Ask(0));
         Grant("s1", askedAt: 0, now: 5);
@@ -93,7 +93,7 @@ public class WriteLeaseTests
     }
 
     [Fact]
-    public void Whoever_knows_of_more_voters_is_right_about_them()
+    public void The_largest_reported_number_of_voters_counts()
     {
         Grant("s1", askedAt: 0, now: 5);
         _lease.OnGrant(new LeaseGrant("mymaster", "run", 1, 0, "s2", 1_000, Needed: 3), 5);
@@ -104,7 +104,7 @@ public class WriteLeaseTests
     }
 
     [Fact]
-    public void Where_some_voters_promise_nothing_nobody_is_fenced()
+    public void No_master_is_fenced_where_some_voters_grant_no_leases()
     {
         _lease.OnGrant(new LeaseGrant("mymaster", "run", 1, 0, "s1", 1_000, Needed: 0), 5);
 

@@ -47,7 +47,7 @@ public class HoconErrorTests
         Assert.DoesNotContain("sesame", Assert.Throws<HoconException>(() => HoconParser.Parse("password = open,sesame")).Message);
 
     [Fact]
-    public void What_is_nested_too_deeply_is_an_error_and_not_the_end_of_the_process()
+    public void Too_deep_nesting_is_an_error_and_does_not_crash_the_process()
     {
         const int Depth = 20_000;
         string[] texts =

@@ -197,7 +197,7 @@ public class HoconTests
     }
 
     [Fact]
-    public void What_is_written_can_be_read_again()
+    public void A_rendered_configuration_can_be_parsed_again()
     {
         var config = Parse("a { \"x.y\" = \"line\\n\", n = 1.5, l = [1, two words, { z = on }] }, e = \"\"");
         var again = Parse(config.ToString());

@@ -29,7 +29,7 @@ public sealed class DatabaseTests : IDisposable
     }
 
     [Fact]
-    public void What_is_set_is_found_with_its_value_type_and_expiry()
+    public void A_stored_key_is_found_with_its_value_type_and_expiry()
     {
         _database.SetString("key"u8, "value"u8, 1234);
 

@@ -20,7 +20,7 @@ public sealed class ElementPrefetchTests : IDisposable
     public void Dispose() => _store.Dispose();
 
     [Fact]
-    public void Only_large_values_are_worth_it()
+    public void Only_large_values_are_prefetched()
     {
         Assert.False(ElementPrefetch.IsWorthwhile(_database.Find("none"u8)));
         _database.SetString("text"u8, new byte[100_000], Database.NoExpiry);
@@ -84,7 +84,7 @@ public sealed class ElementPrefetchTests : IDisposable
     }
 
     [Fact]
-    public void It_takes_a_bounded_number_of_elements_until_they_are_loaded()
+    public void The_prefetcher_takes_a_bounded_number_of_elements_until_they_are_loaded()
     {
         var set = _database.CreateSet("set"u8);
         for (var i = 0; i < Elements; i++)

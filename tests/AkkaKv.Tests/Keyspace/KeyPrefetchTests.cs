@@ -28,7 +28,7 @@ public sealed class KeyPrefetchTests
     }
 
     [Fact]
-    public void It_takes_a_bounded_number_of_keys_until_they_are_loaded()
+    public void The_prefetcher_takes_a_bounded_number_of_keys_until_they_are_loaded()
     {
         using var store = new Store(1, hashSeed: 0x5EED);
         var prefetch = new KeyPrefetch();

@@ -44,7 +44,7 @@ public sealed unsafe class LargeValueTests
     }
 
     [Fact]
-    public void A_part_of_it_and_other_bytes_are_copied_and_its_last_user_frees_it()
+    public void Partial_and_other_values_are_copied_and_the_last_user_frees_the_block()
     {
         using (var store = new Store(1, hashSeed: 1, guarded: false, _source))
         {
@@ -68,7 +68,7 @@ public sealed unsafe class LargeValueTests
     }
 
     [Fact]
-    public void Freed_blocks_are_kept_for_the_next_ones_of_their_size_and_given_back_when_nobody_needs_them()
+    public void Freed_blocks_are_reused_for_the_same_size_and_released_when_unused()
     {
         var stock = new LargeBlockStock(_source);
         var size = LargeBlockStock.RoundUp(1_000_000);

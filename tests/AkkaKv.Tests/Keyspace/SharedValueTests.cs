@@ -13,7 +13,7 @@ public sealed class SharedValueTests
 
     [Theory]
     [MemberData(nameof(Changes))]
-    public void It_stays_as_it_was_whatever_happens_to_the_key(string change)
+    public void A_shared_value_stays_unchanged_whatever_happens_to_the_key(string change)
     {
         using (var store = new Store(1, hashSeed: 1, guarded: false, _source))
         {
@@ -54,7 +54,7 @@ public sealed class SharedValueTests
     }
 
     [Fact]
-    public void When_nobody_reads_it_any_more_it_is_changed_in_place()
+    public void A_value_without_readers_is_changed_in_place()
     {
         using var store = new Store(1, hashSeed: 1, guarded: false, _source);
         var database = store[0];

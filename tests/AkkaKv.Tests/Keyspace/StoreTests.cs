@@ -52,7 +52,7 @@ public sealed class StoreTests
     }
 
     [Fact]
-    public void Swapping_exchanges_contents_for_those_who_hold_the_databases()
+    public void Swapping_exchanges_the_contents_of_existing_database_objects()
     {
         using var store = new Store(4, hashSeed: 0x5EED);
         var (first, second) = (store[0], store[3]);

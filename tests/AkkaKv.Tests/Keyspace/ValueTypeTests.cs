@@ -102,7 +102,7 @@ public sealed class ValueTypeTests : IDisposable
 
     [Theory]
     [MemberData(nameof(Values))]
-    public void What_a_value_measures_is_what_its_removal_frees(DataType type, int size)
+    public void The_measured_size_of_a_value_equals_the_memory_that_its_removal_frees(DataType type, int size)
     {
         // The table of keys may gain or lose a bucket meanwhile.
         const int Bucket = 64;

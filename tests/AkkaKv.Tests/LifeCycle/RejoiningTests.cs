@@ -17,7 +17,7 @@ public sealed class RejoiningTests
     }
 
     [Fact]
-    public void It_joins_again_at_once_each_time()
+    public void A_node_rejoins_at_once_each_time()
     {
         _parts.Answer("watch");
         _parts.Answer("watch");

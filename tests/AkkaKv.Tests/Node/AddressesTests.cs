@@ -25,7 +25,7 @@ public sealed class AddressesTests
     }
 
     [Fact]
-    public async Task A_name_that_nobody_knows_is_another_host() =>
+    public async Task An_unknown_name_counts_as_another_host() =>
         Assert.False(await Addresses.AreSameHost("data-1", "nobody", TimeSpan.Zero, Resolve));
 
     private static Task<IPAddress[]> Resolve(string name) => name switch

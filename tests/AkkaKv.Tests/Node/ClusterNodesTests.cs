@@ -25,7 +25,7 @@ public sealed class ClusterNodesTests
     }
 
     [Fact]
-    public void A_node_is_news_once()
+    public void A_node_is_reported_as_new_only_once()
     {
         Assert.True(_nodes.Add(Place, Now, ["data"]));
         Assert.False(_nodes.Add(Place, Now, ["data"]));

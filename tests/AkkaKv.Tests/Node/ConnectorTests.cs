@@ -31,7 +31,7 @@ public sealed class ConnectorTests
     }
 
     [Fact]
-    public async Task Whoever_refuses_is_named()
+    public async Task The_address_that_refuses_is_named_in_the_error()
     {
         int port;
         using (var listener = new TcpAcceptor(new IPEndPoint(IPAddress.Loopback, 0), 10, accepted => accepted.Dispose()))
@@ -84,7 +84,7 @@ public sealed class ConnectorTests
     }
 
     [Fact]
-    public async Task A_name_that_nobody_knows_is_named()
+    public async Task An_unknown_name_is_named_in_the_error()
     {
         var lookups = new HostLookups(_ => throw new SocketException((int)SocketError.HostNotFound), TimeProvider.System);
         var unknown = await Assert.ThrowsAsync<ConnectException>(() => lookups.FindAsync("nobody", CancellationToken.None));

@@ -10,7 +10,7 @@ public sealed class InlineDispatcherTests()
         "inline { type = \"AkkaKv.Actors.Dispatch.InlineDispatcherConfigurator, AkkaKv.Actors\" }"))
 {
     [Fact]
-    public async Task A_message_runs_on_the_thread_that_tells_it_but_never_on_one_that_is_spared()
+    public async Task A_message_runs_on_the_sending_thread_unless_that_thread_is_exempt()
     {
         var actor = Sys.ActorOf(Props.Create(() => new ThreadTeller()).WithDispatcher("inline"));
         await actor.Ask<int>("are you there?", TimeSpan.FromSeconds(10));

@@ -40,7 +40,7 @@ public sealed class KeyspaceProbeTests : IMailbox, IDisposable
     }
 
     [Fact]
-    public void A_long_turn_counts_from_the_look_that_was_left_out()
+    public void A_long_turn_counts_from_the_skipped_probe()
     {
         _turn.Begin();
         _probe.Look(1_100, lateMs: 50);

@@ -11,7 +11,7 @@ public sealed class ListenAddressTests
     private const string Missing = "240.0.0.1";
 
     [Fact]
-    public void Addresses_stand_with_blanks_between_them_and_a_minus_before_those_that_may_be_missing()
+    public void Addresses_are_separated_by_blanks_and_a_minus_marks_optional_ones()
     {
         Assert.Equal([new("127.0.0.1"), new("::1", IsOptional: true), new("192.168.1.5")], ListenAddress.ParseAll("127.0.0.1  -::1 192.168.1.5"));
         Assert.Equal("::1", ListenAddress.FirstHost("-::1 127.0.0.1"));
@@ -23,7 +23,7 @@ public sealed class ListenAddressTests
     [InlineData("127.0.0.1 0.0.0.0 -::1", "0.0.0.0 ::1")]
     [InlineData("* -::*", "0.0.0.0 ::")]
     [InlineData("::*", "::")]
-    public void What_an_address_includes_is_not_bound_twice(string given, string expected) =>
+    public void An_address_that_another_one_includes_is_not_bound_twice(string given, string expected) =>
         Assert.Equal(expected, string.Join(' ', TcpAcceptors.Find(ListenAddress.ParseAll(given)).SelectMany(place => place.Addresses)));
 
     [Fact]

@@ -36,7 +36,7 @@ public sealed class NodeActorTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_sentinel_hears_who_the_other_node_is() =>
+    public async Task A_sentinel_learns_the_identity_of_the_other_node() =>
         Assert.Equal(6379, (await _sentinel.FishForMessageAsync<NodeAnnouncement>(m => m.Roles.Contains("data"), Deadline)).Port);
 
     [Fact]

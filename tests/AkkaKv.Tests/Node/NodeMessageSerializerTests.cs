@@ -59,7 +59,7 @@ public sealed class NodeMessageSerializerTests : IDisposable
     }
 
     [Fact]
-    public void What_a_node_remembers_stands_behind_the_announcement_of_earlier_versions()
+    public void Remembered_cluster_state_follows_the_announcement_layout_of_earlier_versions()
     {
         var earlier = new NodeAnnouncement(["data"], "10.0.0.1", 6379, "", "shard1") { Knows = 5 };
         var announcement = earlier with { ClusterId = ClusterIds.Pending, Witness = new DataWitness("shard1", 3, HasQuorum: true, 7), AsksForSettings = true, Zone = "a" };
@@ -90,7 +90,7 @@ public sealed class NodeMessageSerializerTests : IDisposable
     }
 
     [Fact]
-    public void What_is_told_of_shards_comes_back()
+    public void A_shards_update_survives_a_round_trip()
     {
         var shard = new Shard("shard1", 7, new ShardNode("10.0.0.1", 6379), [new ShardNode("::1", 6380) { IsDown = true }]);
         var told = new ShardsTold(SlotMap.Even(["shard1", "shard2"]), [shard with { Name = "shard2", Replicas = [] }, shard with { Hostnames = ["db-1.example", ""] }]);
@@ -120,11 +120,11 @@ public sealed class NodeMessageSerializerTests : IDisposable
     }
 
     [Fact]
-    public void A_name_that_is_not_in_the_set_makes_nothing() =>
+    public void An_unknown_manifest_is_refused() =>
         Assert.Throws<ArgumentException>(() => _serializer.FromBinary([], "System.Diagnostics.Process"));
 
     [Fact]
-    public void Bytes_that_end_too_early_make_nothing()
+    public void A_truncated_message_is_refused()
     {
         var message = new MasterChanged("mymaster", "10.0.0.1", 6379, 1);
         var bytes = _serializer.ToBinary(message);

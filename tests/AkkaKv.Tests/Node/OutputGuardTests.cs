@@ -8,7 +8,7 @@ public sealed class OutputGuardTests
     private static readonly ClientOutputLimit Limit = new(HardBytes: 10_000_000, SoftBytes: 1_000_000, SoftSeconds: 2);
 
     [Fact]
-    public void Who_never_reads_is_disconnected_after_the_soft_limits_time_though_nothing_more_is_sent()
+    public void A_client_that_never_reads_is_disconnected_after_the_soft_limit_time_even_without_more_output()
     {
         var guard = new OutputGuard();
         Assert.False(guard.IsTooMuch(Limit, 5_000_000, 0));
@@ -17,7 +17,7 @@ public sealed class OutputGuardTests
     }
 
     [Fact]
-    public void Who_catches_up_in_between_has_the_whole_time_again()
+    public void A_client_that_catches_up_gets_the_whole_soft_limit_time_again()
     {
         var guard = new OutputGuard();
         Assert.False(guard.IsTooMuch(Limit, 5_000_000, 0));
@@ -35,7 +35,7 @@ public sealed class OutputGuardTests
     }
 
     [Fact]
-    public void Short_replies_disconnect_nobody_however_low_the_limit()
+    public void Short_replies_cause_no_disconnect_however_low_the_limit()
     {
         var lowest = new ClientOutputLimit(1, 1, 0);
         Assert.False(OutputGuard.IsBeyondHardLimit(lowest, 16_000));

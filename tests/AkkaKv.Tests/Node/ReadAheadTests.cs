@@ -11,7 +11,7 @@ public sealed class ReadAheadTests
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
     [Fact]
-    public async Task The_end_of_a_stream_is_told_while_nothing_is_received()
+    public async Task The_end_of_a_stream_is_reported_while_no_receive_is_pending()
     {
         using var pair = await Pair.OpenAsync();
         pair.Io.WatchPeer();
@@ -23,7 +23,7 @@ public sealed class ReadAheadTests
     }
 
     [Fact]
-    public async Task What_comes_before_the_end_is_received_afterwards()
+    public async Task Bytes_before_the_end_of_a_stream_are_received_afterwards()
     {
         using var pair = await Pair.OpenAsync();
         pair.Io.WatchPeer();
@@ -38,7 +38,7 @@ public sealed class ReadAheadTests
     }
 
     [Fact]
-    public async Task A_receive_that_finds_nothing_gets_what_comes_next()
+    public async Task A_receive_that_finds_nothing_gets_the_next_bytes()
     {
         using var pair = await Pair.OpenAsync();
         pair.Io.WatchPeer();

@@ -110,7 +110,7 @@ public sealed class RoleAgreementTests
     }
 
     [Fact]
-    public void Word_about_another_master_is_not_for_this_node()
+    public void A_notice_about_another_master_is_ignored()
     {
         var role = Starting();
 

@@ -12,7 +12,7 @@ public sealed class SentinelDispatcherTests() : TestKit(ActorSystemConfiguration
     private static readonly ThreadLocal<bool> IsTelling = new();
 
     [Fact]
-    public async Task A_heartbeat_is_handled_on_the_thread_that_brings_it_and_what_follows_from_it_is_not()
+    public async Task A_heartbeat_is_handled_on_the_receiving_thread_and_its_follow_up_work_is_not()
     {
         var actor = Sys.ActorOf(Props.Create(() => new Reporter(TestActor)).WithDispatcher(ActorSystemConfiguration.SentinelDispatcher));
 

@@ -22,7 +22,7 @@ public sealed class SleepingSchedulerTests() : TestKit(ConfigurationFactory.Pars
     }
 
     [Fact]
-    public async Task What_repeats_ends_when_it_is_called_off_and_an_action_that_throws_stops_nothing()
+    public async Task A_repeating_timer_ends_when_cancelled_and_an_action_that_throws_stops_nothing()
     {
         Sys.Scheduler.Advanced.ScheduleOnce(TimeSpan.Zero, () => throw new InvalidOperationException("on purpose"));
         var repeated = Sys.Scheduler.ScheduleTellRepeatedlyCancelable(TimeSpan.Zero, TimeSpan.FromMilliseconds(5), TestActor, "tick", TestActor);
@@ -37,7 +37,7 @@ public sealed class SleepingSchedulerTests() : TestKit(ConfigurationFactory.Pars
     }
 
     [Fact]
-    public async Task What_repeats_at_the_same_interval_falls_due_together()
+    public async Task Timers_with_the_same_interval_fall_due_together()
     {
         var interval = TimeSpan.FromMilliseconds(50);
         Sys.Scheduler.ScheduleTellRepeatedly(TimeSpan.Zero, interval, TestActor, "one", TestActor);

@@ -11,7 +11,7 @@ public sealed class SocketOptionsTests
     [InlineData(1, 1, 1)]
     [InlineData(40_000, 32_767, 10_922)]
     [InlineData(int.MaxValue, 32_767, 10_922)]
-    public void A_pause_between_probes_that_the_system_does_not_take_is_the_longest_that_it_takes(int seconds, int time, int interval)
+    public void A_keepalive_interval_beyond_the_system_limit_is_capped(int seconds, int time, int interval)
     {
         using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         SocketOptions.SetKeepalive(socket, seconds);

@@ -30,7 +30,7 @@ public sealed class TcpConnectionTests
     [InlineData(Way.OutgoingTls)]
     [InlineData(Way.AcceptedUnix)]
     [InlineData(Way.OutgoingUnix)]
-    public async Task What_arrives_in_any_pieces_is_received_in_order(Way way)
+    public async Task Bytes_that_arrive_in_any_pieces_are_received_in_order(Way way)
     {
         using var pair = await Pair.ConnectAsync(way);
         var random = new Random(1);
@@ -194,7 +194,7 @@ public sealed class TcpConnectionTests
     [InlineData(Way.Accepted)]
     [InlineData(Way.Outgoing)]
     [InlineData(Way.AcceptedTls)]
-    public async Task What_a_peer_does_not_take_is_held_and_counted_until_it_takes_it_or_leaves(Way way)
+    public async Task Unsent_bytes_are_held_and_counted_until_the_peer_reads_them_or_leaves(Way way)
     {
         const int length = 12_000_000;
         using var pair = await Pair.ConnectAsync(way);

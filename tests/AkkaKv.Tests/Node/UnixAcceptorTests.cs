@@ -16,7 +16,7 @@ public sealed class UnixAcceptorTests : IDisposable
     public void Dispose() => _directory.Dispose();
 
     [Fact]
-    public async Task Who_connects_is_accepted_and_the_file_is_removed_at_the_end()
+    public async Task A_client_is_accepted_and_the_file_is_removed_at_the_end()
     {
         var accepted = new TaskCompletionSource<Socket>();
         using (var acceptor = Open(accepted.SetResult))
@@ -52,7 +52,7 @@ public sealed class UnixAcceptorTests : IDisposable
     }
 
     [Fact]
-    public async Task Who_listens_there_already_keeps_the_file()
+    public async Task The_socket_file_of_a_live_listener_is_kept()
     {
         using var first = Open(socket => socket.Dispose());
         Assert.Equal($"cannot listen on {SocketPath}: another program listens there already", Assert.Throws<UnixSocketException>(() => Open(_ => { })).Message);
@@ -69,7 +69,7 @@ public sealed class UnixAcceptorTests : IDisposable
     }
 
     [Fact]
-    public void What_is_wrong_with_a_path_is_said_in_plain_words()
+    public void An_invalid_path_gets_a_plain_error_message()
     {
         string WhyNot(string path) => Assert.Throws<UnixSocketException>(() => new UnixAcceptor(path, UnixFileMode.None, "", 10, _ => { }).Dispose()).Message;
         Assert.EndsWith($"there is no directory {_directory.FullName}/none", WhyNot(Path.Combine(_directory.FullName, "none", "a.sock")));

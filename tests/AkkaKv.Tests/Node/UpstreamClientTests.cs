@@ -37,7 +37,7 @@ public sealed class UpstreamClientTests : IDisposable
     [Theory]
     [InlineData(5000L, "REPLCONF ACK 100 FACK 0")]
     [InlineData(null, "REPLCONF ACK 100")]
-    public void The_first_confirmation_after_a_snapshot_says_nothing_of_what_the_disk_had_before(long? fsynced, string expected)
+    public void The_first_confirmation_after_a_snapshot_does_not_report_the_earlier_fsynced_offset(long? fsynced, string expected)
     {
         _replication.SetFsynced(fsynced);
         ReceiveSnapshot();

@@ -9,7 +9,7 @@ public sealed class Crc64Tests
         Assert.Equal(0xe9c6d914c4b8d9caUL, Crc64.Append(0, "123456789"u8));
 
     [Fact]
-    public void It_is_the_same_by_multiplication_and_by_table_for_every_length()
+    public void The_checksum_is_the_same_by_multiplication_and_by_table_for_every_length()
     {
         var data = new byte[1_000];
         new Random(2).NextBytes(data);

@@ -6,7 +6,7 @@ namespace AkkaKv.Tests.Persistence;
 public sealed class LzfCompressorTests
 {
     [Fact]
-    public void What_is_compressed_decompresses_to_the_same()
+    public void Compressed_data_decompress_to_the_original()
     {
         var random = new Random(3);
         var compressor = new LzfCompressor();
@@ -26,14 +26,14 @@ public sealed class LzfCompressorTests
     }
 
     [Fact]
-    public void What_repeats_becomes_short()
+    public void Repetitive_data_become_short()
     {
         var source = Encoding.ASCII.GetBytes(string.Concat(Enumerable.Repeat("compress me ", 500)));
         Assert.InRange(new LzfCompressor().Compress(source, new byte[source.Length]), 1, source.Length / 40);
     }
 
     [Fact]
-    public void What_does_not_fit_gives_nothing_and_is_never_written_beyond_its_room()
+    public void Output_that_does_not_fit_fails_without_writing_beyond_the_buffer()
     {
         var random = new Random(4);
         var source = new byte[200];

@@ -51,7 +51,7 @@ public sealed class RdbDamageTests
 
     [Theory]
     [MemberData(nameof(Damaged))]
-    public void What_is_damaged_is_named_with_its_offset(string expected, byte[] record)
+    public void Damage_is_reported_with_its_offset(string expected, byte[] record)
     {
         var error = Assert.Throws<RdbFormatException>(() => RdbSamples.Read(RdbSamples.Framed(record)));
         Assert.Contains(expected, error.Message);

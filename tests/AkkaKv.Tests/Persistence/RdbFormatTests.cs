@@ -8,7 +8,7 @@ public sealed class RdbFormatTests
     private static readonly byte[] Sample = RdbSamples.EveryRecord();
 
     [Fact]
-    public void What_is_written_is_read_back()
+    public void Records_survive_a_round_trip()
     {
         var sink = RdbSamples.Read(Sample);
         Assert.Equal(

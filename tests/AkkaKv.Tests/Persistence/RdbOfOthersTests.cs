@@ -17,7 +17,7 @@ public sealed class RdbOfOthersTests
         Assert.Equal("hash 2: f=v until 4000000000000, g=w", Read("VALKEY080", Key(22, "h", ValkeyHash)).Collections["h"]);
 
     [Fact]
-    public void What_modules_of_Redis_8_6_have_noted_about_a_key_is_passed_over()
+    public void Module_key_metadata_of_Redis_8_6_is_skipped()
     {
         byte[] notes = [243, 2, .. "abcd"u8, 2, 5, 0, .. "efgh"u8, 5, .. Text("note"), 0];
         Assert.Equal(["module key metadata", "string k=v expire -1 idle -1 frequency -1"], Read("REDIS0013", [.. notes, .. Key(0, "k", Text("v"))]).Records);
@@ -28,7 +28,7 @@ public sealed class RdbOfOthersTests
     [InlineData("REDIS0099", 99, "value type 99 (unknown) cannot be loaded; the file has Redis's format version 99")]
     [InlineData("VALKEY081", 23, "value type 23 cannot be loaded; the file has Valkey's format version 81")]
     [InlineData("VALKEY080", 243, "slots were being moved to the server that wrote the file")]
-    public void What_is_not_known_is_named_with_the_version_that_has_it(string header, byte type, string expected) =>
+    public void An_unknown_type_is_named_with_the_version_that_has_it(string header, byte type, string expected) =>
         Assert.Contains(expected, Assert.Throws<RdbFormatException>(() => Read(header, Key(type, "k", [1]))).Message);
 
     [Fact]

@@ -44,7 +44,7 @@ public sealed class StoreRdbTests
     }
 
     [Fact]
-    public void The_preamble_tells_what_redis_tells()
+    public void The_preamble_has_the_fields_that_redis_writes()
     {
         using var store = new Store(16, hashSeed: 0x5EED);
         var sink = RdbSamples.Read(Dump(store, long.MaxValue));
@@ -58,7 +58,7 @@ public sealed class StoreRdbTests
     }
 
     [Fact]
-    public void A_master_leaves_out_what_has_expired_and_a_replica_keeps_it()
+    public void A_master_skips_expired_keys_and_a_replica_keeps_them()
     {
         using var store = new Store(16, hashSeed: 0x5EED);
         store[0].SetString("old"u8, "x"u8, 1000);
@@ -75,7 +75,7 @@ public sealed class StoreRdbTests
     }
 
     [Fact]
-    public void A_master_keeps_what_has_expired_if_others_may_continue_the_history_of_the_file()
+    public void A_master_keeps_expired_keys_if_replicas_may_continue_the_history_of_the_file()
     {
         using var store = new Store(16, hashSeed: 0x5EED);
         store[0].SetString("old"u8, "x"u8, 1000);
@@ -89,7 +89,7 @@ public sealed class StoreRdbTests
     [InlineData("allkeys-lru", 5000, -1, 5000)]
     [InlineData("volatile-lfu", -1, 77, 77)]
     [InlineData("noeviction", -1, -1, 0)]
-    public void How_keys_are_used_is_written_and_read_as_the_policy_has_it(string policy, long idleSeconds, int frequency, long remembered)
+    public void Access_metadata_is_written_and_read_according_to_the_policy(string policy, long idleSeconds, int frequency, long remembered)
     {
         const long savedAtMs = 1_700_000_000_000;
         var saving = new KeyUse(EvictionPolicy.Named(policy), DecayMinutes: 1, savedAtMs);

@@ -66,7 +66,7 @@ public sealed class StoreTypesRdbTests
     }
 
     [Fact]
-    public void A_digest_tells_every_difference()
+    public void A_digest_detects_every_difference()
     {
         using var store = RandomStore.Create(5, 3, fieldsExpire: true);
         var seen = new HashSet<string> { DataDigest.Of(store) };
@@ -176,7 +176,7 @@ public sealed class StoreTypesRdbTests
     }
 
     [RequiresProgram("redis-server")]
-    public void How_keys_are_used_goes_from_redis_to_us_and_back()
+    public void Access_metadata_goes_from_redis_to_us_and_back()
     {
         foreach (var (policy, option, value) in new[] { ("allkeys-lru", "IDLETIME", 50_000), ("volatile-lfu", "FREQ", 200) })
         {

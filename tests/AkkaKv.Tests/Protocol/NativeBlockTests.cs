@@ -59,7 +59,7 @@ public sealed class NativeBlockTests : IDisposable
     }
 
     [Fact]
-    public void A_block_that_nobody_takes_again_is_freed()
+    public void A_block_that_is_not_reused_is_freed()
     {
         var block = NativeBlock.Take();
         block.Release();

@@ -121,7 +121,7 @@ public sealed class ReplyWriterTests
     }
 
     [Fact]
-    public void An_inline_request_is_encoded_anew_and_an_array_repeated_verbatim()
+    public void An_inline_request_is_reencoded_and_an_array_repeated_verbatim()
     {
         byte[] bytes = "set a 'b c'\r\n*1\r\n$04\r\n"u8.ToArray();
         var batch = new RequestBatch();

@@ -9,7 +9,7 @@ public sealed class ShortFramesTests
     private const int Rounds = 50_000;
 
     [Fact]
-    public void A_request_that_it_knows_is_the_same_for_the_parser()
+    public void A_request_that_the_short_scanner_accepts_is_the_same_for_the_parser()
     {
         var (random, known) = (new Random(1), 0);
         for (var round = 0; round < Rounds; round++)
@@ -29,7 +29,7 @@ public sealed class ShortFramesTests
     }
 
     [Fact]
-    public void A_reply_that_it_knows_is_the_same_for_the_scanner()
+    public void A_reply_that_the_short_scanner_accepts_is_the_same_for_the_full_scanner()
     {
         var (random, known) = (new Random(2), 0);
         for (var round = 0; round < Rounds; round++)

@@ -37,7 +37,7 @@ public sealed class RedisConfDifferentialTests
     ];
 
     [RequiresProgram("redis-server")]
-    public void A_file_becomes_what_redis_makes_of_it()
+    public void A_file_is_rewritten_as_redis_rewrites_it()
     {
         string folder = Directory.CreateTempSubdirectory("akkakv-redis-").FullName;
         string file = Path.Combine(folder, "redis.conf");

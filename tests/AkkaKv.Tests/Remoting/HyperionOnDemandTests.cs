@@ -20,7 +20,7 @@ public sealed class HyperionOnDemandTests : IDisposable
     public void Dispose() => _system.Dispose();
 
     [Fact]
-    public void What_a_sentinel_sees_comes_back_as_it_was()
+    public void A_sentinel_view_survives_a_round_trip()
     {
         var master = SentinelOutlook.Example.Masters[0];
         var outlook = new SentinelOutlook(

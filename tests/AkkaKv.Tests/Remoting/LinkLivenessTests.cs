@@ -7,7 +7,7 @@ public sealed class LinkLivenessTests
     private readonly LinkLiveness _link = new(now: 0, patienceMs: 4_000);
 
     [Fact]
-    public void Who_writes_and_hears_nothing_gives_up_after_seconds_however_long_it_was_idle_before()
+    public void A_sender_without_answers_gives_up_after_seconds_however_long_it_was_idle_before()
     {
         Assert.True(_link.Writes(3_600_000));
         Assert.True(_link.Writes(3_604_000));

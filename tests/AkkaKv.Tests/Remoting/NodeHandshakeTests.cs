@@ -12,7 +12,7 @@ public sealed class NodeHandshakeTests
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(20);
 
     [Fact]
-    public async Task Two_that_know_the_secret_trust_each_other_and_the_called_one_learns_who_calls()
+    public async Task Two_nodes_with_the_secret_trust_each_other_and_the_called_one_learns_the_caller()
     {
         var (call, answer) = await ShakeHandsAsync("a secret", "a secret");
 
@@ -21,7 +21,7 @@ public sealed class NodeHandshakeTests
     }
 
     [Fact]
-    public async Task A_caller_with_another_secret_is_told_so_and_learns_nothing_to_try_secrets_on()
+    public async Task A_caller_with_another_secret_is_refused_and_learns_nothing_for_guessing_secrets()
     {
         var (near, far) = Connect();
         var answering = Record.ExceptionAsync(() => new NodeHandshake("the right one", Called).AnswerAsync(far, null, default));
@@ -37,7 +37,7 @@ public sealed class NodeHandshakeTests
     public async Task A_missing_previous_secret_is_not_an_empty_one() => Assert.IsType<NodeRefusedException>((await ShakeHandsAsync("", "a secret")).Answer);
 
     [Fact]
-    public async Task A_node_that_is_called_by_another_ones_address_refuses_so_that_nobody_can_hand_a_proof_on()
+    public async Task A_node_called_under_another_address_refuses_so_that_proofs_cannot_be_relayed()
     {
         var (call, answer) = await ShakeHandsAsync("a secret", "a secret", meant: "tcp://nodes@10.0.0.3:3");
 
@@ -46,7 +46,7 @@ public sealed class NodeHandshakeTests
     }
 
     [Fact]
-    public async Task The_release_before_this_one_is_told_that_the_two_cannot_be_in_one_cluster()
+    public async Task The_previous_release_is_refused_as_incompatible()
     {
         var (near, far) = Connect();
         var answering = Record.ExceptionAsync(() => new NodeHandshake("a secret", Called).AnswerAsync(far, null, default));
@@ -61,7 +61,7 @@ public sealed class NodeHandshakeTests
     [InlineData("*1\r\n$4\r\nPING\r\n")]
     [InlineData("\0\0\0\0\0\0\0\0")]
     [InlineData("\x05\0\0\0hello")]
-    public async Task Who_speaks_something_else_is_refused_at_its_first_bytes(string said)
+    public async Task Another_protocol_is_refused_at_its_first_bytes(string said)
     {
         var (near, far) = Connect();
         var answering = Record.ExceptionAsync(() => new NodeHandshake("a secret", Called).AnswerAsync(far, null, default));
@@ -71,7 +71,7 @@ public sealed class NodeHandshakeTests
     }
 
     [Fact]
-    public void A_greeting_is_read_as_it_was_written_and_what_is_no_greeting_is_refused()
+    public void A_greeting_survives_a_round_trip_and_an_invalid_one_is_refused()
     {
         var random = new Random(1);
         for (var round = 0; round < 2_000; round++)

@@ -100,7 +100,7 @@ public sealed class NodeTransportTests : IDisposable
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Who_hangs_up_on_every_call_harms_nobody(bool tls)
+    public async Task A_peer_that_hangs_up_on_every_call_does_no_harm(bool tls)
     {
         using var authority = new TestAuthority();
         using var stranger = new TcpListener(IPAddress.Loopback, 0);
@@ -125,7 +125,7 @@ public sealed class NodeTransportTests : IDisposable
     }
 
     [Fact]
-    public async Task With_TLS_two_nodes_of_one_authority_talk_and_one_of_another_is_told_why_not()
+    public async Task With_TLS_two_nodes_of_one_authority_talk_and_one_of_another_gets_the_reason_for_its_refusal()
     {
         using var ours = new TestAuthority();
         using var theirs = new TestAuthority();
@@ -143,7 +143,7 @@ public sealed class NodeTransportTests : IDisposable
     }
 
     [Fact]
-    public async Task Strangers_who_say_nothing_keep_no_node_out()
+    public async Task Silent_strangers_keep_no_node_out()
     {
         var (a, b) = (Start(), Start());
         b.Echo("echo");

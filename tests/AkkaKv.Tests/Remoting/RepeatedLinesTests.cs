@@ -5,7 +5,7 @@ namespace AkkaKv.Tests.Remoting;
 public sealed class RepeatedLinesTests
 {
     [Fact]
-    public void A_line_is_said_once_a_minute_and_another_one_at_once()
+    public void A_repeated_line_is_logged_once_a_minute_and_a_different_one_at_once()
     {
         var lines = new RepeatedLines();
 

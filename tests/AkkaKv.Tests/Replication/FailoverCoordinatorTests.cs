@@ -42,7 +42,7 @@ public sealed class FailoverCoordinatorTests
     }
 
     [Fact]
-    public void Whoever_was_promised_an_answer_gets_it_before_the_role_goes()
+    public void Pending_replies_are_sent_before_the_role_changes()
     {
         Add(1, "a", acked: 100);
         Request(new(null, 0, false, 500));
@@ -83,7 +83,7 @@ public sealed class FailoverCoordinatorTests
     }
 
     [Fact]
-    public void ABORT_ends_it_in_every_state_and_is_an_error_in_none()
+    public void ABORT_ends_a_failover_in_every_state_and_is_an_error_without_one()
     {
         Add(1, "a", acked: 1);
         Assert.Equal("ERR No failover in progress.", _failover.Abort(_outbox));
@@ -98,7 +98,7 @@ public sealed class FailoverCoordinatorTests
     }
 
     [Fact]
-    public void Whoever_is_told_another_role_forgets_the_failover_and_keeps_the_role()
+    public void A_role_change_cancels_the_failover_and_the_new_role_stays()
     {
         Add(1, "a", acked: 1);
         Request(new(null, 0, false, null));
@@ -109,7 +109,7 @@ public sealed class FailoverCoordinatorTests
     }
 
     [Fact]
-    public void What_cannot_be_is_refused_in_the_words_of_redis()
+    public void Invalid_requests_are_refused_with_the_errors_of_redis()
     {
         Assert.Equal("ERR FAILOVER is not valid when server is a replica.", Request(new(null, 0, false, null), isReplica: true));
         Assert.Equal("ERR FAILOVER requires connected replicas.", Request(new(null, 0, false, null)));

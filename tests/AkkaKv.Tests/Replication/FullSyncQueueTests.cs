@@ -44,7 +44,7 @@ public sealed class FullSyncQueueTests
     }
 
     [Fact]
-    public void Who_leaves_is_waited_for_no_more_and_the_last_one_takes_the_snapshot_with_it()
+    public void A_replica_that_leaves_is_no_longer_awaited_and_the_last_one_ends_the_snapshot()
     {
         var queue = Begun(3);
         Ready(queue, 0, 1);
@@ -57,7 +57,7 @@ public sealed class FullSyncQueueTests
     }
 
     [Fact]
-    public void The_first_waits_for_others_until_its_time_is_over_or_enough_are_there()
+    public void The_first_replica_waits_for_others_until_its_timeout_or_until_enough_are_there()
     {
         var queue = new FullSyncQueue(new FullSyncSettings(DelayMs: 5000, ReplicasMax: 3));
         Assert.Empty(Ask(queue, 0, 1));
@@ -71,7 +71,7 @@ public sealed class FullSyncQueueTests
     }
 
     [Fact]
-    public void One_that_must_have_the_whole_in_memory_shares_with_nobody()
+    public void A_replica_that_needs_the_whole_snapshot_in_memory_does_not_share_it()
     {
         var queue = new FullSyncQueue(new FullSyncSettings(DelayMs: 10));
         Ask(queue, 0, 1);
@@ -82,7 +82,7 @@ public sealed class FullSyncQueueTests
     }
 
     [Fact]
-    public void One_that_takes_nothing_is_dropped_only_if_others_wait()
+    public void A_stalled_replica_is_dropped_only_if_others_wait()
     {
         var queue = Begun(2);
         Ready(queue, 0, 2);
@@ -96,7 +96,7 @@ public sealed class FullSyncQueueTests
     }
 
     [Fact]
-    public void One_that_takes_nothing_is_dropped_when_too_much_is_kept_for_it()
+    public void A_stalled_replica_is_dropped_when_too_much_is_buffered_for_it()
     {
         var queue = Begun(1, new FullSyncSettings(KeptMax: 1000));
         Assert.Empty(Tick(queue, 100_000, kept: 1000));

@@ -39,7 +39,7 @@ public sealed class ReplicaDialectTests
     [InlineData(Unknown, "-NOAUTH Authentication required.", "-READONLY You can't write", Dialect.Redis80WithModules)]
     [InlineData(Known, Known, Unknown, Dialect.Redis88)]
     [InlineData(Known, Unknown, Known, Dialect.Redis88)]
-    public void A_Redis_gets_them_only_if_it_has_every_module(string streamState, string json, string bloom, Dialect expected) =>
+    public void A_Redis_gets_module_types_only_if_it_has_every_module(string streamState, string json, string bloom, Dialect expected) =>
         Assert.Equal(expected, ReplicaDialect.OfReplies([.. new[] { Known, streamState, Unknown, "-ERR", Known, json, bloom }.Select(Encoding.ASCII.GetBytes)]));
 
     [Theory]

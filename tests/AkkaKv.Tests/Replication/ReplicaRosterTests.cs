@@ -45,7 +45,7 @@ public sealed class ReplicaRosterTests
     }
 
     [Fact]
-    public void Those_that_do_not_tell_their_port_are_not_taken_for_each_other()
+    public void Replicas_that_do_not_announce_their_port_are_not_mistaken_for_each_other()
     {
         Attach(1, acked: 100, now: 0, port: 0);
         Attach(2, acked: 100, now: 0, port: 0);

@@ -22,7 +22,7 @@ public sealed class ReplicaSessionTests
     }
 
     [Fact]
-    public void A_replica_that_cannot_learn_a_new_id_is_not_told_one() =>
+    public void A_replica_that_cannot_learn_a_new_id_is_not_sent_one() =>
         Assert.Equal("send +CONTINUE\r\n", Step(NewSession(), 0, new ReplicaInput.Decided(SyncDecision.Continue(7), Id, 9))[0]);
 
     [Fact]
@@ -80,7 +80,7 @@ public sealed class ReplicaSessionTests
     }
 
     [Fact]
-    public void One_that_waits_for_its_snapshot_to_begin_gets_newlines_before_the_answer()
+    public void A_replica_that_waits_for_its_snapshot_to_begin_gets_newlines_before_the_answer()
     {
         var session = NewSession(capa: ["eof"]);
         Assert.Equal(["state wait_bgsave"], Step(session, 0, ReplicaInput.Waits.Instance));

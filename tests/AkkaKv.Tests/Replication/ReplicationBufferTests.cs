@@ -87,7 +87,7 @@ public sealed class ReplicationBufferTests
     }
 
     [Fact]
-    public void What_a_reader_held_is_dropped_when_it_has_caught_up_even_if_nothing_is_written_any_more()
+    public void History_held_for_a_reader_is_dropped_when_it_has_caught_up_even_without_further_writes()
     {
         var buffer = Started(0);
         var cursor = buffer.OpenCursor(0, 0);
@@ -129,7 +129,7 @@ public sealed class ReplicationBufferTests
     }
 
     [Fact]
-    public void What_a_cut_off_reader_is_looking_at_is_not_written_over_until_it_lets_go()
+    public void The_block_of_a_cut_off_reader_is_not_overwritten_until_it_is_released()
     {
         var buffer = Started(0);
         buffer.SizeMax = 1;

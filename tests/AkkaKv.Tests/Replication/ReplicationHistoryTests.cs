@@ -40,7 +40,7 @@ public sealed class ReplicationHistoryTests
     }
 
     [Fact]
-    public void Who_has_nothing_or_another_history_gets_everything()
+    public void A_replica_without_data_or_with_another_history_gets_a_full_resynchronisation()
     {
         var history = WithStream(A, 10);
         Assert.Equal(SyncDecision.Full(FullSyncReason.NothingInCommon), history.Decide(ReplicationId.None, -2));
@@ -49,7 +49,7 @@ public sealed class ReplicationHistoryTests
     }
 
     [Fact]
-    public void A_promotion_that_nobody_has_seen_and_that_produced_nothing_is_taken_back()
+    public void A_promotion_that_was_never_seen_and_produced_no_writes_is_undone()
     {
         var history = WithStream(A, 420);
         history.Promote(B);
@@ -75,7 +75,7 @@ public sealed class ReplicationHistoryTests
     }
 
     [Fact]
-    public void Who_starts_anew_continues_with_nobody_and_nobody_with_it()
+    public void A_node_with_a_new_history_allows_no_partial_resynchronisation_in_either_direction()
     {
         var history = WithStream(A, 420);
         history.Promote(B);
@@ -142,7 +142,7 @@ public sealed class ReplicationHistoryTests
     }
 
     [Fact]
-    public void What_a_file_remembers_can_be_continued_from()
+    public void A_history_loaded_from_a_file_can_be_continued()
     {
         var history = new ReplicationHistory(new ReplicationBuffer(), B);
         history.Restore(A, 777);

@@ -105,7 +105,7 @@ public sealed class ReplicationScenarioTests
     }
 
     [Fact]
-    public void The_old_master_that_wrote_more_than_the_promoted_one_has_gets_everything_anew()
+    public void The_old_master_that_wrote_more_than_the_promoted_one_gets_a_full_resynchronisation()
     {
         var cluster = new TestCluster(_a, _b);
         _b.Follow(_a, 0);
@@ -190,7 +190,7 @@ public sealed class ReplicationScenarioTests
     }
 
     [Fact]
-    public void A_replica_that_was_away_for_longer_than_the_backlog_gets_everything_anew()
+    public void A_replica_that_was_away_for_longer_than_the_backlog_gets_a_full_resynchronisation()
     {
         var cluster = new TestCluster(_a, _b);
         _b.Follow(_a, 0);

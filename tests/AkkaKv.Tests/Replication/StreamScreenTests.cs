@@ -86,7 +86,7 @@ public sealed class StreamScreenTests
     [InlineData(Dialect.CurrentWithoutSearch, "RESTORE key 0 " + VectorSetHead + "value\n\0checksum")]
     [InlineData(Dialect.Redis80, "VADD key VALUES 1 1 a")]
     [InlineData(Dialect.Redis88, "RESTORE key 0 " + VectorSetHead + "value\n\0checksum")]
-    public void What_the_replica_understands_passes(Dialect dialect, string command)
+    public void Commands_that_the_replica_understands_pass(Dialect dialect, string command)
     {
         var stream = Encoding.Latin1.GetBytes(Harmless + Encode(command.Split(' ')) + Harmless);
         Assert.Equal(stream.Length, new StreamScreen(dialect).Pass(stream));

@@ -19,7 +19,7 @@ public sealed class TakeoverRulesTests
         Assert.Equal(refusal, Refusal(offset, isLossless));
 
     [Fact]
-    public void Who_is_a_master_or_follows_another_history_or_was_never_in_step_does_not_take_over()
+    public void A_master_or_a_replica_of_another_history_or_one_never_synchronised_does_not_take_over()
     {
         Assert.Equal("ERR PSYNC FAILOVER can't be sent to a master.", TakeoverRules.Refusal(true, true, _history, Id, 100, new ReplicaHandshake()));
         Assert.Equal("ERR PSYNC FAILOVER replid must match my replid.", TakeoverRules.Refusal(false, true, _history, ReplicationId.None, 100, new ReplicaHandshake()));

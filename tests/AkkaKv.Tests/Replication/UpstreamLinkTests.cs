@@ -55,7 +55,7 @@ public sealed class UpstreamLinkTests
     }
 
     [Fact]
-    public void A_replica_with_an_append_only_file_tells_what_its_disk_has()
+    public void A_replica_with_an_append_only_file_reports_its_fsynced_offset()
     {
         var (link, _) = UntilSync(new(ReplicationId.Parse(Id), 420));
         link.FsyncedOffset = 400;
@@ -67,7 +67,7 @@ public sealed class UpstreamLinkTests
     }
 
     [Fact]
-    public void Disks_of_replicas_count_from_what_they_said_and_only_online()
+    public void Fsynced_offsets_of_replicas_count_as_reported_and_only_while_online()
     {
         var roster = new ReplicaRoster();
         roster.Add(1, "h", 1, now: 0);
@@ -141,7 +141,7 @@ public sealed class UpstreamLinkTests
     [InlineData("$EOF:short\r\n")]
     [InlineData("$-5\r\n")]
     [InlineData("-ERR Fork failed\r\n")]
-    public void A_header_that_is_none_abandons_the_snapshot(string header)
+    public void An_invalid_header_abandons_the_snapshot(string header)
     {
         var (link, _) = UntilSync(new(ReplicationId.None, 0));
         Receive(link, $"+FULLRESYNC {Id} 420\r\n");
@@ -287,7 +287,7 @@ public sealed class UpstreamLinkTests
     }
 
     [Fact]
-    public void Changed_credentials_take_the_place_of_an_attempt_that_was_not_let_in_yet()
+    public void Changed_credentials_replace_an_attempt_that_has_not_logged_in_yet()
     {
         var link = ConnectedLink();
         Assert.Equal(["disconnect", "say Reconnecting to the master, because the settings have changed", "ask position"], Step(link, UpstreamInput.TryAgain.Instance));

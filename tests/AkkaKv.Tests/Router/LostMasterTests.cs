@@ -75,7 +75,7 @@ public sealed class LostMasterTests() : RouterTest(shards: 1)
     }
 
     [Fact]
-    public void What_a_former_master_refuses_goes_to_its_successor()
+    public void Requests_that_a_former_master_refuses_go_to_its_successor()
     {
         World.Master.Demote();
         Assert.Equal("", Client.Ask("INCR k|GET k|INCR k"));

@@ -10,7 +10,7 @@ public sealed class MasterChoiceTests
     private readonly MasterChoice _choice = new();
 
     [Fact]
-    public void The_newer_configuration_counts_whoever_speaks_last()
+    public void The_newer_configuration_wins_in_any_order_of_arrival()
     {
         Assert.True(_choice.Hear(Old, 0));
         Assert.True(_choice.Hear(Recent, 1));
@@ -23,7 +23,7 @@ public sealed class MasterChoiceTests
     }
 
     [Fact]
-    public void One_that_no_sentinel_knows_any_more_gives_way_to_an_older_one()
+    public void A_configuration_that_no_sentinel_knows_any_more_gives_way_to_an_older_one()
     {
         _choice.Hear(Recent, 0);
 

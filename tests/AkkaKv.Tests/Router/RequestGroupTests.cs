@@ -123,7 +123,7 @@ public sealed class RequestGroupTests : RouterTest
     }
 
     [Fact]
-    public void The_group_of_a_client_that_is_gone_leaves_its_replies_to_nobody()
+    public void Replies_to_the_group_of_a_disconnected_client_are_discarded()
     {
         var other = World.Connect();
         SendUnanswered("INCR mine|INCR mine|INCR mine|INCR mine");

@@ -73,7 +73,7 @@ public sealed class RoutedTransactionTests() : RouterTest(shards: 3)
         Assert.Equal($"OK|QUEUED|{error}|-EXECABORT|[nil nil]", Client.Ask($"MULTI|INCR hello|{second}|EXEC|MGET hello foo"));
 
     [Fact]
-    public void What_is_queued_without_a_key_follows_the_first_key()
+    public void Commands_queued_without_a_key_follow_the_first_key()
     {
         Assert.Equal("OK|QUEUED", Client.Ask("MULTI|PING"));
 

@@ -101,7 +101,7 @@ public sealed class SeveralShardsTests() : RouterTest(shards: 3)
     }
 
     [Fact]
-    public void An_invalidation_does_not_overtake_the_value_that_it_is_about()
+    public void An_invalidation_does_not_overtake_the_value_that_it_invalidates()
     {
         Client.Ask("HELLO 3|CLIENT TRACKING ON|MSET a old c 3");
         World[1].IsFrozen = true;

@@ -18,7 +18,7 @@ public class BusyNodeTests
     }
 
     [Fact]
-    public void A_master_that_stops_saying_so_is_down_after_down_after()
+    public void A_master_that_stops_reporting_being_busy_is_down_after_down_after()
     {
         var probe = new MonitorProbe().Connect();
         Work(probe, fromMs: 0, untilMs: 5_000);
@@ -41,7 +41,7 @@ public class BusyNodeTests
     }
 
     [Fact]
-    public void A_master_that_is_at_one_thing_for_half_a_minute_is_stuck()
+    public void A_master_that_is_busy_with_one_task_for_half_a_minute_is_stuck()
     {
         var probe = new MonitorProbe().Connect();
         Work(probe, fromMs: 0, untilMs: 30_000);
@@ -60,7 +60,7 @@ public class BusyNodeTests
     }
 
     [Fact]
-    public void What_an_earlier_process_says_does_not_excuse_the_present_one()
+    public void A_busy_report_of_an_earlier_process_does_not_excuse_the_current_one()
     {
         var probe = new MonitorProbe().Connect();
         for (var i = 0; i < 30; i++)

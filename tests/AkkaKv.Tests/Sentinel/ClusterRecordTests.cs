@@ -33,7 +33,7 @@ public sealed class ClusterRecordTests
     }
 
     [Fact]
-    public void An_older_map_does_not_follow_and_neither_does_one_that_was_founded_again_and_has_overtaken()
+    public void Neither_an_older_map_nor_a_higher_one_from_another_bootstrap_follows()
     {
         var refounded = First;
         for (var slot = 200; refounded.Version <= Moved.Version + 1; slot++)

@@ -43,7 +43,7 @@ public class DetectionTests
     }
 
     [Fact]
-    public void A_clock_that_is_set_back_leaves_nobody_unwatched_for_as_long_as_the_step_was()
+    public void A_clock_that_is_set_back_does_not_suspend_monitoring()
     {
         var probe = new MonitorProbe().Connect().SetClock(-3_600_000);
         Assert.Contains("+tilt #tilt mode entered", probe.Events);
@@ -81,7 +81,7 @@ public class DetectionTests
     }
 
     [Fact]
-    public void Sentinels_agree_that_a_master_is_none_that_says_so_whomever_each_of_them_takes_for_its_successor()
+    public void Sentinels_agree_that_a_demoted_master_is_down_even_if_they_disagree_on_its_successor()
     {
         var probe = new MonitorProbe(quorum: 3, DeclaredVoters.Of("s1", "s2", "s3"));
         probe.Connect();
@@ -119,7 +119,7 @@ public class DetectionTests
     }
 
     [Fact]
-    public void The_node_timeout_of_a_master_is_its_down_after_until_somebody_sets_another()
+    public void The_node_timeout_of_a_master_is_its_down_after_until_another_is_set()
     {
         var probe = new MonitorProbe().Connect();
         var status = new NodeStatus(MonitorProbe.Master, "aaaa", InstanceRole.Master, null, false, 0, 0, 100);
@@ -136,7 +136,7 @@ public class DetectionTests
     [Theory]
     [InlineData(3L, true)]
     [InlineData(0L, false)]
-    public void A_master_that_keeps_telling_to_be_a_replica_is_down_soon_unless_the_declaration_may_be_wrong(long configEpoch, bool isDown)
+    public void A_master_that_keeps_reporting_as_a_replica_is_down_soon_unless_the_declaration_may_be_wrong(long configEpoch, bool isDown)
     {
         var probe = new MonitorProbe(restored: new MasterState("mymaster", MonitorProbe.Master, configEpoch, configEpoch, "", 0, [], [], null)).Connect();
         var elsewhere = new HostPort("127.0.0.1", 7002);
@@ -246,7 +246,7 @@ public class DetectionTests
     }
 
     [Fact]
-    public void A_role_that_is_not_the_configured_one_and_the_return_of_that_are_events()
+    public void An_unexpected_role_and_the_return_to_the_configured_one_are_events()
     {
         var probe = new MonitorProbe().Connect();
         probe.Feed(new ReplyArrived(probe.LastLink, CommandTag.Info, ReplyKind.Text, "run_id:aaaa\r\nrole:slave\r\n"));
@@ -256,7 +256,7 @@ public class DetectionTests
     }
 
     [Fact]
-    public void Replicas_are_met_in_the_masters_info_of_any_age_of_redis()
+    public void Replicas_are_discovered_in_the_master_info_of_any_redis_version()
     {
         var probe = new MonitorProbe().Connect(
             "role:master\r\nslave0:ip=127.0.0.1,port=7002,state=online,offset=1,lag=0\r\nslave1:127.0.0.1,7003,online\r\n");
@@ -265,7 +265,7 @@ public class DetectionTests
     }
 
     [Fact]
-    public void A_node_that_tells_its_state_needs_no_polling()
+    public void A_node_that_reports_its_state_needs_no_polling()
     {
         var probe = new MonitorProbe().Connect();
         probe.Feed(new NodeStatusArrived(new NodeStatus(

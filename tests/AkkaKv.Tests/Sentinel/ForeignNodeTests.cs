@@ -29,7 +29,7 @@ public sealed class ForeignNodeTests
     }
 
     [Fact]
-    public void Own_nodes_and_servers_without_an_id_are_up_and_a_sentinel_without_one_takes_nobody_for_foreign()
+    public void Own_nodes_and_servers_without_an_id_are_up_and_a_sentinel_without_one_treats_no_node_as_foreign()
     {
         Assert.DoesNotContain(SdownMaster, Watch(Own, Own, forMs: 8_000).Events);
         Assert.DoesNotContain(SdownMaster, Watch(Own, "", forMs: 8_000).Events);

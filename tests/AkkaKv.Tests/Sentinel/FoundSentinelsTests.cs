@@ -13,7 +13,7 @@ public class FoundSentinelsTests
     private static readonly string Third = new('c', 40);
 
     [Fact]
-    public void Whoever_greets_counts_for_the_majority_until_a_user_has_everybody_forgotten()
+    public void Every_sentinel_that_greets_counts_for_the_majority_until_an_operator_resets_the_list()
     {
         var world = new RedisSentinelProbe(voters: null).Settle();
         Assert.Equal("OK 1 usable Sentinels. Quorum and failover authorization can be reached", Quorum(world));
@@ -26,7 +26,7 @@ public class FoundSentinelsTests
     }
 
     [Fact]
-    public void One_at_a_new_address_is_still_the_same()
+    public void A_sentinel_at_a_new_address_is_still_the_same()
     {
         var world = new RedisSentinelProbe(voters: null).Settle().Feed(Greeting(Second, 26002)).Feed(Greeting(Second, 26005));
         Assert.Contains($"+sentinel-address-switch master {Master} ip 127.0.0.1 port 26005 for {Second}", world.Events);
@@ -34,7 +34,7 @@ public class FoundSentinelsTests
     }
 
     [Fact]
-    public void One_with_a_new_id_takes_the_place_of_the_one_at_its_address()
+    public void A_sentinel_with_a_new_id_replaces_the_one_at_its_address()
     {
         var world = new RedisSentinelProbe(voters: null).Settle().Feed(Greeting(Second, 26002)).Feed(Greeting(Third, 26002));
         Assert.Contains($"+sentinel-invalid-addr sentinel {Second} 127.0.0.1 26002 @ {Master}", world.Events);
@@ -42,7 +42,7 @@ public class FoundSentinelsTests
     }
 
     [Fact]
-    public void One_with_the_same_id_elsewhere_is_reported_once_and_the_own_greeting_is_not()
+    public void A_duplicate_id_is_reported_once_and_the_own_greeting_is_not()
     {
         var world = new RedisSentinelProbe(voters: null).Settle();
         for (var i = 0; i < 2; i++)
@@ -54,7 +54,7 @@ public class FoundSentinelsTests
     [InlineData("0.0.0.0")]
     [InlineData("*")]
     [InlineData("::*")]
-    public void Who_listens_on_all_addresses_tells_the_one_from_which_it_connects(string listens)
+    public void A_sentinel_on_a_wildcard_address_announces_the_address_from_which_it_connects(string listens)
     {
         var world = new RedisSentinelProbe(voters: null);
         world.Feed(new IdentityChanged(new SentinelIdentity("s1", new HostPort(listens, 26001))));
@@ -74,7 +74,7 @@ public class FoundSentinelsTests
     }
 
     [Fact]
-    public void Who_has_lost_against_another_gives_it_the_time_to_promote()
+    public void The_loser_of_an_election_gives_the_winner_time_to_promote()
     {
         var world = new RedisSentinelProbe(voters: null).Settle().Feed(Greeting(Second, 26002)).Feed(Greeting(Third, 26003));
         world.OpenLinkTo(26002).OpenLinkTo(26003);
@@ -89,7 +89,7 @@ public class FoundSentinelsTests
     }
 
     [Fact]
-    public void One_that_begins_without_a_memory_votes_when_all_must_have_greeted()
+    public void A_sentinel_without_state_votes_once_all_others_must_have_greeted()
     {
         var probe = new MonitorProbe(areFound: true).Connect();
         Assert.Equal(("", 0L), probe.Monitor.Vote(probe.Now, Second, 4, new SentinelOutbox()));

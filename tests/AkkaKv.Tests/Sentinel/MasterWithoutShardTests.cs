@@ -21,7 +21,7 @@ public sealed class MasterWithoutShardTests
     private MasterMonitor Monitor => _world.Sentinel("s1").Monitor!;
 
     [Fact]
-    public void It_is_replaced_although_it_answers()
+    public void A_master_without_a_shard_is_replaced_although_it_answers()
     {
         foreach (var sentinel in _world.Sentinels)
             sentinel.Feed(new MasterPlaceHeard(_master.Address, IsElsewhere: true));
@@ -31,7 +31,7 @@ public sealed class MasterWithoutShardTests
     }
 
     [Fact]
-    public void What_it_has_in_the_quorum_of_another_shard_does_not_count_in_its_former_one()
+    public void Its_state_in_the_quorum_of_another_shard_does_not_count_in_its_former_one()
     {
         foreach (var sentinel in _world.Sentinels)
             sentinel.Feed(new MasterPlaceHeard(_master.Address, IsElsewhere: true));
@@ -46,7 +46,7 @@ public sealed class MasterWithoutShardTests
     }
 
     [Fact]
-    public void It_counts_as_up_again_when_it_has_returned_to_its_shard()
+    public void A_master_counts_as_up_again_when_it_has_returned_to_its_shard()
     {
         _world.Sentinel("s1").Feed(new MasterPlaceHeard(_master.Address, IsElsewhere: true));
         _world.Run(100);

@@ -47,7 +47,7 @@ public class NamedNodeTests
     }
 
     [Fact]
-    public void Clients_are_told_addresses_and_nodes_the_name_where_names_are_not_announced()
+    public void Clients_get_addresses_and_nodes_get_the_name_where_names_are_not_announced()
     {
         foreach (var sentinel in _world.Sentinels)
         {

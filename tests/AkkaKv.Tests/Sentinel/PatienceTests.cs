@@ -15,7 +15,7 @@ public class PatienceTests
     }
 
     [Fact]
-    public void Where_answers_are_often_late_a_longer_silence_is_borne()
+    public void Where_answers_are_often_late_a_longer_silence_is_tolerated()
     {
         var probe = new MonitorProbe().Connect();
         Answer(probe, seconds: 10, lateMs: 700);
@@ -44,7 +44,7 @@ public class PatienceTests
     }
 
     [Fact]
-    public void Nobody_is_waited_for_longer_than_ten_seconds()
+    public void The_down_timeout_never_exceeds_ten_seconds()
     {
         var probe = new MonitorProbe(downAfterMs: 4_000).Connect();
         Answer(probe, seconds: 40, lateMs: 4_200);

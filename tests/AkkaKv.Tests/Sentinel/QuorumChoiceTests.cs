@@ -13,11 +13,11 @@ public class QuorumChoiceTests
         Assert.Equal(7002, Promoted(new(Epoch: 1, Offset: 900, Priority: 100), new(Epoch: 1, Offset: 100, Priority: 10)));
 
     [Fact]
-    public void What_a_later_master_has_led_wins_over_the_larger_offset() =>
+    public void The_later_epoch_wins_over_the_larger_offset() =>
         Assert.Equal(7003, Promoted(new(Epoch: 1, Offset: 900, Priority: 10), new(Epoch: 2, Offset: 100, Priority: 100)));
 
     [Fact]
-    public void Of_those_that_have_everything_the_smaller_priority_wins() =>
+    public void Among_complete_replicas_the_smaller_priority_wins() =>
         Assert.Equal(7003, Promoted(new(Epoch: 1, Offset: 100, Priority: 100), new(Epoch: 1, Offset: 100, Priority: 10)));
 
     [Fact]
@@ -25,7 +25,7 @@ public class QuorumChoiceTests
         Assert.Equal(7002, Promoted(new(Epoch: 1, Offset: 100, Priority: 100), new(Epoch: 1, Offset: 100, Priority: 100)));
 
     [Fact]
-    public void To_whom_the_master_has_given_its_role_keeps_it()
+    public void The_replica_that_the_master_handed_over_to_keeps_the_role()
     {
         var world = World(new(Epoch: 1, Offset: 100, Priority: 10), new(Epoch: 1, Offset: 100, Priority: 100));
         world.Run(2_000);
@@ -36,7 +36,7 @@ public class QuorumChoiceTests
     }
 
     [Fact]
-    public void Nobody_is_promoted_while_one_of_two_may_lack_what_it_confirmed()
+    public void No_replica_is_promoted_while_one_of_two_may_have_lost_confirmed_writes()
     {
         var world = World(new(Epoch: 1, Offset: 900, Priority: 100), new(Epoch: 1, Offset: 100, Priority: 100, IsWhole: false));
         world.Kill(7001);

@@ -25,10 +25,10 @@ public class RedisSentinelsTests
     [InlineData("127.0.0.1,26002,id,-1,m,127.0.0.1,7001,0")]
     [InlineData("127.0.0.1,26002,id,0,m,127.0.0.1,70010,0")]
     [InlineData("127.0.0.1,26002,,0,m,127.0.0.1,7001,0")]
-    public void What_is_no_greeting_is_passed_over(string payload) => Assert.Null(SentinelGreeting.Parse(payload));
+    public void An_invalid_greeting_is_ignored(string payload) => Assert.Null(SentinelGreeting.Parse(payload));
 
     [Fact]
-    public void Without_a_redis_sentinel_among_the_voters_nothing_is_published_and_nobody_listens()
+    public void Without_a_redis_sentinel_among_the_voters_greetings_are_neither_published_nor_subscribed_to()
     {
         var probe = new MonitorProbe(voters: DeclaredVoters.Of("s1", "s2")).Connect().Pass(3000);
         Assert.DoesNotContain(probe.Effects.OfType<SendCommand>(), send => send.Arguments[0] is "PUBLISH" or "SUBSCRIBE");
@@ -46,7 +46,7 @@ public class RedisSentinelsTests
     }
 
     [Fact]
-    public void A_declared_one_is_met_by_its_greeting_and_a_stranger_is_only_reported()
+    public void A_declared_sentinel_is_discovered_by_its_greeting_and_a_stranger_is_only_reported()
     {
         var world = new RedisSentinelProbe(Mixed).Settle();
         world.Feed(new HelloHeard(Greeting));
@@ -58,7 +58,7 @@ public class RedisSentinelsTests
     }
 
     [Fact]
-    public void Its_opinion_makes_the_quorum_and_its_vote_the_majority()
+    public void The_opinion_of_a_redis_sentinel_counts_for_the_quorum_and_its_vote_for_the_majority()
     {
         var world = new RedisSentinelProbe(Mixed, quorum: 2).Settle();
         world.Feed(new HelloHeard(Greeting));
@@ -94,7 +94,7 @@ public class RedisSentinelsTests
     }
 
     [Fact]
-    public void Who_voted_for_a_redis_sentinel_gives_it_the_time_to_promote()
+    public void A_sentinel_that_voted_for_a_redis_sentinel_gives_it_time_to_promote()
     {
         var world = new RedisSentinelProbe(Mixed, quorum: 1).Settle();
         world.Feed(new HelloHeard(Greeting));

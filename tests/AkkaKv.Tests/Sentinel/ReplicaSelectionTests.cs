@@ -128,7 +128,7 @@ public class ReplicaSelectionTests
     }
 
     [Fact]
-    public void A_replica_that_a_superseded_failover_had_reconfigured_is_told_again_by_the_next_one()
+    public void A_replica_that_a_superseded_failover_had_reconfigured_is_reconfigured_by_the_next_one()
     {
         var world = World((7002, 900, 100), (7003, 100, 100));
         int Orders() => world.Trace.Count(line => line.Contains("s1 +slave-reconf-sent slave 127.0.0.1:7003", StringComparison.Ordinal));

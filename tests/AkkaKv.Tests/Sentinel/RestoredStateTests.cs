@@ -11,7 +11,7 @@ public class RestoredStateTests
     private static readonly HostPort Third = new("127.0.0.1", 7003);
 
     [Fact]
-    public void The_master_that_it_had_found_in_the_declared_ones_place_is_not_forgotten()
+    public void A_master_discovered_instead_of_the_declared_one_is_not_forgotten()
     {
         var probe = new MonitorProbe(restored: Remembered(master: Third, MonitorProbe.Master, Second)).Feed(TimePassed.Instance);
 

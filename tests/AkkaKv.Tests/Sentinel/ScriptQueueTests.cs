@@ -89,7 +89,7 @@ public class ScriptQueueTests
     }
 
     [Fact]
-    public void What_cannot_be_started_is_reported_and_given_up()
+    public void A_script_that_cannot_be_started_is_reported_and_dropped()
     {
         _queue.Schedule(0, ["/n.sh"], _effects);
         _queue.Failed(0, StartedJobs.Single().Number, _effects);

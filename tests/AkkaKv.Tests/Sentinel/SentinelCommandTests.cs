@@ -291,7 +291,7 @@ public class SentinelCommandTests
     }
 
     [Fact]
-    public void Set_changes_an_option_tells_it_and_remembers_it()
+    public void Set_changes_an_option_and_announces_and_persists_it()
     {
         Assert.Equal("OK", _directory.Type("SENTINEL set mymaster quorum 3 down-after-milliseconds 700"));
         Assert.Contains("@3000 s1 +set master mymaster 127.0.0.1 7001 quorum 3", _world.Trace);
@@ -300,7 +300,7 @@ public class SentinelCommandTests
     }
 
     [Fact]
-    public void A_password_is_not_told()
+    public void A_password_is_not_revealed()
     {
         Assert.Equal("OK", _directory.Type("SENTINEL set mymaster auth-pass secret"));
         Assert.DoesNotContain(_world.Trace, line => line.Contains("secret", StringComparison.Ordinal));

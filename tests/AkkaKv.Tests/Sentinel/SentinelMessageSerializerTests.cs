@@ -37,7 +37,7 @@ public sealed class SentinelMessageSerializerTests : IDisposable
 
     [Theory]
     [MemberData(nameof(Messages))]
-    public void What_is_written_is_read(PeerMessage message) =>
+    public void Messages_survive_a_round_trip(PeerMessage message) =>
         Assert.Equal(message, _serializer.FromBinary(_serializer.ToBinary(message), _serializer.Manifest(message)));
 
     [Theory]

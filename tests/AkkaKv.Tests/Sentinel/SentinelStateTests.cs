@@ -38,7 +38,7 @@ public class SentinelStateTests
     }
 
     [Fact]
-    public void What_is_written_is_read()
+    public void The_state_survives_a_round_trip()
     {
         var read = SentinelStateCodec.Decode(SentinelStateCodec.Encode(Full));
         Assert.Equal(Full.MyId, read.MyId);
@@ -59,7 +59,7 @@ public class SentinelStateTests
     }
 
     [Fact]
-    public void The_slot_map_is_written_with_what_was_promised()
+    public void The_slot_map_is_written_with_the_promises()
     {
         var map = SlotMap.Even(["a", "b c"]).With([new SlotRange(7, 7), new SlotRange(9, 20)], "b c");
         foreach (var memory in (SlotMemory[])[new(new Ballot(7, "s2"), new Ballot(5, "s1"), map), SlotMemory.Empty with { Promised = new Ballot(1, "s") }])

@@ -59,7 +59,7 @@ public class SentinelUsersTests
     }
 
     [Fact]
-    public void A_disabled_default_user_must_log_in_as_somebody_else()
+    public void With_the_default_user_disabled_a_client_must_log_in_as_another_user()
     {
         Assert.Equal("+OK\r\n", Type(Session(), "acl setuser default off"));
         var session = Session();
@@ -69,7 +69,7 @@ public class SentinelUsersTests
     }
 
     [Fact]
-    public void Who_was_removed_or_may_not_listen_any_more_may_not_stay()
+    public void Clients_whose_user_was_removed_or_may_no_longer_subscribe_are_disconnected()
     {
         var (admin, ann, bob) = (Session(), Session(), Session());
         Type(admin, "acl setuser ann &+switch-master &+s*");

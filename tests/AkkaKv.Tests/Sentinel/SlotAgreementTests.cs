@@ -15,7 +15,7 @@ public sealed class SlotAgreementTests
     }
 
     [Fact]
-    public void The_first_map_needs_everybody_and_later_ones_a_majority()
+    public void The_first_map_needs_all_sentinels_and_later_ones_a_majority()
     {
         var world = new World(seed: 2, sentinels: 3);
         world.Stop(2);
@@ -50,7 +50,7 @@ public sealed class SlotAgreementTests
     }
 
     [Fact]
-    public void One_that_has_lost_its_disk_does_not_make_the_others_forget()
+    public void A_sentinel_that_has_lost_its_disk_does_not_make_the_others_forget()
     {
         var world = new World(seed: 4, sentinels: 3);
         world.Run(2_000);
@@ -112,7 +112,7 @@ public sealed class SlotAgreementTests
     }
 
     [Fact]
-    public void Sentinels_without_state_found_no_map_before_data_nodes_have_spoken()
+    public void Sentinels_without_state_create_no_map_before_data_nodes_have_reported()
     {
         var world = new World(seed: 5, sentinels: 3, withWitnesses: true) { CrashPercent = 0 };
         world.Run(10_000);

@@ -31,7 +31,7 @@ public sealed class SlotMessageSerializerTests : IDisposable
 
     [Theory]
     [MemberData(nameof(Messages))]
-    public void What_is_written_is_read(SlotMessage message) =>
+    public void Messages_survive_a_round_trip(SlotMessage message) =>
         Assert.Equal(message, _serializer.FromBinary(_serializer.ToBinary(message), _serializer.Manifest(message)));
 
     [Theory]

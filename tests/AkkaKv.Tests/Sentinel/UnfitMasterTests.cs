@@ -104,7 +104,7 @@ public class UnfitMasterTests
     }
 
     [Fact]
-    public void The_preview_tells_a_silent_node_from_a_master_that_restarted_as_a_replica()
+    public void The_preview_distinguishes_a_silent_node_from_a_master_that_restarted_as_a_replica()
     {
         LoseTwoDisks();
         Node(7001).MasterPort = 7003;
@@ -116,7 +116,7 @@ public class UnfitMasterTests
     }
 
     [Fact]
-    public void After_an_accepted_loss_nobody_leads_while_a_member_is_loading_its_files()
+    public void After_an_accepted_loss_no_node_leads_while_a_member_is_loading_its_files()
     {
         LoseTwoDisks();
         Set(Node(7002), epoch: 0, offset: 0, isWhole: false);

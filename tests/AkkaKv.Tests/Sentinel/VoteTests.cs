@@ -12,7 +12,7 @@ public class VoteTests
         new("mymaster", MonitorProbe.Master, 0, 4, "s2", 4, [], [], null);
 
     [Fact]
-    public void One_vote_is_given_in_an_epoch_and_repeated_to_whoever_asks()
+    public void One_vote_is_given_in_an_epoch_and_repeated_to_every_requester()
     {
         var probe = new MonitorProbe(2, Three, Remembered).Connect();
         probe.Feed(Request("s2", 5));
@@ -23,7 +23,7 @@ public class VoteTests
     }
 
     [Fact]
-    public void A_vote_is_durable_before_it_is_told()
+    public void A_vote_is_durable_before_it_is_sent()
     {
         var probe = new MonitorProbe(2, Three, Remembered).Connect();
         probe.Feed(Request("s2", 5));
@@ -131,7 +131,7 @@ public class VoteTests
     }
 
     [Fact]
-    public void While_an_elected_leader_is_heard_nobody_else_gets_a_vote()
+    public void While_an_elected_leader_is_heard_no_other_sentinel_gets_a_vote()
     {
         var probe = new MonitorProbe(2, Three, Remembered).Connect();
         probe.Feed(new PeerMessageArrived(Hello("s2") with { CurrentEpoch = 4, Phase = FailoverPhase.Leading, FailoverEpoch = 4 }));

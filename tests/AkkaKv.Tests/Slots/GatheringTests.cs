@@ -16,7 +16,7 @@ public sealed class GatheringTests
     [InlineData(3, 1)]
     [InlineData(6, 2)]
     [InlineData(50, 1)]
-    public void All_nodes_begin_in_the_cluster_that_one_of_them_founds(int masters, int replicasPerMaster)
+    public void All_nodes_start_in_the_cluster_that_one_of_them_bootstraps(int masters, int replicasPerMaster)
     {
         for (var seed = 1; seed <= (masters < 10 ? 50 : 2); seed++)
         {
@@ -39,7 +39,7 @@ public sealed class GatheringTests
     }
 
     [Fact]
-    public void Nothing_begins_while_a_slot_has_no_master_or_somebody_is_still_at_work()
+    public void The_bootstrap_waits_while_a_slot_has_no_master_or_setup_is_still_in_progress()
     {
         var node = NodeAt(1);
         Assert.True(node.TryClaim([.. Enumerable.Range(0, KeySlot.Count - 1)], _now, out _));
@@ -91,7 +91,7 @@ public sealed class GatheringTests
     }
 
     [Fact]
-    public void A_node_takes_the_address_at_which_it_is_reached_until_somebody_knows_it()
+    public void A_node_takes_the_address_at_which_it_is_reached_until_another_node_knows_it()
     {
         var node = new Gathering(new ShardNode("127.0.0.1", 6379), 16379, _now);
         Assert.True(node.TryClaim([5], _now, out _));
@@ -109,7 +109,7 @@ public sealed class GatheringTests
     }
 
     [Fact]
-    public void What_is_no_node_is_an_error_and_nothing_else()
+    public void Invalid_node_descriptions_cause_only_an_error()
     {
         var random = new Random(5);
         var line = new GatheredNode(new ShardNode("10.0.0.1", 6379), 16379, 7, [new SlotRange(0, 5), new SlotRange(8, 8)], "abc", "shard1").ToString();

@@ -10,7 +10,7 @@ public sealed class LeaveWaitTests
     private readonly LeaveWait _wait = new(askedAt: 0, TimeoutMs, now: 0);
 
     [Fact]
-    public void It_warns_and_waits_for_the_whole_timeout_while_another_shard_keeps_running()
+    public void A_node_warns_and_waits_for_the_whole_timeout_while_another_shard_keeps_running()
     {
         Assert.Equal(LeaveStep.AskAll, _wait.Next(1_000));
         for (long now = 4_000; now < TimeoutMs; now += 1_000)
@@ -23,7 +23,7 @@ public sealed class LeaveWaitTests
     }
 
     [Fact]
-    public void It_stops_within_seconds_when_the_whole_cluster_stops()
+    public void A_node_stops_within_seconds_when_the_whole_cluster_stops()
     {
         _wait.HearSentinel(500);
 

@@ -8,14 +8,14 @@ public sealed class NodePlacementTests
     private static readonly ShardNode[] Nodes = [.. Enumerable.Range(1, 9).Select(number => new ShardNode($"10.0.0.{number}", 6379))];
 
     [Fact]
-    public void Too_few_wait()
+    public void Too_few_spares_wait()
     {
         Assert.Null(NodePlacement.Plan([], Nodes[..2], nodesPerShard: 3, [], node => node.Host));
         Assert.Null(NodePlacement.Plan([], [], nodesPerShard: 1, [], node => node.Host));
     }
 
     [Fact]
-    public void Enough_of_them_are_a_new_shard_whose_name_was_never_used()
+    public void Enough_spares_form_a_new_shard_with_an_unused_name()
     {
         Placement placement = NodePlacement.Plan([], [Nodes[3], Nodes[0], Nodes[2], Nodes[1]], nodesPerShard: 3, ["shard1", "shard12", "shardx"], node => node.Host)!;
         Assert.Equal("shard13", placement.ShardName);
@@ -35,7 +35,7 @@ public sealed class NodePlacementTests
     }
 
     [Fact]
-    public void Who_counts_changes_by_one_node_and_only_for_a_newcomer()
+    public void Quorum_members_change_by_one_node_and_only_for_a_newcomer()
     {
         var nobody = new HashSet<string>();
         Assert.Null(NodePlacement.NextMembers(["a", "b", "c"], ["a", "b"], new HashSet<string> { "c" }, 3));
@@ -50,7 +50,7 @@ public sealed class NodePlacementTests
     [InlineData(2)]
     [InlineData(3)]
     [InlineData(5)]
-    public void Everybody_finds_a_place_who_can(int nodesPerShard)
+    public void Every_node_gets_a_shard_assignment_if_one_is_possible(int nodesPerShard)
     {
         for (int seed = 0; seed < 200; seed++)
         {

@@ -139,7 +139,7 @@ public sealed class ShardPlacesLeaveTests : IPlaceEffects
     }
 
     [Fact]
-    public void A_node_stays_until_a_wiped_member_has_its_place_back_and_has_every_write()
+    public void A_node_stays_until_a_wiped_member_has_its_shard_assignment_back_and_has_every_write()
     {
         var places = Sentinel(turn: 0, startedAt: 0);
         var wiped = Leaving.Replicas[1];

@@ -24,7 +24,7 @@ public sealed class ShardPlacesNewShardTests : IPlaceEffects
     [Theory]
     [InlineData(true, "shard2")]
     [InlineData(false, "")]
-    public void Its_nodes_are_released_if_it_cannot_serve(bool areWhole, string expected)
+    public void The_nodes_of_a_new_shard_are_released_if_it_cannot_serve(bool areWhole, string expected)
     {
         var view = new ClusterView(Map, [First, Added]);
 
@@ -35,7 +35,7 @@ public sealed class ShardPlacesNewShardTests : IPlaceEffects
     }
 
     [Fact]
-    public void Its_nodes_are_released_if_its_master_stays_away()
+    public void The_nodes_of_a_new_shard_are_released_if_its_master_stays_away()
     {
         _shards.Remove(Added.Master);
 
@@ -45,7 +45,7 @@ public sealed class ShardPlacesNewShardTests : IPlaceEffects
     }
 
     [Fact]
-    public void It_is_forgotten_when_its_master_has_gone_to_another_shard()
+    public void A_new_shard_is_forgotten_when_its_master_has_gone_to_another_shard()
     {
         _shards[Added.Master] = First.Name;
 
@@ -57,7 +57,7 @@ public sealed class ShardPlacesNewShardTests : IPlaceEffects
     [Theory]
     [InlineData(2, "")]
     [InlineData(1, "shard2")]
-    public void Empty_replicas_in_the_place_of_a_removed_shard_are_released_if_their_master_went_elsewhere(int emptyReplicas, string expected)
+    public void Empty_replicas_that_replace_a_removed_shard_are_released_if_their_master_went_elsewhere(int emptyReplicas, string expected)
     {
         var view = new ClusterView(SlotMap.Even([First.Name, Added.Name]), [First, Added]);
         (_removed, _shards[Added.Master]) = (Added.Name, First.Name);
@@ -71,7 +71,7 @@ public sealed class ShardPlacesNewShardTests : IPlaceEffects
     }
 
     [Fact]
-    public void It_gets_no_name_that_was_used_before_the_sentinel_restarted()
+    public void A_new_shard_gets_no_name_that_was_used_before_the_sentinel_restarted()
     {
         _remembered.Add("shard2");
         foreach (var node in Added.Nodes)

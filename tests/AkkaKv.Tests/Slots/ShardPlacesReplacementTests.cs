@@ -56,7 +56,7 @@ public sealed class ShardPlacesReplacementTests : IPlaceEffects
     }
 
     [Fact]
-    public void A_wiped_master_without_a_quorum_founds_no_other_shard_while_it_is_named_as_the_master()
+    public void A_wiped_master_without_a_quorum_starts_no_other_shard_while_it_is_named_as_the_master()
     {
         Start(inShard: Nodes[1..3], spares: [Nodes[0], .. Nodes[3..5]]);
 
@@ -66,7 +66,7 @@ public sealed class ShardPlacesReplacementTests : IPlaceEffects
     }
 
     [Fact]
-    public void A_wiped_member_founds_no_other_shard_while_only_a_node_without_data_names_it()
+    public void A_wiped_member_starts_no_other_shard_while_only_a_node_without_data_names_it()
     {
         Start(inShard: Nodes[1..2], spares: [Nodes[0], .. Nodes[2..5]]);
         Run(ViewOf(Nodes[..2]), 500);
@@ -78,7 +78,7 @@ public sealed class ShardPlacesReplacementTests : IPlaceEffects
     }
 
     [Fact]
-    public void Spares_found_no_shard_until_a_node_of_each_shard_with_slots_is_heard()
+    public void Spares_start_no_shard_until_a_node_of_each_shard_with_slots_is_heard()
     {
         var view = ViewOf(Nodes[..1]);
         Start(inShard: [], spares: Nodes[3..]);
@@ -107,7 +107,7 @@ public sealed class ShardPlacesReplacementTests : IPlaceEffects
     }
 
     [Fact]
-    public void Members_do_not_begin_anew_when_all_have_lost_their_disks()
+    public void Members_do_not_recreate_their_shard_when_all_have_lost_their_disks()
     {
         Start(inShard: Nodes[..1], spares: []);
         Run(ViewOf(Nodes[..1]), 1_000);
@@ -121,7 +121,7 @@ public sealed class ShardPlacesReplacementTests : IPlaceEffects
     [Theory]
     [InlineData(false, "")]
     [InlineData(true, Name)]
-    public void Spares_begin_anew_in_a_shard_that_is_not_watched_only_if_it_was_removed(bool isRemoved, string expected)
+    public void Spares_recreate_an_unwatched_shard_only_if_it_was_removed(bool isRemoved, string expected)
     {
         (_isWatched, _isRemoved) = (false, isRemoved);
         Start(inShard: [], spares: Nodes[3..]);

@@ -16,7 +16,7 @@ public sealed class SlotBalanceTests
     }
 
     [Fact]
-    public void What_an_operator_has_moved_stays_where_it_is()
+    public void Slots_that_an_operator_has_moved_stay_where_they_are()
     {
         SlotMap emptied = SlotMap.Even(["a", "b", "c"]).With([new SlotRange(0, 5460)], "b");
         Assert.Null(SlotBalance.Plan(emptied, [new("a", 0, 0), new("b", 0, 0), new("c", 0, 0)], NoNewcomers));

@@ -17,7 +17,7 @@ public sealed class SlotMapTests
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
-    public void After_any_changes_a_map_says_of_each_slot_what_was_done_to_it(int seed)
+    public void After_any_changes_a_map_has_the_expected_state_for_each_slot(int seed)
     {
         var random = new Random(seed);
         string[] names = ["a", "b", "c", "d"];
@@ -74,7 +74,7 @@ public sealed class SlotMapTests
     }
 
     [Fact]
-    public void A_view_takes_what_is_newer()
+    public void A_view_adopts_newer_maps()
     {
         var first = new ShardNode("h", 1);
         var second = new ShardNode("h", 2);

@@ -26,7 +26,7 @@ public sealed class SlotMoveTests
     }
 
     [Fact]
-    public void Slots_move_once_at_a_time_and_only_from_who_has_them()
+    public void Slots_are_in_one_move_at_a_time_and_move_only_from_their_owner()
     {
         SlotMap moving = First.Begin(Move)!;
         Assert.Null(moving.Begin(Move with { Id = "m2" }));
@@ -58,7 +58,7 @@ public sealed class SlotMoveTests
     }
 
     [Fact]
-    public void Whoever_takes_the_place_of_the_mover_does_not_serve_its_slots()
+    public void The_successor_of_a_source_master_does_not_serve_the_moving_slots()
     {
         var rights = new SlotRights("a", leaseMaxMs: 100) { OwnMove = "m1" };
         rights.Learn(First.Begin(Move)!, now: 0);

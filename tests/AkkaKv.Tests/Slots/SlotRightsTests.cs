@@ -31,7 +31,7 @@ public sealed class SlotRightsTests
     }
 
     [Fact]
-    public void Another_change_meanwhile_does_not_shorten_that()
+    public void Another_map_change_does_not_shorten_the_wait()
     {
         _rights.Learn(_first, now: 0);
         SlotMap second = _first.With([new SlotRange(5, 5)], "b");
@@ -42,7 +42,7 @@ public sealed class SlotRightsTests
     }
 
     [Fact]
-    public void Who_has_just_started_does_not_know_what_it_had_but_for_what_was_never_anothers()
+    public void A_restarted_master_waits_for_all_slots_except_those_that_never_had_another_owner()
     {
         _rights.Learn(_first.With([new SlotRange(5, 5)], "b"), now: 1_000);
         Assert.False(_rights.IsAwaited(9000, now: 1_000));

@@ -18,7 +18,7 @@ public sealed class SlotSharingTests
     [InlineData(0)]
     [InlineData(2_000)]
     [InlineData(16_383)]
-    public void A_key_that_everybody_wants_is_not_handed_around(int slot)
+    public void A_hot_key_is_not_handed_around(int slot)
     {
         Array.Fill(_commands, 1);
         _commands[slot] = 100_000;

@@ -27,7 +27,7 @@ public sealed class ReplayerTests : ReplayTest
     }
 
     [Fact]
-    public async Task Of_a_write_to_several_documents_only_the_selected_ones_arrive()
+    public async Task Only_the_selected_documents_of_a_multi_document_write_arrive()
     {
         Replayer = CreateReplayer("[ac]"u8.ToArray());
         await AdvanceAsync(Source.At());

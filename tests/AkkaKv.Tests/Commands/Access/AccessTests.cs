@@ -152,7 +152,7 @@ public sealed class AccessTests : IDisposable
     }
 
     [Fact]
-    public void A_default_user_that_is_off_lets_nobody_in_without_a_login()
+    public void A_disabled_default_user_admits_no_client_without_a_login()
     {
         _node.Line("ACL SETUSER alice on >p ~* +@all");
         _node.Line("ACL SETUSER default off");
@@ -199,7 +199,7 @@ public sealed class AccessTests : IDisposable
     }
 
     [Fact]
-    public void SORT_reads_keys_by_patterns_only_for_who_may_read_all()
+    public void SORT_reads_keys_by_patterns_only_for_users_that_may_read_all_keys()
     {
         _node.Line("ACL SETUSER alice on nopass ~x* +@all");
         TestClient alice = _node.Connect();

@@ -32,7 +32,7 @@ public sealed class NewerRulesTests : IDisposable
     [InlineData("COPY a b DB 0")]
     [InlineData("COPY a b DB 1 REPLACE db 0")]
     [InlineData("MOVE a 0")]
-    public void Nothing_is_put_into_one(string request)
+    public void Nothing_is_put_into_a_forbidden_database(string request)
     {
         TestClient client = LogIn("+@all db=1");
         Assert.Equal("OK", client.Line("SELECT 1"));

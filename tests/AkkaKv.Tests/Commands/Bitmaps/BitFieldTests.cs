@@ -49,7 +49,7 @@ public class BitFieldTests
     [InlineData(true, 8, -129, OverflowPolicy.Wrap, 127)]
     [InlineData(true, 8, -129, OverflowPolicy.Saturate, -128)]
     [InlineData(true, 1, 1, OverflowPolicy.Wrap, -1)]
-    public void What_does_not_fit_wraps_or_saturates(bool signed, int bits, long exact, OverflowPolicy policy, long fitted)
+    public void An_overflowing_value_wraps_or_saturates(bool signed, int bits, long exact, OverflowPolicy policy, long fitted)
     {
         Assert.False(new BitFieldType(signed, bits).TryFit(exact, policy, out long value));
         Assert.Equal(fitted, value);
@@ -76,7 +76,7 @@ public class BitFieldTests
     }
 
     [Fact]
-    public void What_is_written_at_any_offset_reads_back_and_leaves_its_neighbours_alone()
+    public void A_field_written_at_any_offset_reads_back_and_leaves_its_neighbours_alone()
     {
         Random random = new(31);
         for (int round = 0; round < 500; round++)

@@ -104,7 +104,7 @@ public sealed class BloomCommandTests : IDisposable
     }
 
     [Fact]
-    public void Settings_give_what_a_command_leaves_out()
+    public void Settings_provide_the_defaults_for_omitted_parameters()
     {
         Assert.Equal("OK", _node.Line("CONFIG SET bf-error-rate 0.02 bf-initial-size 200 bf-expansion-factor 3"));
         Assert.Equal("[\"bf-error-rate\", \"0.02\"]", _node.Line("CONFIG GET bf-error-rate"));

@@ -116,7 +116,7 @@ public sealed class CuckooCommandTests : IDisposable
     }
 
     [Fact]
-    public void Settings_give_what_a_command_leaves_out()
+    public void Settings_provide_the_defaults_for_omitted_parameters()
     {
         _node.Line("CONFIG SET cf-bucket-size 3 cf-initial-size 100 cf-max-iterations 7 cf-expansion-factor 2");
         _node.Line("CF.ADD f a");

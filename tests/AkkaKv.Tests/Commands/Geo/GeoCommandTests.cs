@@ -20,7 +20,7 @@ public sealed class GeoCommandTests : IDisposable
     }
 
     [Fact]
-    public void A_search_finds_what_lies_in_the_circle_or_the_box()
+    public void A_search_finds_the_members_in_the_circle_or_the_box()
     {
         _node.Line("GEOADD g 13.361389 38.115556 Palermo 15.087269 37.502669 Catania 12.758489 38.788135 edge1 17.241510 38.788135 edge2");
         Assert.Equal("""["Catania", "Palermo"]""", _node.Line("GEOSEARCH g FROMLONLAT 15 37 BYRADIUS 200 km ASC"));

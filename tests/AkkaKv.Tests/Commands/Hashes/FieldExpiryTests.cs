@@ -13,7 +13,7 @@ public sealed class FieldExpiryTests : IDisposable
     [Theory]
     [InlineData("listpack")]
     [InlineData("hashtable")]
-    public void Every_field_gets_a_number_that_says_what_became_of_it(string encoding)
+    public void Every_field_gets_its_own_result_code(string encoding)
     {
         Use(encoding);
         long now = _node.NowMs;
@@ -62,7 +62,7 @@ public sealed class FieldExpiryTests : IDisposable
     [Theory]
     [InlineData("listpack")]
     [InlineData("hashtable")]
-    public void What_has_expired_is_gone_for_every_command(string encoding)
+    public void Expired_fields_are_gone_for_every_command(string encoding)
     {
         Use(encoding);
         _node.Line("CONFIG RESETSTAT");
@@ -163,7 +163,7 @@ public sealed class FieldExpiryTests : IDisposable
     }
 
     [Fact]
-    public void Of_a_hash_of_which_many_fields_have_expired_what_a_command_names_goes_first()
+    public void Among_many_expired_fields_those_that_a_command_names_are_removed_first()
     {
         Use("hashtable");
         for (int i = 0; i < 1_000; i++)
@@ -183,7 +183,7 @@ public sealed class FieldExpiryTests : IDisposable
     }
 
     [Fact]
-    public void A_replica_hides_what_has_expired_and_waits_for_its_master()
+    public void A_replica_hides_expired_fields_and_waits_for_its_master()
     {
         _node.Line("HSET h a 1 b 2");
         _node.Line("HPEXPIRE h 10 FIELDS 2 a b");

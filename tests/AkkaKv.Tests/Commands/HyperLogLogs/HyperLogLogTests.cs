@@ -46,7 +46,7 @@ public sealed class HyperLogLogTests : IDisposable
     }
 
     [Fact]
-    public void Counting_keeps_the_estimate_in_the_value_and_tells_replicas()
+    public void Counting_caches_the_estimate_in_the_value_and_propagates_it()
     {
         _node.Line("PFADD h a b c");
         Assert.Equal(["PFADD h a b c"], _node.Propagated);
@@ -115,7 +115,7 @@ public sealed class HyperLogLogTests : IDisposable
     [InlineData("PFMERGE h s")]
     [InlineData("PFMERGE s h")]
     [InlineData("PFDEBUG ENCODING s")]
-    public void A_string_that_is_none_is_refused(string line)
+    public void A_string_that_is_not_a_HyperLogLog_is_refused(string line)
     {
         _node.Line("PFADD h a");
         foreach (string value in (string[])["", "abc", "5", "HYLL", "HYLL\x02\0\0\0\0\0\0\0\0\0\0\0\x7f\xff", "HYLL\0\0\0\0\0\0\0\0\0\0\0\0too short"])

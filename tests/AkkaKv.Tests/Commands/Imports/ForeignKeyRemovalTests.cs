@@ -56,7 +56,7 @@ public sealed class ForeignKeyRemovalTests
     }
 
     [Fact]
-    public void A_demoted_target_does_not_discard_what_its_successor_imports()
+    public void A_demoted_target_does_not_discard_the_keys_that_its_successor_imports()
     {
         using TestNode target = NodeOf("b", First, Begun);
         TestClient source = target.StartImport();
@@ -84,7 +84,7 @@ public sealed class ForeignKeyRemovalTests
     [Theory]
     [InlineData("a")]
     [InlineData("b")]
-    public void A_promoted_replica_removes_what_a_move_that_it_saw_has_left_behind(string shard)
+    public void A_promoted_replica_removes_the_leftovers_of_a_move_that_it_saw(string shard)
     {
         using TestNode replica = NodeOf(shard, First, Begun);
         replica.Follow().DoMany("SET", "hello", "1");

@@ -68,7 +68,7 @@ public sealed class KeyCommandTests : IDisposable
     }
 
     [Fact]
-    public void The_time_to_live_is_told_in_seconds_milliseconds_and_as_point_in_time()
+    public void The_time_to_live_is_reported_in_seconds_milliseconds_and_as_a_timestamp()
     {
         _node.Line("SET k v PX 10499");
         Assert.Equal("(integer) 10", _node.Line("TTL k"));
@@ -93,7 +93,7 @@ public sealed class KeyCommandTests : IDisposable
     }
 
     [Fact]
-    public void RENAME_moves_value_and_expiry_over_what_was_there()
+    public void RENAME_moves_value_and_expiry_and_overwrites_the_target()
     {
         _node.Line("SET a 1 EX 100");
         _node.Line("SET b 2");
@@ -128,7 +128,7 @@ public sealed class KeyCommandTests : IDisposable
     }
 
     [Fact]
-    public void KEYS_and_SCAN_find_what_fits_and_has_not_expired()
+    public void KEYS_and_SCAN_find_matching_unexpired_keys()
     {
         for (int i = 0; i < 500; i++)
         {
@@ -201,7 +201,7 @@ public sealed class KeyCommandTests : IDisposable
     }
 
     [Fact]
-    public void OBJECT_tells_what_Redis_would_tell()
+    public void OBJECT_replies_as_Redis_does()
     {
         _node.Line("SET n 12345");
         _node.Line("SET small 7");

@@ -92,7 +92,7 @@ public sealed class MigrationTests : IDisposable
     }
 
     [Fact]
-    public void What_the_target_refuses_stays_and_the_error_is_passed_on()
+    public void Keys_that_the_target_refuses_stay_and_the_error_is_passed_on()
     {
         _node.Line("MSET a 1 b 1");
         _ = _node.Propagated;
@@ -117,7 +117,7 @@ public sealed class MigrationTests : IDisposable
     [InlineData(MigrationFailure.Connecting, "connecting to the client")]
     [InlineData(MigrationFailure.Writing, "writing to target instance")]
     [InlineData(MigrationFailure.Reading, "reading to target instance")]
-    public void A_broken_connection_is_an_IOERR_and_only_what_was_acknowledged_is_removed(MigrationFailure failure, string what)
+    public void A_broken_connection_is_an_IOERR_and_only_acknowledged_keys_are_removed(MigrationFailure failure, string what)
     {
         _node.Line("MSET a 1 b 1");
         _ = _node.Propagated;

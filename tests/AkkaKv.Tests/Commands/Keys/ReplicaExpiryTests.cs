@@ -20,7 +20,7 @@ public sealed class ReplicaExpiryTests : IDisposable
     public void Dispose() => _node.Dispose();
 
     [Fact]
-    public void What_clients_have_written_expires_and_what_the_master_wrote_stays_until_it_says_so()
+    public void Keys_written_by_clients_expire_and_keys_of_the_master_stay_until_it_deletes_them()
     {
         _node.Line("SET own 1 PX 2000");
         _node.Line("HSET hash expires 1 stays 2");
@@ -38,7 +38,7 @@ public sealed class ReplicaExpiryTests : IDisposable
     }
 
     [Fact]
-    public void A_key_expires_when_it_was_last_told_to()
+    public void A_key_expires_at_its_most_recently_set_time()
     {
         _node.Line("SET later 1 PX 100");
         _node.Line("PEXPIRE later 300");

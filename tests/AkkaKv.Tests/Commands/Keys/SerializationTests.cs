@@ -35,7 +35,7 @@ public sealed class SerializationTests : IDisposable
     }
 
     [Fact]
-    public void A_time_to_live_that_ends_beyond_all_time_has_ended_already()
+    public void A_time_to_live_that_overflows_counts_as_expired()
     {
         _node.Line("SET key value");
         var payload = Dump("key");
@@ -46,7 +46,7 @@ public sealed class SerializationTests : IDisposable
     }
 
     [Fact]
-    public void A_value_that_is_expired_already_only_removes_what_it_was_to_replace()
+    public void An_already_expired_value_only_removes_the_key_that_it_replaces()
     {
         _node.Line("SET key value");
         var payload = Dump("key");

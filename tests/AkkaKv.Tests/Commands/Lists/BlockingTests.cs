@@ -11,7 +11,7 @@ public sealed class BlockingTests : IDisposable
     public void Dispose() => _node.Dispose();
 
     [Fact]
-    public void Who_came_first_is_served_first_and_one_element_serves_one()
+    public void Waiting_clients_are_served_in_order_with_one_element_each()
     {
         TestClient first = Waiting("BLPOP l 0");
         TestClient second = Waiting("BRPOP l 0");
@@ -28,7 +28,7 @@ public sealed class BlockingTests : IDisposable
     }
 
     [Fact]
-    public void A_transaction_is_done_before_anybody_is_served_and_the_key_that_was_ready_first_counts()
+    public void A_transaction_finishes_before_waiting_clients_are_served_and_the_first_ready_key_wins()
     {
         TestClient waiting = Waiting("BLPOP a b c 0");
         _node.Line("MULTI");
@@ -97,7 +97,7 @@ public sealed class BlockingTests : IDisposable
     [InlineData("BLMPOP -1 1 a LEFT", "(error) ERR timeout is negative")]
     [InlineData("BLMPOP -1 0 a LEFT", "(error) ERR numkeys should be greater than 0")]
     [InlineData("BLMOVE a b LEFT MIDDLE x", "(error) ERR syntax error")]
-    public void Timeouts_that_are_none_are_refused(string line, string expected) => Assert.Equal(expected, _node.Line(line));
+    public void Invalid_timeouts_are_refused(string line, string expected) => Assert.Equal(expected, _node.Line(line));
 
     [Fact]
     public void Nothing_waits_inside_a_transaction_or_on_the_link_from_a_master()
@@ -144,7 +144,7 @@ public sealed class BlockingTests : IDisposable
     [InlineData("RENAME other l")]
     [InlineData("COPY other l")]
     [InlineData("LMOVE other l LEFT LEFT")]
-    public void Whatever_creates_the_key_serves(string line)
+    public void Any_command_that_creates_the_key_serves_a_waiting_client(string line)
     {
         TestClient waiting = Waiting("BLPOP l 0");
         _node.Line("RPUSH other x");
@@ -174,7 +174,7 @@ public sealed class BlockingTests : IDisposable
     }
 
     [Fact]
-    public void A_server_that_becomes_a_replica_disconnects_who_waits()
+    public void A_server_that_becomes_a_replica_disconnects_waiting_clients()
     {
         TestClient waiting = Waiting("BLPOP l 0");
         _node.Replication.IsReplica = true;
@@ -185,7 +185,7 @@ public sealed class BlockingTests : IDisposable
     }
 
     [Fact]
-    public void A_key_that_has_expired_when_its_turn_comes_serves_nobody()
+    public void A_key_that_has_expired_when_its_turn_comes_serves_no_client()
     {
         TestClient waiting = Waiting("BLPOP l 0");
         _node.Line("MULTI");

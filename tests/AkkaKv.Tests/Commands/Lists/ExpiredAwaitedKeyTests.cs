@@ -16,7 +16,7 @@ public sealed class ExpiredAwaitedKeyTests : IDisposable
     [InlineData("BLMOVE k other LEFT LEFT 0", "RPUSH k a")]
     [InlineData("BZPOPMIN k 0", "ZADD k 1 a")]
     [InlineData("XREAD BLOCK 0 STREAMS k $", "XADD k * f v")]
-    public void A_key_that_expired_during_the_transaction_that_filled_it_serves_nobody(string wait, string fill)
+    public void A_key_that_expired_during_the_transaction_that_filled_it_serves_no_client(string wait, string fill)
     {
         TestClient waiting = Waiting(wait);
         _node.Line("MULTI");

@@ -31,7 +31,7 @@ public sealed class ListCommandTests : IDisposable
     }
 
     [Fact]
-    public void The_last_element_takes_the_key_with_it_and_tells_so()
+    public void Popping_the_last_element_removes_the_key_and_sends_an_event()
     {
         TestClient listener = _node.Connect();
         _node.Line("CONFIG SET notify-keyspace-events KEA");
@@ -48,7 +48,7 @@ public sealed class ListCommandTests : IDisposable
     }
 
     [Fact]
-    public void Pops_from_many_keys_are_propagated_as_what_they_took()
+    public void Pops_from_many_keys_are_propagated_as_pops_from_the_chosen_key()
     {
         _node.Line("RPUSH l a b c d e f g h");
         _ = _node.Propagated;

@@ -12,7 +12,7 @@ public sealed class ClientEvictionTests : IDisposable
     public void Dispose() => _node.Dispose();
 
     [Fact]
-    public void Who_takes_most_memory_is_disconnected_until_the_rest_fits()
+    public void The_largest_clients_are_disconnected_until_the_rest_fits()
     {
         TestClient small = Taking(1);
         TestClient large = Taking(9);
@@ -29,7 +29,7 @@ public sealed class ClientEvictionTests : IDisposable
     }
 
     [Fact]
-    public void Nobody_waits_for_a_tick_to_be_disconnected_and_who_has_left_costs_nobody_the_connection()
+    public void Clients_are_evicted_without_waiting_for_a_tick_and_departed_clients_do_not_count()
     {
         _node.Line("CONFIG SET maxmemory-clients 5mb");
         TestClient stays = Taking(3);
@@ -43,7 +43,7 @@ public sealed class ClientEvictionTests : IDisposable
     }
 
     [Fact]
-    public void Who_said_NO_EVICT_stays_and_counts()
+    public void A_NO_EVICT_client_stays_connected_and_its_memory_counts()
     {
         TestClient precious = Taking(9);
         precious.Line("CLIENT NO-EVICT ON");
@@ -56,7 +56,7 @@ public sealed class ClientEvictionTests : IDisposable
     }
 
     [Fact]
-    public void A_share_is_one_of_maxmemory()
+    public void A_percentage_is_relative_to_maxmemory()
     {
         TestClient client = Taking(3);
         _node.Line("CONFIG SET maxmemory-clients 5%");
@@ -84,7 +84,7 @@ public sealed class ClientEvictionTests : IDisposable
     [InlineData("500%", "percentage argument must be less or equal to 100")]
     [InlineData("x", "argument must be a memory or percent value")]
     [InlineData("-1", "argument must be a memory or percent value")]
-    public void What_is_no_limit_is_refused(string value, string why) =>
+    public void An_invalid_limit_is_refused(string value, string why) =>
         Assert.Equal(
             $"(error) ERR CONFIG SET failed (possibly related to argument 'maxmemory-clients') - {why}", _node.Line("CONFIG SET maxmemory-clients " + value));
 

@@ -32,7 +32,7 @@ public sealed class CountedMemoryTests : IDisposable
     [Theory]
     [InlineData(1)]
     [InlineData(0)]
-    public void What_the_replication_buffer_keeps_for_a_replica_costs_no_key_nor_does_it_when_the_replica_has_just_left(int replicas)
+    public void The_replication_buffer_causes_no_eviction_even_just_after_a_replica_has_left(int replicas)
     {
         _node.Replication.Facts = new ReplicationFacts
         {
@@ -82,7 +82,7 @@ public sealed class CountedMemoryTests : IDisposable
     }
 
     [Fact]
-    public void What_clients_have_the_server_remember_counts_while_it_is_remembered()
+    public void Client_state_counts_while_the_server_holds_it()
     {
         TestClient client = _node.Connect();
         long before = Counted;

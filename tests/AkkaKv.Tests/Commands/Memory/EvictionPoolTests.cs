@@ -22,7 +22,7 @@ public sealed class EvictionPoolTests
     }
 
     [Fact]
-    public void The_best_comes_first_and_only_the_best_are_kept()
+    public void The_best_candidate_comes_first_and_only_the_best_are_kept()
     {
         var random = new Random(3);
         long[] offered = [.. Enumerable.Range(0, 200).Select(i => (long)i)];
@@ -37,7 +37,7 @@ public sealed class EvictionPoolTests
     }
 
     [Fact]
-    public void Taking_makes_room_for_less_good_ones()
+    public void Taking_a_candidate_makes_room_for_worse_ones()
     {
         for (int score = 100; score < 100 + EvictionPool.Size; score++)
         {

@@ -80,7 +80,7 @@ public sealed class EvictionTests : IDisposable
     }
 
     [Fact]
-    public void Who_caches_keys_hears_of_those_that_go()
+    public void Tracking_clients_are_notified_of_evicted_keys()
     {
         Fill(50);
         TestClient cache = _node.Connect();
@@ -161,7 +161,7 @@ public sealed class EvictionTests : IDisposable
     [InlineData("volatile-lfu")]
     [InlineData("volatile-random")]
     [InlineData("volatile-ttl")]
-    public void Each_policy_makes_room_for_what_is_new_and_takes_only_keys_that_it_may_take(string policy)
+    public void Each_policy_makes_room_for_new_keys_and_evicts_only_eligible_ones(string policy)
     {
         bool onlyExpiring = policy.StartsWith("volatile", StringComparison.Ordinal);
         Fill(100, "stays:");
@@ -326,7 +326,7 @@ public sealed class EvictionTests : IDisposable
     }
 
     [Fact]
-    public void What_one_command_has_no_time_for_is_evicted_between_commands()
+    public void Eviction_that_exceeds_the_time_of_one_command_continues_between_commands()
     {
         Fill(2000);
         LimitTo("allkeys-random");

@@ -92,7 +92,7 @@ public sealed class NoMemoryTests : IDisposable
     [InlineData("MSET small 5 new {900000}", 1)]
     [InlineData("RPUSH new a b {900000}", 1)]
     [InlineData("HSET new f 1 g {900000}", 1)]
-    public void One_that_may_have_changed_something_before_is_not_propagated_and_replicas_start_over(string line, int divergences)
+    public void A_command_that_fails_halfway_is_not_propagated_and_replicas_resynchronise(string line, int divergences)
     {
         _memory.Limit = _memory.Taken + 100_000;
         _ = _node.Propagated;

@@ -22,7 +22,7 @@ public sealed class UpkeepTests : IDisposable
     }
 
     [Fact]
-    public void While_nobody_wants_anything_all_expired_keys_and_fields_go_without_waiting_for_the_next_tick()
+    public void An_idle_server_removes_all_expired_keys_and_fields_without_waiting_for_the_next_tick()
     {
         AddExpiring(50_000);
         AddExpiring(50_000, database: 3);
@@ -47,7 +47,7 @@ public sealed class UpkeepTests : IDisposable
     [InlineData(1, 1, 0.40, 0.60)]
     [InlineData(10, 1, 0.65, 0.85)]
     [InlineData(1, 5000, 0.65, 0.85)]
-    public void While_clients_are_at_work_expiry_takes_a_share_of_the_time_that_grows_with_active_expire_effort_and_with_what_is_late(
+    public void Under_load_the_time_share_of_expiry_grows_with_active_expire_effort_and_with_the_backlog(
         int effort, int lateMs, double least, double most)
     {
         Assert.Equal("OK", _node.Line($"CONFIG SET active-expire-effort {effort}"));
@@ -118,7 +118,7 @@ public sealed class UpkeepTests : IDisposable
     [InlineData("allkeys-lru")]
     [InlineData("allkeys-random")]
     [InlineData("volatile-ttl")]
-    public void What_has_expired_goes_before_anything_live_is_evicted_or_refused(string policy)
+    public void Expired_keys_are_removed_before_live_ones_are_evicted_or_writes_are_refused(string policy)
     {
         for (int i = 0; i < 500; i++)
         {

@@ -56,7 +56,7 @@ public sealed class UseCounterTests
     [InlineData(10, 15, 101)]
     [InlineData(0, 200, 1)]
     [InlineData(100, 254, 24_901)]
-    public void Above_it_a_use_counts_with_a_probability_that_falls_with_the_counter(int logFactor, uint counter, ulong oneIn)
+    public void Above_the_initial_value_a_use_counts_with_a_probability_that_falls_with_the_counter(int logFactor, uint counter, ulong oneIn)
     {
         uint clock = (UseCounter.New(NowMs) & ~0xFFu) | counter;
         ulong lastThatCounts = (ulong)(((UInt128)1 << 64) / oneIn) - 1;

@@ -47,7 +47,7 @@ public sealed class IndexCatalogTests : IDisposable
     [Theory]
     [InlineData("PEXPIRE d:1 50")]
     [InlineData("HPEXPIRE d:1 50 FIELDS 1 t")]
-    public void What_has_expired_is_not_found_before_or_after_its_removal(string request)
+    public void Expired_documents_are_not_found_before_or_after_their_removal(string request)
     {
         _node.Line(request);
         Assert.Equal("d:1 d:2", Red());
@@ -124,7 +124,7 @@ public sealed class IndexCatalogTests : IDisposable
     }
 
     [Fact]
-    public void Definitions_that_are_taken_over_replace_the_others_and_name_what_is_wrong()
+    public void Adopted_definitions_replace_the_others_and_report_their_errors()
     {
         using var source = new TestNode();
         source.Line("FT.CREATE j PREFIX 1 other SKIPINITIALSCAN SCHEMA t TAG");

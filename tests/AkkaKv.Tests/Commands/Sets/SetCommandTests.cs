@@ -36,7 +36,7 @@ public sealed class SetCommandTests : IDisposable
     }
 
     [Fact]
-    public void Replicas_are_told_which_members_were_popped()
+    public void Popped_members_are_propagated_by_name()
     {
         _node.Line("SADD a x y z");
         _ = _node.Propagated;

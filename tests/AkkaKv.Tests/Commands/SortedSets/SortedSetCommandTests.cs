@@ -20,7 +20,7 @@ public sealed class SortedSetCommandTests : IDisposable
     }
 
     [Fact]
-    public void Who_waits_gets_the_lowest_member_of_a_key_that_appears()
+    public void A_waiting_client_gets_the_lowest_member_of_a_new_key()
     {
         TestClient waiting = _node.Connect();
         waiting.DoMany("BZPOPMIN", "y", "z", "0");

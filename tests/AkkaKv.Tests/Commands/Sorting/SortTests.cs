@@ -29,7 +29,7 @@ public sealed class SortTests : IDisposable
     }
 
     [Fact]
-    public void Weights_that_are_missing_come_first_and_equal_ones_stay_as_they_stood()
+    public void Missing_weights_come_first_and_equal_ones_keep_their_order()
     {
         _node.Line("RPUSH l d c b a");
         _node.Line("MSET w_a same w_c same");
@@ -38,7 +38,7 @@ public sealed class SortTests : IDisposable
     }
 
     [Fact]
-    public void The_target_may_be_what_is_sorted_or_looked_up_and_loses_type_and_expiry()
+    public void The_target_may_be_a_source_key_and_loses_its_type_and_expiry()
     {
         Fill();
         _node.Line("EXPIRE l 100");
@@ -56,7 +56,7 @@ public sealed class SortTests : IDisposable
     }
 
     [Fact]
-    public void The_unsorted_order_of_a_set_is_neither_stored_nor_told_to_scripts()
+    public void The_unsorted_order_of_a_set_is_neither_stored_nor_returned_to_scripts()
     {
         _node.Line("SADD s d b c a");
         Assert.Equal("(integer) 4", _node.Line("SORT s BY nosort STORE t"));
@@ -82,7 +82,7 @@ public sealed class SortTests : IDisposable
     }
 
     [Fact]
-    public void A_stored_list_serves_who_waits_for_it()
+    public void A_stored_list_serves_waiting_clients()
     {
         Fill();
         TestClient waiting = _node.Connect();

@@ -43,7 +43,7 @@ public sealed class StreamCommandTests : IDisposable
     }
 
     [Fact]
-    public void What_is_propagated_has_the_id_and_the_exact_trim()
+    public void Propagated_commands_have_the_id_and_the_exact_trim()
     {
         _node.Line("CONFIG SET stream-node-max-entries 2");
         for (int i = 1; i <= 6; i++)
@@ -101,7 +101,7 @@ public sealed class StreamCommandTests : IDisposable
     }
 
     [Fact]
-    public void XREAD_waits_for_what_comes_behind_the_last_entry()
+    public void XREAD_waits_for_entries_after_the_last_one()
     {
         _node.Line("XADD s 1-1 f a");
         TestClient waiting = _node.Connect();
@@ -117,7 +117,7 @@ public sealed class StreamCommandTests : IDisposable
     }
 
     [Fact]
-    public void Consumers_of_a_group_that_wait_are_served_in_turn_and_told_of_its_end()
+    public void Waiting_consumers_of_a_group_are_served_in_turn_and_notified_of_its_removal()
     {
         _node.Line("XGROUP CREATE s g $ MKSTREAM");
         TestClient first = _node.Connect();
@@ -160,7 +160,7 @@ public sealed class StreamCommandTests : IDisposable
     }
 
     [Fact]
-    public void An_empty_stream_stays_with_what_it_remembers()
+    public void An_empty_stream_keeps_its_metadata()
     {
         _node.Line("XADD s 5-1 f v");
         _node.Line("XDEL s 5-1");

@@ -71,7 +71,7 @@ public sealed class EditAndCounterTests : IDisposable
     [InlineData("abc", "INCRBYFLOAT n 1", "ERR value is not a valid float")]
     [InlineData("1", "INCRBYFLOAT n nan", "ERR value is not a valid float")]
     [InlineData("1", "INCRBYFLOAT n inf", "ERR increment would produce NaN or Infinity")]
-    public void What_cannot_be_counted_stays_as_it_is(string value, string command, string error)
+    public void A_failed_increment_leaves_the_value_unchanged(string value, string command, string error)
     {
         _node.Ask("SET", "n", value);
         _ = _node.Propagated;

@@ -85,7 +85,7 @@ public sealed class SetCommandTests : IDisposable
     }
 
     [Fact]
-    public void An_expired_key_is_gone_and_its_removal_stands_before_the_write_that_found_it()
+    public void An_expired_key_is_gone_and_its_removal_is_propagated_before_the_write_that_found_it()
     {
         _node.Line("SET k v PX 10");
         _ = _node.Propagated;

@@ -46,7 +46,7 @@ public class ExtendedFloatTests
     [InlineData("-1e999999999999999999999")]
     [InlineData("1e-5000")]
     [InlineData("1\0")]
-    public void What_is_not_a_float_is_refused(string text) =>
+    public void Invalid_floats_are_refused(string text) =>
         Assert.False(ExtendedFloatReader.TryParse(Encoding.Latin1.GetBytes(text), out _));
 
     [Theory]

@@ -78,7 +78,7 @@ public sealed class LongSearchTests : IDisposable
     [InlineData("SWAPDB 0 1", "[]")]
     [InlineData("SET k x", "(error) WRONGTYPE Operation against a key holding the wrong kind of value")]
     [InlineData("RENAME other k", "[\"e1\"]")]
-    public void A_search_whose_set_is_gone_is_executed_anew(string change, string expected)
+    public void A_search_whose_set_is_gone_is_executed_again(string change, string expected)
     {
         _node.Line($"VADD other VALUES {Dimensions} {string.Join(' ', Enumerable.Repeat(1, Dimensions))} e1 NOQUANT M 4");
         Assert.Empty(_searcher.DoMany("VSIM", "k", "ELE", "e1", "TRUTH"));

@@ -141,7 +141,7 @@ public sealed class HashTests
     }
 
     [Fact]
-    public void What_a_hash_takes_is_what_the_memory_shows()
+    public void The_measured_size_of_a_hash_equals_its_memory_use()
     {
         using var store = new Store(1, 1);
         var editor = store[0].CreateHash("hash"u8);

@@ -88,7 +88,7 @@ public sealed class StreamTests
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
-    public void What_is_pending_agrees_with_plain_dictionaries(int seed)
+    public void Pending_entries_agree_with_plain_dictionaries(int seed)
     {
         using var store = new Store(2, (ulong)seed, guarded: true);
         var random = new Random(seed);

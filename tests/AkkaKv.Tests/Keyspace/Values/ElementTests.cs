@@ -76,7 +76,7 @@ public sealed class ElementTests
     }
 
     [Fact]
-    public void Copying_writes_the_bytes_and_tells_their_number()
+    public void Copying_writes_the_bytes_and_returns_their_count()
     {
         var target = new byte[8];
         Assert.Equal(3, new Element(-42).CopyTo(target));

@@ -174,7 +174,7 @@ public sealed class ListpackTests
     }
 
     [Fact]
-    public void A_number_that_somebody_stored_as_text_is_found()
+    public void A_number_that_is_stored_as_text_is_found()
     {
         // Redis stores 12 as an integer, but reads a pack in which it is a text.
         byte[] pack = [11, 0, 0, 0, 1, 0, 0x82, (byte)'1', (byte)'2', 3, 0xFF];

@@ -42,11 +42,11 @@ public sealed class AofCommandScannerTests
     [InlineData("*1\r\n$999999999999\r\n", "an argument of 999999999999 bytes")]
     [InlineData("*1\r\n$4\r\nPINGxx", "an argument does not end where its length says")]
     [InlineData("\0\0\0", "'*' expected, found the byte 0x00")]
-    public void What_cannot_stand_there_is_refused(string text, string expected) =>
+    public void Invalid_framing_is_refused(string text, string expected) =>
         Assert.Contains(expected, Assert.Throws<AofFormatException>(() => AofCommandScanner.Scan(Encoding.Latin1.GetBytes(text), out _)).Message, StringComparison.OrdinalIgnoreCase);
 
     [Fact]
-    public void An_interrupted_write_is_told_from_a_damaged_length()
+    public void An_interrupted_write_is_distinguished_from_a_damaged_length()
     {
         Assert.True(AofCommandScanner.LooksTorn(Encoding.Latin1.GetBytes("*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$500\r\nval")));
         Assert.True(AofCommandScanner.LooksTorn(Encoding.Latin1.GetBytes("*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$500\r\nval\r\n*x")));

@@ -55,7 +55,7 @@ public sealed class AofDamageTests : IDisposable
     [Theory]
     [InlineData(3, false)]
     [InlineData(4, true)]
-    public void Every_truncation_gives_the_data_and_the_place_of_the_last_whole_block_also_when_zeros_follow(int seed, bool withPlaces)
+    public void Every_truncation_gives_the_data_and_the_position_of_the_last_whole_block_also_when_zeros_follow(int seed, bool withPlaces)
     {
         var (file, states) = Write(withPlaces, RandomBlocks(seed, count: 4));
         for (var length = 0; length <= file.Length; length++)
@@ -138,7 +138,7 @@ public sealed class AofDamageTests : IDisposable
     }
 
     [Fact]
-    public void Commands_that_another_server_has_appended_are_all_loaded_and_end_the_place()
+    public void Commands_that_another_server_has_appended_are_all_loaded_and_invalidate_the_position()
     {
         var (file, _) = Write(withPlaces: true, Command("SET", "k", "v"));
         byte[] continued = [.. file, .. Encoding.ASCII.GetBytes(Command("SELECT", "0") + Command("SET", "k", "newer"))];
@@ -147,7 +147,7 @@ public sealed class AofDamageTests : IDisposable
     }
 
     [Fact]
-    public void A_transaction_that_is_cut_off_in_a_file_without_checksums_leaves_the_last_place_valid()
+    public void A_transaction_that_is_cut_off_in_a_file_without_checksums_leaves_the_last_position_valid()
     {
         var whole = $"{Command("SET", "k", "v")}#PLACE:7:0:{History}\r\n{Command("SELECT", "1")}";
         var loaded = Replay(Encoding.ASCII.GetBytes($"{whole}{Command("MULTI")}{Command("DEL", "k")}*2\r\n$4\r\nIN"));

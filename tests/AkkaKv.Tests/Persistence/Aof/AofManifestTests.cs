@@ -47,7 +47,7 @@ public sealed class AofManifestTests
     [InlineData("file a seq 2 type i\nfile b seq 2 type i\n", "line 2 of the manifest: the sequence numbers of increments must grow")]
     [InlineData("file \"a seq 1 type b\n", "line 1 of the manifest: expected 'file NAME")]
     [InlineData("file \"a\"b seq 1 type b\n", "line 1 of the manifest: expected 'file NAME")]
-    public void What_breaks_a_rule_is_refused_with_its_line(string text, string expected) =>
+    public void An_invalid_manifest_is_refused_with_its_line(string text, string expected) =>
         Assert.Contains(expected, Assert.Throws<AofFormatException>(() => Parse(text)).Message);
 
     [Fact]

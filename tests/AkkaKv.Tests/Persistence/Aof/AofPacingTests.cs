@@ -41,7 +41,7 @@ public sealed class AofPacingTests
     }
 
     [Fact]
-    public void What_somebody_waits_for_is_written_at_once_also_while_the_disk_is_fsynced()
+    public void Awaited_bytes_are_written_at_once_even_during_an_fsync()
     {
         var pacing = new AofPacing { IsAwaited = true, IsFsyncing = true };
         pacing.Wrote(1000);
@@ -64,7 +64,7 @@ public sealed class AofPacingTests
     }
 
     [Fact]
-    public void What_failed_is_tried_again_a_little_later()
+    public void A_failed_operation_is_retried_a_little_later()
     {
         var pacing = new AofPacing { Policy = FsyncPolicy.Always };
         pacing.Failed(1000);
@@ -80,7 +80,7 @@ public sealed class AofPacingTests
     [InlineData(100, 64, 128, 64, true)]
     [InlineData(0, 0, 1000, 1, false)]
     [InlineData(50, 0, 10, 0, true)]
-    public void It_is_rewritten_when_it_has_grown_enough(int percentage, long minSize, long size, long baseSize, bool isDue) =>
+    public void The_file_is_rewritten_when_it_has_grown_enough(int percentage, long minSize, long size, long baseSize, bool isDue) =>
         Assert.Equal(isDue, new RewriteSchedule { Percentage = percentage, MinSize = minSize }.IsDue(0, size, baseSize));
 
     [Fact]

@@ -8,7 +8,7 @@ public sealed class AofPlaceTests
     private static readonly AofPlace Largest = new(new string('f', 40), long.MaxValue, int.MaxValue);
 
     [Fact]
-    public void A_whole_line_says_everything()
+    public void A_full_position_line_has_all_fields()
     {
         Assert.Equal($"#PLACE:{long.MaxValue}:{int.MaxValue}:{new string('f', 40)}\r\n", Written(Largest, isShort: false));
         Assert.True(AofPlace.TryRead(Encoding.ASCII.GetBytes(Written(Largest, isShort: false)), before: null, out var place));

@@ -28,7 +28,7 @@ public sealed class AofStreamTests
     [Theory]
     [InlineData(FsyncPolicy.EverySecond)]
     [InlineData(FsyncPolicy.No)]
-    public void Without_always_a_reply_to_a_write_leaves_when_the_system_has_it_and_the_appending_thread_can_give_it_that(FsyncPolicy policy)
+    public void Without_always_a_reply_leaves_after_the_write_which_the_appending_thread_can_do_itself(FsyncPolicy policy)
     {
         var stream = Open(policy);
         stream.Append("one"u8, 0);
@@ -45,7 +45,7 @@ public sealed class AofStreamTests
     }
 
     [Fact]
-    public void Writing_goes_on_while_the_disk_is_made_to_take_what_was_written()
+    public void Writing_continues_during_an_fsync()
     {
         var stream = Open(FsyncPolicy.EverySecond);
         _file.CanFsync.Reset();
@@ -76,7 +76,7 @@ public sealed class AofStreamTests
     }
 
     [Fact]
-    public void A_disk_that_fails_to_write_is_told_of_and_has_everything_once_it_is_back()
+    public void A_write_failure_is_reported_and_the_file_is_complete_once_the_disk_recovers()
     {
         var stream = Open(FsyncPolicy.Always);
         _file.WriteFailure = "No space left on device";
@@ -93,7 +93,7 @@ public sealed class AofStreamTests
     }
 
     [Fact]
-    public void What_a_failed_fsync_has_lost_is_written_again()
+    public void Bytes_lost_by_a_failed_fsync_are_written_again()
     {
         var stream = Open(FsyncPolicy.Always);
         Write(stream, "one");
@@ -110,7 +110,7 @@ public sealed class AofStreamTests
     }
 
     [Fact]
-    public void Where_it_cannot_be_written_again_the_file_is_doubtful()
+    public void The_file_is_marked_doubtful_if_lost_bytes_cannot_be_written_again()
     {
         var stream = Open(FsyncPolicy.EverySecond);
         _file.FsyncFailure = "Input/output error";
@@ -145,7 +145,7 @@ public sealed class AofStreamTests
     }
 
     [Fact]
-    public void What_a_failed_fsync_has_lost_is_written_again_even_if_the_file_cannot_be_cut_at_first()
+    public void Bytes_lost_by_a_failed_fsync_are_written_again_even_if_truncation_fails_at_first()
     {
         var stream = Open(FsyncPolicy.Always);
         (_file.FsyncFailure, _file.TruncateFailure) = ("Input/output error", "Read-only file system");
@@ -175,7 +175,7 @@ public sealed class AofStreamTests
     }
 
     [Fact]
-    public void Half_a_command_is_not_written_and_with_places_nothing_after_the_last_one()
+    public void Half_a_command_is_not_written_and_with_positions_nothing_after_the_last_one()
     {
         var stream = Open(FsyncPolicy.No);
         Write(stream, "one");
@@ -193,7 +193,7 @@ public sealed class AofStreamTests
     }
 
     [Fact]
-    public void Another_file_takes_over_at_a_place_of_the_stream_or_the_old_one_goes_on()
+    public void Another_file_takes_over_at_a_stream_position_or_the_old_one_continues()
     {
         var stream = Open(FsyncPolicy.EverySecond);
         Write(stream, "one");
@@ -215,7 +215,7 @@ public sealed class AofStreamTests
     [Theory]
     [InlineData(FsyncPolicy.Always)]
     [InlineData(FsyncPolicy.No)]
-    public void The_next_file_has_the_place_on_the_disk_before_a_base_may_replace_the_earlier_ones(FsyncPolicy policy)
+    public void The_next_file_has_the_position_on_disk_before_a_base_may_replace_the_earlier_ones(FsyncPolicy policy)
     {
         var stream = Open(policy);
         Write(stream, "one");
@@ -231,7 +231,7 @@ public sealed class AofStreamTests
     }
 
     [Fact]
-    public void The_time_stands_before_commands_not_inside_them()
+    public void Timestamps_come_before_commands_and_not_inside_them()
     {
         var stream = Open(FsyncPolicy.No);
         stream.HasTimestamps = true;

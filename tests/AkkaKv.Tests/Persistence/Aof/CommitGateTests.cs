@@ -158,7 +158,7 @@ public sealed class CommitGateTests
     }
 
     [Fact]
-    public void What_is_appended_while_writes_are_refused_is_not_taken_for_a_write_of_a_client()
+    public void Bytes_appended_while_writes_are_refused_do_not_count_as_a_client_write()
     {
         var stream = Open(FsyncPolicy.No);
         var before = _gate.Place;

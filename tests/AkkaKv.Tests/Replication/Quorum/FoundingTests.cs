@@ -95,7 +95,7 @@ public class FoundingTests
     }
 
     [Fact]
-    public void A_founding_that_was_interrupted_after_its_first_mark_goes_on_when_every_member_is_there()
+    public void A_bootstrap_that_was_interrupted_after_its_first_mark_continues_when_every_member_is_there()
     {
         var master = Master(epoch: 1, isWhole: true, lease: 1_001);
         Hear(master, "b:1", epoch: 1, offset: 50);
@@ -106,7 +106,7 @@ public class FoundingTests
     [Theory]
     [InlineData("c:1", false)]
     [InlineData("d:1", true)]
-    public void A_node_with_more_data_holds_a_founding_up_for_good_only_if_a_mark_names_it(string superior, bool leads)
+    public void A_node_with_more_data_blocks_a_bootstrap_permanently_only_if_a_mark_names_it(string superior, bool leads)
     {
         var master = Master(epoch: 1, isWhole: true, lease: AfterLoss);
         master.Declare(["a:1", "b:1", superior]);

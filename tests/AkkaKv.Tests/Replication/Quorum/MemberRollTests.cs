@@ -22,7 +22,7 @@ public sealed class MemberRollTests
     }
 
     [Fact]
-    public void Nobody_is_advised_to_accept_a_loss_when_members_are_only_absent()
+    public void Accepting_a_loss_is_not_advised_when_members_are_only_absent()
     {
         _self.Restore(3, JournalledNode.Members, isWhole: true);
         Assert.Equal("serves nothing: 1 of 3 data nodes are connected, and 2 are needed. Start the others", Explain(0));

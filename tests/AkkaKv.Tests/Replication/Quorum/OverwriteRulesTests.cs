@@ -46,7 +46,7 @@ public class OverwriteRulesTests
     [InlineData(0, true, AfterLoss)]
     [InlineData(0, false, 1)]
     [InlineData(1, true, 1)]
-    public void Keys_from_before_an_accepted_loss_or_a_founding_are_kept(long epoch, bool wasMember, long masterEpoch) =>
+    public void Keys_from_before_an_accepted_loss_or_a_bootstrap_are_kept(long epoch, bool wasMember, long masterEpoch) =>
         Assert.True(OverwriteRules.MayLoseWrites(Standing(epoch, wasMember), masterEpoch, isSameHistory: false));
 
     private static QuorumStanding Standing(long epoch, bool wasMember)

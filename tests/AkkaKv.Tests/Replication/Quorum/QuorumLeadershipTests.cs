@@ -51,7 +51,7 @@ public class QuorumLeadershipTests
     }
 
     [Fact]
-    public void What_was_said_before_the_lease_does_not_count()
+    public void Member_reports_from_before_the_lease_do_not_count()
     {
         var (leadership, _) = Create(isWhole: true, epoch: 3);
         leadership.Lead(4, hasPast: true, isEstablished: true);
@@ -62,7 +62,7 @@ public class QuorumLeadershipTests
     }
 
     [Fact]
-    public void Before_the_mark_nobodys_data_are_replaced_and_a_real_Redis_waits()
+    public void Before_the_mark_no_replica_data_are_replaced_and_a_real_Redis_waits()
     {
         var (leadership, _) = Create(isWhole: true, epoch: 3);
         leadership.Lead(4, hasPast: true, isEstablished: true);

@@ -47,7 +47,7 @@ public sealed class StandingJournalTests : IDisposable
     }
 
     [Fact]
-    public void A_node_that_is_killed_before_its_file_has_a_mark_keeps_its_earlier_standing()
+    public void A_node_that_is_killed_before_its_file_has_a_mark_keeps_its_earlier_member_state()
     {
         var node = Member(KeptBy.System);
         var files = node.AppendOnlyFile;
@@ -60,7 +60,7 @@ public sealed class StandingJournalTests : IDisposable
     }
 
     [Fact]
-    public void A_node_that_is_killed_before_its_file_has_the_new_replication_id_keeps_its_standing()
+    public void A_node_that_is_killed_before_its_file_has_the_new_replication_id_keeps_its_member_state()
     {
         var node = Member(KeptBy.System);
         var files = node.AppendOnlyFile;
@@ -138,7 +138,7 @@ public sealed class StandingJournalTests : IDisposable
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void A_stronger_claim_waits_until_the_file_has_what_was_confirmed_before(bool hasCaughtUp)
+    public void A_stronger_claim_waits_until_the_file_has_all_earlier_confirmed_writes(bool hasCaughtUp)
     {
         var node = Member(KeptBy.System);
         node.Journal.SetKept(0, KeptBy.Disk);
@@ -162,7 +162,7 @@ public sealed class StandingJournalTests : IDisposable
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void A_backup_in_the_place_of_the_files_of_an_orderly_stop_is_refused(bool isAppendOnly)
+    public void A_backup_that_replaces_the_files_of_an_orderly_stop_is_refused(bool isAppendOnly)
     {
         var node = Member(KeptBy.System);
         var backup = node.AppendOnlyFile with { IsAppendOnly = isAppendOnly };

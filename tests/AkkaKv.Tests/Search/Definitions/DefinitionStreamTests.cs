@@ -28,7 +28,7 @@ public sealed class DefinitionStreamTests : IDisposable
     }
 
     [Fact]
-    public void What_is_not_served_is_logged_by_its_name_and_the_rest_of_its_transaction_is_executed()
+    public void An_unsupported_definition_is_logged_by_name_and_the_rest_of_its_transaction_is_executed()
     {
         TestClient master = Follow(
             "MULTI", "SET before 1", "_FT._CREATEIFNX shapes SCHEMA area GEOSHAPE", "_FT.SYNUPDATE words 1 car auto", "FT.SUGADD hints a 1", "FT.SUGADD hints b 1", "SET after 1", "EXEC");

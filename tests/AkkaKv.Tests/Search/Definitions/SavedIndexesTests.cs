@@ -70,7 +70,7 @@ public sealed class SavedIndexesTests : IDisposable
     }
 
     [Fact]
-    public void What_is_not_served_is_named_and_everything_else_is_loaded()
+    public void Unsupported_indexes_are_named_and_everything_else_is_loaded()
     {
         var indexes = IndexSet.Of(Load(File(
             ModuleData("scdtype00", 1),

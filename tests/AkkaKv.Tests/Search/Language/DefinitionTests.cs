@@ -10,7 +10,7 @@ public sealed class DefinitionTests
     private const string Vector = "TYPE FLOAT32 DIM 3 DISTANCE_METRIC L2";
 
     [Fact]
-    public void A_definition_has_what_the_request_says()
+    public void A_definition_matches_its_request()
     {
         IndexDefinition index = Define(
             "on Json PREFIX 2 a: b: LANGUAGE English SCORE 0.5 STOPWORDS 1 Foo NOOFFSETS SCHEMA $.title AS title TEXT NOSTEM WEIGHT 2.5 SORTABLE "

@@ -48,7 +48,7 @@ public sealed class QueryPropertyTests
     }
 
     [Fact]
-    public void A_sign_that_closes_nothing_is_reported_where_it_stands()
+    public void An_unmatched_closing_sign_is_reported_at_its_position()
     {
         var random = new Random(4);
         for (int i = 0; i < 200; i++)

@@ -74,7 +74,7 @@ public sealed class TextTests
     })));
 
     [Fact]
-    public void The_stem_of_any_bytes_fits_in_their_place()
+    public void The_stem_of_any_bytes_fits_in_their_buffer()
     {
         byte[][] pieces = [.. "' s y e ed ing ies at bl li l ion t".Split(' ').Select(Encoding.UTF8.GetBytes), [0x80], [0xC3]];
         var random = new Random(2);

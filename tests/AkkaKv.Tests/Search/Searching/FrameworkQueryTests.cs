@@ -119,7 +119,7 @@ public sealed class FrameworkQueryTests : IDisposable
     }
 
     [Fact]
-    public void Redis_OM_searches_by_place_and_for_missing_and_empty_values()
+    public void Redis_OM_searches_by_location_and_for_missing_and_empty_values()
     {
         Run("FT.CREATE person-idx ON Json PREFIX 1 Person: SCHEMA $.Name AS Name TAG SEPARATOR | INDEXEMPTY INDEXMISSING $.Age AS Age NUMERIC SORTABLE $.Home AS Home GEO");
         Run("""JSON.SET Person:1 . {"Name":"Ann","Age":30,"Home":"13.4,52.5"}""");

@@ -41,7 +41,7 @@ public sealed class DefinitionsOfShardsTests : ShardedSearchTest
     }
 
     [Fact]
-    public void A_shard_that_refuses_is_reported_and_a_repetition_brings_it_level()
+    public void A_shard_that_refuses_is_reported_and_catches_up_when_the_command_is_repeated()
     {
         World[2].Ask("CONFIG SET min-replicas-to-write 1");
         Assert.StartsWith("UNKNOWNOUTCOME The command may have taken effect at some shards only; repeat it", TextAfter(0, Create));

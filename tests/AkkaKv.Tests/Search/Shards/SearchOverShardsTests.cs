@@ -119,7 +119,7 @@ public sealed class SearchOverShardsTests : ShardedSearchTest
     [InlineData("FT.AGGREGATE idx *")]
     [InlineData("FT.CREATE other SCHEMA n NUMERIC")]
     [InlineData("FT.DROPINDEX idx")]
-    public void What_concerns_all_shards_is_refused_at_one_master_in_a_script_and_in_a_transaction(string request)
+    public void Commands_for_all_shards_are_refused_at_one_master_in_a_script_and_in_a_transaction(string request)
     {
         Fill();
 
