@@ -22,6 +22,6 @@ internal static class PinnedSeeds
     public static IReadOnlyList<ulong> WithoutModules { get; } =
         [.. WithoutZones, 6000242, 6000285, 8000352, 8000377, 9000615, 10000682, 10000691, 10000738, 10001299, 10001315, 12000293, 15];
 
-    /// <summary>These never draw search.</summary>
+    /// <summary>Seeds that never draw search.</summary>
     public static IReadOnlyList<ulong> WithoutSearch { get; } = [.. WithoutModules, 15001998];
 }

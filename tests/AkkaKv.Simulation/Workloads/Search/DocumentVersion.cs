@@ -3,7 +3,7 @@ using System.Globalization;
 namespace AkkaKv.Simulation.Workloads.Search;
 
 /// <summary>One write to an indexed key. All fields of the document follow from its number.</summary>
-/// <param name="number">No other write has it.</param>
+/// <param name="number">A number unique to this write.</param>
 /// <param name="sent">When it was sent.</param>
 internal sealed class DocumentVersion(long number, Moment sent)
 {
@@ -20,7 +20,7 @@ internal sealed class DocumentVersion(long number, Moment sent)
 
     public bool IsDeletion { get; init; }
 
-    /// <summary>Null: it does not expire.</summary>
+    /// <summary>The document's time to live; null if it does not expire.</summary>
     public long? TtlMs { get; init; }
 
     /// <summary>When it was known to be executed, by its reply or by a search that showed it; null until then.</summary>

@@ -54,7 +54,7 @@ internal sealed class IndexDeployer(WorkloadContext context, SimulationRandom ra
 
     /// <summary>A command about an index.</summary>
     /// <param name="Command">The command.</param>
-    /// <param name="Repetition">Words of its error when it is in effect already.</param>
+    /// <param name="Repetition">A part of the error that the command gets if it has already taken effect.</param>
     /// <param name="Probe">A query that shows its effect.</param>
     private sealed record Change(string[] Command, string Repetition, string[] Probe);
 }

@@ -2,7 +2,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Simulation.Workloads.Search;
 
-/// <summary>What the errors of commands about indexes mean.</summary>
+/// <summary>Classifies the errors of index commands.</summary>
 internal static class IndexErrors
 {
     /// <summary>No shard has the index.</summary>

@@ -1,6 +1,6 @@
 namespace AkkaKv.Simulation.Workloads.Search;
 
-/// <summary>What a scan of the committed data could find in one key at some time during a search.</summary>
+/// <summary>The states that one key may have had in the committed data during a search.</summary>
 /// <param name="Versions">The documents that it may hold.</param>
 /// <param name="MayBeMissing">Whether it may hold none.</param>
 /// <param name="MayChange">Whether more than one write may show.</param>
@@ -13,7 +13,7 @@ internal sealed record KeyStates(List<DocumentVersion> Versions, bool MayBeMissi
 /// <summary>The writes to one indexed key.</summary>
 internal sealed class IndexedKey(WorkloadContext context, string name)
 {
-    /// <summary>The first entry stands for the time before the key existed.</summary>
+    /// <summary>The first entry represents the time before the key existed.</summary>
     private readonly List<DocumentVersion> _writes = [new(0, default) { IsDeletion = true, Confirmed = default(Moment) }];
 
     public string Name => name;

@@ -36,7 +36,7 @@ internal sealed class ScanComparison(Answer answer, IReadOnlyList<IndexedKey> ke
         var rows = ReadRows();
         CheckCount("the total", answer.Result[0].Integer, _ => true, totalMax);
 
-        // A document that changes may take a place and then be left out.
+        // A document that changes may occupy a position in the page and then be left out.
         var changing = CountPossible(_ => true) - Certain.Count();
         if (rows.Count > count || rows.Count < Math.Min(count, Certain.Count() - offset) - changing)
             throw Violation($"the page has {rows.Count} documents");

@@ -23,7 +23,7 @@ internal sealed class RouterClient(RouterWorld world, FakeSocket socket)
     /// <summary>The whole replies that have come since the last call.</summary>
     public string Read() => string.Join('|', ReadValues().Select(ShortReply.Of));
 
-    /// <summary>The same, in full.</summary>
+    /// <summary>Like <see cref="Read"/>, but with the replies in full.</summary>
     public List<RespValue> ReadValues()
     {
         world.Settle();

@@ -151,7 +151,7 @@ internal sealed class RouterWorld : IRouterHost, IClock, IDisposable
 
     public void TellMasters() => _masters.ForEach(master => master.Node.Engine.Slots.Learn(View, MonotonicMs, master.Node.NowMs));
 
-    /// <summary>Only one shard's master hears of the present map.</summary>
+    /// <summary>Sends the current slot map to one shard's master only.</summary>
     public void Tell(int shard) => _masters[shard].Node.Engine.Slots.Learn(View, MonotonicMs, _masters[shard].Node.NowMs);
 
     public void TellRouter()

@@ -56,7 +56,7 @@ internal sealed class RandomWorld
         return new PlainDocument(key, values, [.. values.Keys.Where(_ => !IsJson && Chance(12))], IsHidden: Chance(15));
     }
 
-    /// <summary>What is to expire does so a millisecond from now.</summary>
+    /// <summary>Keys and fields that get an expiry expire a millisecond from now.</summary>
     public void Write(IndexedStore store, PlainDocument document)
     {
         if (IsJson)
