@@ -49,7 +49,7 @@ public sealed class SharedScriptsTests : IDisposable
     }
 
     [Fact]
-    public void A_replica_that_becomes_the_master_has_the_scripts_and_tells_the_next_replicas()
+    public void A_promoted_replica_has_the_scripts_and_sends_them_to_its_replicas()
     {
         _node.Replication.IsReplica = true;
         TestClient master = _node.Connect();

@@ -36,7 +36,7 @@ public sealed class MasterEpochTests
     }
 
     [Fact]
-    public void A_user_who_accepts_a_loss_makes_every_sentinel_forget_it()
+    public void An_accepted_loss_makes_every_sentinel_forget_that_clients_were_answered()
     {
         MasterEpoch established = MasterEpoch.None.After(Ask("a", 1) with { Establishes = true });
         MasterEpoch afterLoss = established.AfterLoss();

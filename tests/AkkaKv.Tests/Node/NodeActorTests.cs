@@ -62,7 +62,7 @@ public sealed class NodeActorTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_sentinels_word_on_the_master_reaches_the_keyspace_which_learns_whether_it_is_meant()
+    public async Task A_master_notice_reaches_the_keyspace_which_learns_whether_it_is_the_master()
     {
         await _sentinel.FishForMessageAsync<NodeAnnouncement>(_ => true, Deadline);
 

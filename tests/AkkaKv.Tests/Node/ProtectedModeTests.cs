@@ -13,7 +13,7 @@ public sealed class ProtectedModeTests
     [InlineData("*", true)]
     [InlineData("* -::*", true)]
     [InlineData("10.0.0.5 -::*", true)]
-    public void A_client_of_another_machine_is_refused_where_an_address_stands_for_all(string hosts, bool refused)
+    public void A_remote_client_is_refused_on_a_wildcard_address(string hosts, bool refused)
     {
         Assert.Equal(refused, ProtectedMode.Refuses(hosts, IPAddress.Parse("10.0.0.9")));
         Assert.False(ProtectedMode.Refuses(hosts, IPAddress.Loopback));

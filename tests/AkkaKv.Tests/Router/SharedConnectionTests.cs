@@ -19,7 +19,7 @@ public sealed class SharedConnectionTests() : RouterTest(shards: 1)
     }
 
     [Fact]
-    public void A_client_that_is_gone_leaves_its_replies_to_nobody()
+    public void Replies_to_a_disconnected_client_are_discarded()
     {
         var other = World.Connect();
         SendUnanswered("INCRBY mine 7");
@@ -31,7 +31,7 @@ public sealed class SharedConnectionTests() : RouterTest(shards: 1)
     }
 
     [Fact]
-    public void A_client_that_waits_holds_up_nobody()
+    public void A_blocked_client_does_not_delay_others()
     {
         Client.Send("LPOP q|BLPOP q 0|GET k");
 

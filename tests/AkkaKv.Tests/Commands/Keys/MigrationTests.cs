@@ -129,7 +129,7 @@ public sealed class MigrationTests : IDisposable
     }
 
     [Fact]
-    public void A_client_that_goes_away_does_not_keep_its_keys_from_going()
+    public void Keys_are_still_migrated_if_the_client_disconnects()
     {
         _node.Line("SET a 1");
         TestClient client = _node.Connect();
