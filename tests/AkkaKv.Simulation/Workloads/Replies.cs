@@ -3,7 +3,7 @@ using AkkaKv.Simulation.Engine;
 
 namespace AkkaKv.Simulation.Workloads;
 
-/// <summary>Classifies replies according to docs/correctness.md and docs/operations.md, and compares them.</summary>
+/// <summary>Classifies replies according to docs/correctness.md and docs/failover.md, and compares them.</summary>
 internal static class Replies
 {
     public const string NoFunction = "ERR Function not found";
