@@ -1,6 +1,5 @@
 using System.CommandLine;
 using AkkaKv.Server;
-using AkkaKv.Server.Backups;
 using AkkaKv.Server.CommandLine;
 using AkkaKv.Server.Health;
 
@@ -9,18 +8,8 @@ SocketTuning.Apply();
 if (RedisProgramCommand.ArgumentsOf(args) is { } ofRedis)
     return await RedisProgramCommand.RunAsync(ofRedis);
 
-var root = new RootCommand("AkkaKv, a Redis-compatible, highly available key-value cluster. Without a command it starts a whole topology on this machine.");
-root.Add(LocalCommand.Create(root));
-root.Add(NodeCommand.Create());
-root.Add(CheckCommand.Create());
-root.Add(ClusterCommand.Create());
-root.Add(StatusCommand.Create());
-root.Add(PingCommand.Create());
-root.Add(ImportCommand.Create());
-root.Add(ConvertCommand.Create());
-Command[] jobs = [BackupCommand.Create(), RestoreCommand.Create(), CopyCommand.Create()];
-foreach (var job in jobs)
-    root.Add(job);
+Command[] jobs = CommandTree.CreateJobs();
+var root = CommandTree.Create(jobs);
 
 // Long-running commands handle signals themselves, because they have children to stop and state to write.
 var parsed = root.Parse(args);

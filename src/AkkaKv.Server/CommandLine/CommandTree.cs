@@ -1,0 +1,31 @@
+using System.CommandLine;
+using AkkaKv.Server.Backups;
+using AkkaKv.Server.Health;
+
+namespace AkkaKv.Server.CommandLine;
+
+/// <summary>The commands of <c>akkakv</c>, except for <see cref="RedisProgramCommand"/>, which has Redis's syntax.</summary>
+internal static class CommandTree
+{
+    /// <summary>Creates the backup, restore and copy commands, which share their exit codes.</summary>
+    public static Command[] CreateJobs() => [BackupCommand.Create(), RestoreCommand.Create(), CopyCommand.Create()];
+
+    /// <summary>Creates the root command with all its subcommands.</summary>
+    public static RootCommand Create(Command[] jobs)
+    {
+        var root = new RootCommand("AkkaKv, a Redis-compatible, highly available key-value cluster. Without a command it starts a whole topology on this machine.");
+        root.Add(LocalCommand.Create(root));
+        root.Add(NodeCommand.Create());
+        root.Add(CheckCommand.Create());
+        root.Add(ClusterCommand.Create());
+        root.Add(StatusCommand.Create());
+        root.Add(PingCommand.Create());
+        root.Add(ImportCommand.Create());
+        root.Add(ConvertCommand.Create());
+        foreach (var job in jobs)
+        {
+            root.Add(job);
+        }
+        return root;
+    }
+}

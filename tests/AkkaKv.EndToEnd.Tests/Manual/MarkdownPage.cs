@@ -1,0 +1,46 @@
+using System.Runtime.CompilerServices;
+using System.Text.RegularExpressions;
+
+namespace AkkaKv.EndToEnd.Tests.Manual;
+
+/// <summary>A Markdown file of the repository, split into code blocks, inline code, links and anchors.</summary>
+internal sealed class MarkdownPage(string path)
+{
+    private static readonly Regex Fence = new(@"^ *```(\w*)\n(.*?)^ *```", RegexOptions.Multiline | RegexOptions.Singleline);
+    private static readonly Regex Span = new("`([^`]+)`");
+
+    private readonly string _text = File.ReadAllText(path).ReplaceLineEndings("\n");
+
+    /// <summary>The repository's root directory.</summary>
+    public static string Root { get; } = Path.GetFullPath(Path.Combine(Here(), "../../.."));
+
+    /// <summary>The manual, the pages in the root directory, and the READMEs of projects and test suites.</summary>
+    public static IReadOnlyList<MarkdownPage> All { get; } =
+    [
+        .. new[] { Root, Path.Combine(Root, "docs") }
+            .Concat(Directory.GetDirectories(Path.Combine(Root, "src")))
+            .Concat(Directory.GetDirectories(Path.Combine(Root, "tests")))
+            .SelectMany(directory => Directory.GetFiles(directory, "*.md"))
+            .Select(file => new MarkdownPage(file)),
+    ];
+
+    public string FullName => path;
+
+    public string Name => Path.GetRelativePath(Root, path);
+
+    /// <summary>The fenced blocks that hold shell commands, configuration or output.</summary>
+    public IEnumerable<string> Blocks =>
+        Fence.Matches(_text).Where(block => block.Groups[1].Value is "" or "sh" or "console" or "hocon").Select(block => block.Groups[2].Value);
+
+    public IEnumerable<string> InlineCode => Span.Matches(Prose).Select(span => span.Groups[1].Value.Replace('\n', ' '));
+
+    public IEnumerable<string> Links => Regex.Matches(Span.Replace(Prose, ""), @"\]\(([^)\s]+)\)").Select(link => link.Groups[1].Value);
+
+    /// <summary>The anchors that GitHub derives from the headings.</summary>
+    public IEnumerable<string> Anchors => Regex.Matches(Prose, "^#+ (.*)$", RegexOptions.Multiline)
+        .Select(heading => Regex.Replace(heading.Groups[1].Value.ToLowerInvariant(), @"\]\([^)]*\)|[^\w\- ]", "").Replace(' ', '-'));
+
+    private string Prose => Fence.Replace(_text, "");
+
+    private static string Here([CallerFilePath] string source = "") => Path.GetDirectoryName(source)!;
+}
