@@ -83,7 +83,7 @@ internal class DistinctReducer(int column, QueryBudget budget) : Reducer(column)
     private int Compare(Sorted left, Sorted right)
     {
         int order = left.Group != right.Group ? left.Group.CompareTo(right.Group)
-            : left.Kind != right.Kind ? left.Kind - right.Kind
+            : left.Kind != right.Kind ? (int)left.Kind - (int)right.Kind
             : left.Lead.CompareTo(right.Lead);
         if (order != 0)
         {

@@ -42,6 +42,7 @@ public sealed class AggregateTests : IDisposable
     [InlineData("@name:axe APPLY split('a,b') AS x APPLY split('1,2') AS y GROUPBY 2 @x @y", "4: x=a y=1; x=a y=2; x=b y=1; x=b y=2")]
     [InlineData("* SORTBY 2 @price DESC MAX 4 GROUPBY 0 REDUCE FIRST_VALUE 1 @price AS first REDUCE COUNT 0 AS n", "1: first=10 n=4")]
     [InlineData("@name:axe APPLY split('prefix2,prefix10,p,prefix1') AS x GROUPBY 0 REDUCE TOLIST 1 @x AS l", "1: l=[p prefix1 prefix10 prefix2]")]
+    [InlineData("* LOAD 1 __key APPLY case(@price>2,@price,@__key) AS x GROUPBY 0 REDUCE TOLIST 1 @x AS l", "1: l=[3 8 10 p:1 p:4]")]
     [InlineData("@name:pear ADDSCORES SCORER DOCSCORE VERBATIM TIMEOUT 5 FORMAT STRING", "1: __score=1")]
     public void A_pipeline_gives_its_rows(string request, string expected) => Assert.Equal(expected, _shop.Ask(request));
 
