@@ -72,14 +72,15 @@ internal sealed class DialectRefusals(ReplicationContext context, ReplicationHis
             if (Now - incident.SaidAtMs >= LineIntervalMs)
             {
                 incident.SaidAtMs = Now;
-                context.Log.Warning("Replica {0} is refused: {1}. Upgrade the replica, or change or delete such keys", replica, obstacle.Reason);
+                var remedy = obstacle.Feature == ValueFeature.SearchIndex ? "drop all indexes" : "change or delete such keys";
+                context.Log.Warning("Replica {0} is refused: {1}. Upgrade the replica, or {2}", replica, obstacle.Reason, remedy);
             }
 
             return $"NOMASTERLINK This replica cannot hold the master's data: {obstacle.Reason}";
         }
 
         return incident is not null && Now < incident.NoSnapshotBeforeMs
-            ? $"NOMASTERLINK This replica was disconnected because of the key {NewerKey.Quote(incident.Obstacle.Key)}, and gets at most one snapshot in a minute: {incident.Obstacle.Reason}"
+            ? $"NOMASTERLINK This replica was disconnected because of {NameOf(incident.Obstacle)}, and gets at most one snapshot in a minute: {incident.Obstacle.Reason}"
             : null;
     }
 
@@ -102,6 +103,8 @@ internal sealed class DialectRefusals(ReplicationContext context, ReplicationHis
 
         return null;
     }
+
+    private static string NameOf(NewerKey obstacle) => $"the {(obstacle.Feature == ValueFeature.SearchIndex ? "index" : "key")} {NewerKey.Quote(obstacle.Key)}";
 
     private static bool Has(Database database, NewerKey key)
     {
