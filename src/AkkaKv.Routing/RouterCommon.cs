@@ -1,6 +1,7 @@
 using AkkaKv.Commands.Host;
 using AkkaKv.Platform;
 using AkkaKv.Routing.Forwarding;
+using AkkaKv.Routing.Searching;
 
 namespace AkkaKv.Routing;
 
@@ -20,6 +21,8 @@ public sealed class RouterCommon(RouterLimits limits, RotatingSecret secret)
     internal SecretPair Secret => secret.Value;
 
     internal RouterScripts Scripts { get; } = new();
+
+    internal ChangeLine Changes { get; } = new();
 
     /// <summary>The memory of clients that hold much; see <see cref="Clients.ClientLimits"/>.</summary>
     internal long HeldBytes => Volatile.Read(ref _heldBytes);

@@ -61,6 +61,9 @@ internal sealed class ClientLimits(RoutedClient client)
     /// <summary>Whether a connection's replies are better left at its master. Replies that are smaller than their requests are always read, since that frees memory.</summary>
     public bool MustPause(OwnConnection connection)
     {
+        // Other clients wait for the few bytes that end this one's change.
+        if (client.Turn.IsInLine)
+            return false;
         var allowed = PauseBytes + client.Queue.RequestBytes;
         if (client.UnsentBytes > allowed && !client.State.Listens)
             return true;

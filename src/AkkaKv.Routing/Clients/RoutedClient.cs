@@ -3,6 +3,7 @@ using AkkaKv.Commands.Table;
 using AkkaKv.Protocol;
 using AkkaKv.Routing.Forwarding;
 using AkkaKv.Routing.Requests;
+using AkkaKv.Routing.Searching;
 
 namespace AkkaKv.Routing.Clients;
 
@@ -36,6 +37,7 @@ internal sealed class RoutedClient : RouterEndpoint
         Notices = new ClientNotices(this);
         Replies = new ReplyHandler(this);
         Forwarder = new Forwarder(this);
+        Turn = new ChangeTurn(this);
     }
 
     public RouterLoop Loop { get; }
@@ -63,6 +65,8 @@ internal sealed class RoutedClient : RouterEndpoint
     public ReplyHandler Replies { get; }
 
     public Forwarder Forwarder { get; }
+
+    public ChangeTurn Turn { get; }
 
     public OutputBuffer Output { get; } = new();
 
@@ -162,6 +166,7 @@ internal sealed class RoutedClient : RouterEndpoint
             Replies.Emit();
         }
         while (_needsReview && !IsGone);
+        Turn.LeaveIfDone();
     }
 
     public void Flush()
@@ -324,6 +329,7 @@ internal sealed class RoutedClient : RouterEndpoint
         Output.Clear();
         Lanes.Disconnect();
         Limits.Release();
+        Turn.LeaveIfDone();
         Loop.Remove(this);
     }
 }

@@ -31,9 +31,8 @@ internal sealed class FanOut(RoutedClient client)
     {
         var details = request.EnsureDetails();
         var rule = request.Command.Rule;
-        if (rule.To is RouteTo.Query or RouteTo.IndexDefinitions)
+        if ((details.Rounds ??= BeginRounds(request)) is { } rounds)
         {
-            var rounds = details.Rounds ??= rule.To == RouteTo.Query ? new DistributedQuery(client, request) : new DefinitionChange(client, request);
             if (rounds.IsRoundOver || details.PartsVersion != Shards.Version)
                 rounds.ReplaceParts();
         }
@@ -53,7 +52,7 @@ internal sealed class FanOut(RoutedClient client)
             Split(request, keyIndexes);
         }
 
-        if (rule.To is RouteTo.AllShards or RouteTo.LiveShards or RouteTo.WrittenShards or RouteTo.Owners)
+        if (details.Rounds is null && rule.To is RouteTo.AllShards or RouteTo.LiveShards or RouteTo.WrittenShards or RouteTo.Owners)
             ChooseShards(request, parts);
         details.PartsVersion = Shards.Version;
         return parts;
@@ -65,14 +64,17 @@ internal sealed class FanOut(RoutedClient client)
         if (!details.Parts!.TrueForAll(part => part.State == RequestState.Answered))
             return;
         if (details.Rounds is { } rounds)
-        {
             rounds.OnAnswered(details.Parts);
-            return;
-        }
+        else
+            Merge(request);
+    }
 
-        var merged = new ByteBuffer();
+    /// <summary>Answers a request whose parts are all answered.</summary>
+    public void Merge(Request request)
+    {
+        var (details, merged) = (request.Details!, new ByteBuffer());
         if (details.Cursor is { } cursor)
-            cursor.WriteReply(details.Parts[0].Reply.Span, Shards.Map!, merged);
+            cursor.WriteReply(details.Parts![0].Reply.Span, Shards.Map!, merged);
         else
             ReplyMerge.Write(request, Pool.Parse(request), Shards.All.Count(shard => shard.HasSlots), merged);
         if (merged.Span.StartsWith("-UNKNOWNOUTCOME The command may have taken effect at some"u8))
@@ -82,6 +84,14 @@ internal sealed class FanOut(RoutedClient client)
     }
 
     private static bool IsUnsent(Request part) => part.State == RequestState.Unsent;
+
+    private Rounds? BeginRounds(Request request) => request.Command.Rule switch
+    {
+        { To: RouteTo.Query } => new DistributedQuery(client, request),
+        { To: RouteTo.IndexDefinitions } => new DefinitionChange(client, request),
+        { Merge: MergeBy.IndexInfo } => new IndexDescription(client, request),
+        _ => null,
+    };
 
     /// <summary>Shards come and go while a request waits. One that has answered is not asked again.</summary>
     private void ChooseShards(Request request, List<Request> parts)

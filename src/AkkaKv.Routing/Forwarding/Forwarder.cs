@@ -233,6 +233,8 @@ internal sealed class Forwarder
         var connections = unsent.ConvertAll(part => _sender.FindConnection(part, part.Lane!));
         if (connections.Contains(null))
             return unsent.Where((_, i) => connections[i] is null).Select(part => part.Lane).ToList().Exists(lane => WaitOrGiveUp(request, lane));
+        if (!_client.Turn.TryTake(request))
+            return request.State != RequestState.Unsent;
         request.State = RequestState.Sent;
         for (var i = 0; i < unsent.Count; i++)
             _sender.TrySend(unsent[i], unsent[i].Lane!, connections[i]!);

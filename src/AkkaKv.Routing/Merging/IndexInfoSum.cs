@@ -12,8 +12,17 @@ internal static class IndexInfoSum
     /// <summary>The entries with figures further down. The others are the definition, in which any word may be a name that a user chose.</summary>
     private static readonly string[] Nested = ["cursor_stats", "Index Errors"];
 
+    private static readonly string[] Defining = ["index_name", "index_options", "index_definition", "attributes", "stopwords_list"];
+
+    /// <summary>Whether two masters' replies describe the same definition.</summary>
+    public static bool DefineAlike(ByteBuffer left, ByteBuffer right) => DefinitionOf(left).SequenceEqual(DefinitionOf(right));
+
     public static void Write(List<ByteBuffer> replies, ByteBuffer output) =>
         WriteItems(replies.ConvertAll(reply => (ReadOnlyMemory<byte>)reply.Array.AsMemory(0, reply.Length)), isMap: true, output);
+
+    private static IEnumerable<string> DefinitionOf(ByteBuffer reply) => ReplyMerge.Slices(reply).Chunk(2)
+        .Where(entry => Defining.Contains(Encoding.Latin1.GetString(TextOf(entry[0].Span))))
+        .Select(entry => Encoding.Latin1.GetString(entry[^1].Span));
 
     /// <summary>Writes a map, or a list of maps.</summary>
     private static void WriteItems(List<ReadOnlyMemory<byte>> values, bool isMap, ByteBuffer output)

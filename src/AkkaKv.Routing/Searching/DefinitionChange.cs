@@ -14,8 +14,8 @@ namespace AkkaKv.Routing.Searching;
 /// shard has changed. So the command can be repeated until all shards agree, and the router does that itself after a failover.
 /// </para>
 /// <para>
-/// The first shard decides between clients that create different indexes of one name at the same time. The change is complete when the owner of every slot has made it: a shard
-/// that gets its first slots later gets the definitions with them.
+/// A router makes one change at a time; see <see cref="ChangeLine"/>. The first shard decides between routers that create different indexes of one name at the same time.
+/// The change is complete when the owner of every slot has made it: a shard that gets its first slots later gets the definitions with them.
 /// </para>
 /// </remarks>
 internal sealed class DefinitionChange(RoutedClient client, Request request) : Rounds(client, request)
@@ -31,6 +31,9 @@ internal sealed class DefinitionChange(RoutedClient client, Request request) : R
 
     /// <summary>Whether a shard may have changed without saying so.</summary>
     private bool _isInDoubt;
+
+    /// <summary>Whether the change does not fit a shard's definitions, as opposed to a shard that cannot write at present.</summary>
+    private bool _isRejected;
 
     /// <summary>A shard that is known to be down leaves the others unchanged.</summary>
     public override RoutedShard? AwaitedShard => !IsAccepted && !_isInDoubt ? Shards.All.FirstOrDefault(shard => shard is { HasSlots: true, IsUp: false }) : null;
@@ -103,10 +106,15 @@ internal sealed class DefinitionChange(RoutedClient client, Request request) : R
         // The definitions of a shard without slots do not count.
         if (slots.Count == 0)
             return null;
-        if (wasInEffect.Span.StartsWith(":1"u8))
-            _repetition ??= usual.ToArray();
-        else if (RouterErrors.IsError(usual.Span))
+        var isRepetition = wasInEffect.Span.StartsWith(":1"u8);
+        if (!isRepetition && RouterErrors.IsError(usual.Span))
+        {
+            _isRejected = true;
             return usual.ToArray();
+        }
+
+        if (isRepetition)
+            _repetition ??= usual.ToArray();
         else
             _success ??= usual.ToArray();
         foreach (var slot in slots.SelectMany(range => Enumerable.Range(range.First, range.Count)))
@@ -118,6 +126,8 @@ internal sealed class DefinitionChange(RoutedClient client, Request request) : R
     {
         if (_success is null && !_isInDoubt)
             Client.Replies.Answer(Request, error);
+        else if (_isRejected && IsAccepted)
+            Client.Replies.Fail(Request, SearchErrors.PartlyRejected(ReplyMerge.ReasonOf(error)));
         else
             Client.Replies.Fail(Request, SearchErrors.PartlyChanged(ReplyMerge.ReasonOf(error)));
     }

@@ -16,9 +16,6 @@ namespace AkkaKv.Routing.Searching;
 /// </remarks>
 internal sealed class DistributedQuery(RoutedClient client, Request request) : Rounds(client, request)
 {
-    /// <summary>Another client's FT.CREATE or FT.ALTER may be on its way to some of the shards.</summary>
-    private const long DisagreementMs = 1_000;
-
     /// <summary>The parts travel in one request, which is one array.</summary>
     private const long PartsBytesMax = 1024 * 1024 * 1024;
 

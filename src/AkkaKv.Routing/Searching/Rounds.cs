@@ -7,6 +7,9 @@ namespace AkkaKv.Routing.Searching;
 /// <summary>A request for several shards whose next parts depend on the replies to the last ones. It runs alone, so nothing else of the client's is in flight between two rounds.</summary>
 internal abstract class Rounds(RoutedClient client, Request request)
 {
+    /// <summary>Another client's FT.CREATE or FT.ALTER may be on its way to some of the shards.</summary>
+    protected const long DisagreementMs = 1_000;
+
     /// <summary>A long round may use up the whole time for attempts by itself.</summary>
     private const int AttemptsMin = 3;
 
@@ -53,7 +56,9 @@ internal abstract class Rounds(RoutedClient client, Request request)
     public abstract void OnAnswered(List<Request> parts);
 
     /// <summary>The slot map has changed while some of these parts waited to be sent.</summary>
-    protected abstract void OnInterrupted(List<Request> parts);
+    protected virtual void OnInterrupted(List<Request> parts)
+    {
+    }
 
     /// <summary>Adds at least one part. The replies of the former parts are still valid.</summary>
     protected abstract void AddParts();

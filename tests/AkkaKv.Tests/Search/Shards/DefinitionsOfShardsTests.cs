@@ -90,6 +90,4 @@ public sealed class DefinitionsOfShardsTests : ShardedSearchTest
 
         Assert.Equal("OK|0", Client.Ask("FT.DROPINDEX idx DD|DBSIZE"));
     }
-
-    private byte[][][] DefinitionsOf(int shard) => [.. World[shard].Node.Engine.Indexes.GetDefinitionRequests()];
 }

@@ -36,5 +36,7 @@ public abstract class ShardedSearchTest() : RouterTest(shards: 3)
         return Client.ReadValues().Single().Text;
     }
 
+    protected byte[][][] DefinitionsOf(int shard) => [.. World[shard].Node.Engine.Indexes.GetDefinitionRequests()];
+
     protected string IndexesOfEachShard() => string.Concat(Enumerable.Range(0, 3).Select(shard => World[shard].Ask("FT._LIST")));
 }
