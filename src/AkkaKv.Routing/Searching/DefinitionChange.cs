@@ -8,7 +8,16 @@ using AkkaKv.Slots;
 namespace AkkaKv.Routing.Searching;
 
 /// <summary>FT.CREATE, FT.ALTER, FT.DROPINDEX or a change of an alias, at the first shard and then at all others.</summary>
-/// <remarks><para>A master replies with three values: the slots that it owns, whether the change was already in effect, and its usual reply. The client gets an error such as "Index already exists" only if no shard has changed. So the command can be repeated until all shards agree, and the router does that itself after a failover.</para> <para>The first shard decides between clients that create different indexes of one name at the same time. The change is complete when the owner of every slot has made it: a shard that gets its first slots later gets the definitions with them.</para></remarks>
+/// <remarks>
+/// <para>
+/// A master answers three values: the slots that it owns, whether the change was in effect already, and its usual reply. The client gets an error such as "Index already exists" only if no
+/// shard has changed. So the command can be repeated until all shards agree, and the router does that itself after a failover.
+/// </para>
+/// <para>
+/// A router makes one change at a time; see <see cref="ChangeLine"/>. The first shard decides between routers that create different indexes of one name at the same time.
+/// The change is complete when the owner of every slot has made it: a shard that gets its first slots later gets the definitions with them.
+/// </para>
+/// </remarks>
 internal sealed class DefinitionChange(RoutedClient client, Request request) : Rounds(client, request)
 {
     private readonly HashSet<RoutedShard> _done = [];
@@ -22,6 +31,9 @@ internal sealed class DefinitionChange(RoutedClient client, Request request) : R
 
     /// <summary>Whether a shard may have made the change although its reply was lost.</summary>
     private bool _isInDoubt;
+
+    /// <summary>Whether the change does not fit a shard's definitions, as opposed to a shard that cannot write at present.</summary>
+    private bool _isRejected;
 
     /// <summary>While a shard is known to be down, the change is not started at any shard.</summary>
     public override RoutedShard? AwaitedShard => !IsAccepted && !_isInDoubt ? Shards.All.FirstOrDefault(shard => shard is { HasSlots: true, IsUp: false }) : null;
@@ -94,10 +106,15 @@ internal sealed class DefinitionChange(RoutedClient client, Request request) : R
         // The definitions of a shard without slots do not count.
         if (slots.Count == 0)
             return null;
-        if (wasInEffect.Span.StartsWith(":1"u8))
-            _repetition ??= usual.ToArray();
-        else if (RouterErrors.IsError(usual.Span))
+        var isRepetition = wasInEffect.Span.StartsWith(":1"u8);
+        if (!isRepetition && RouterErrors.IsError(usual.Span))
+        {
+            _isRejected = true;
             return usual.ToArray();
+        }
+
+        if (isRepetition)
+            _repetition ??= usual.ToArray();
         else
             _success ??= usual.ToArray();
         foreach (var slot in slots.SelectMany(range => Enumerable.Range(range.First, range.Count)))
@@ -109,6 +126,8 @@ internal sealed class DefinitionChange(RoutedClient client, Request request) : R
     {
         if (_success is null && !_isInDoubt)
             Client.Replies.Answer(Request, error);
+        else if (_isRejected && IsAccepted)
+            Client.Replies.Fail(Request, SearchErrors.PartlyRejected(ReplyMerge.ReasonOf(error)));
         else
             Client.Replies.Fail(Request, SearchErrors.PartlyChanged(ReplyMerge.ReasonOf(error)));
     }

@@ -16,10 +16,7 @@ namespace AkkaKv.Routing.Searching;
 /// </remarks>
 internal sealed class DistributedQuery(RoutedClient client, Request request) : Rounds(client, request)
 {
-    /// <summary>How long to retry while the shards' index definitions differ: another client's FT.CREATE or FT.ALTER may still be in progress.</summary>
-    private const long DisagreementMs = 1_000;
-
-    /// <summary>All partial results are sent in one request, which must fit into one array.</summary>
+    /// <summary>The parts travel in one request, which is one array.</summary>
     private const long PartsBytesMax = 1024 * 1024 * 1024;
 
     /// <summary>Upper bound on the size of the arguments before the inputs, excluding the index name.</summary>
