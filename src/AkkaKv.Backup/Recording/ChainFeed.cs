@@ -43,7 +43,7 @@ internal sealed class ChainFeed(RecordingRun run, string shard, CancellationToke
     public void BeginBase(HostPort master)
     {
         if (Log is null)
-            run.Loop.Log.Info("Taking a base of {0} from {1}", shard, master);
+            run.Loop.Log.Info("Taking a snapshot of {0} from {1}", shard, master);
         else
             run.Loop.Log.Warning("{0} cannot continue the stream of {1}, so a new base is taken. If this happens often, raise repl-backlog-size", master, shard);
         EndChain();

@@ -70,7 +70,7 @@ internal sealed class ShardCheck(SeenShard shard, SeenCluster cluster)
         : cluster.CountSpareVotes(shard) < 0 ? new("master_down", Severity.Down, "The master is down, and too few sentinels run to replace it", "Start the master or the sentinels.")
         : shard.Nodes.Any(node => !node.IsMaster && node.Answers && (shard.HasQuorum || node.Seen.IsPromotable || !shard.IsDetailed))
             ? new("master_down", Severity.Down, "The master is down or does not answer", "The sentinels replace it after down-after. If they do not, their logs say why.")
-        : new("master_down", Severity.Down, "The master is down, and no replica can take over", "Start the shard's nodes with their files.");
+        : new("master_down", Severity.Down, "The master is down, and no replica can take over", "Start the shard's nodes with their files. If all their files are lost, see docs/recovery.md.");
 
     private Finding? FindWeakness()
     {

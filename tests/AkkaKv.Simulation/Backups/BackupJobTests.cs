@@ -12,7 +12,7 @@ public sealed class BackupJobTests(ITestOutputHelper output) : BackupTest(output
 
     private readonly JobProgress _progress = new();
 
-    private int BasesTaken => Tool.Log.Count(line => line.StartsWith("Taking a base", StringComparison.Ordinal));
+    private int BasesTaken => Tool.Log.Count(line => line.StartsWith("Taking a snapshot of", StringComparison.Ordinal));
 
     [Fact]
     public void A_single_backup_reports_the_point_that_it_has_stored()
