@@ -1,7 +1,7 @@
 namespace AkkaKv.Backup;
 
 /// <summary>Why a backup, restore or copy has failed. The numbers are the program's exit codes.</summary>
-internal enum Failure
+internal enum BackupFailureKind
 {
     /// <summary>A server has refused a command, or the data cannot be represented.</summary>
     Other = 1,
@@ -26,9 +26,9 @@ internal enum Failure
 }
 
 /// <summary>An expected failure. Its message tells an operator what happened and what to do, and holds no secret.</summary>
-internal sealed class BackupException(Failure failure, string message) : Exception(message)
+internal sealed class BackupException(BackupFailureKind failure, string message) : Exception(message)
 {
-    public Failure Failure => failure;
+    public BackupFailureKind Failure => failure;
 
-    public bool IsTransient => failure == Failure.Unreachable;
+    public bool IsTransient => failure == BackupFailureKind.Unreachable;
 }

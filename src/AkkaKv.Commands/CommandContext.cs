@@ -117,7 +117,7 @@ public sealed class CommandContext
     }
 
     /// <summary>For EXISTS, TYPE and TTL, which do not touch the access clock. At redis-version 8.8 they count a hit or a miss.</summary>
-    public Entry LookupAbout(ReadOnlySpan<byte> key) => Settings.RepliesAsRedis8 ? LookupCounted(key) : Lookup(key);
+    public Entry LookupMetadata(ReadOnlySpan<byte> key) => Settings.RepliesAsRedis8 ? LookupCounted(key) : Lookup(key);
 
     /// <summary>Looks up <paramref name="key"/> for a write: as <see cref="LookupRead"/>, but counts no hit or miss.</summary>
     public Entry LookupWrite(ReadOnlySpan<byte> key)
@@ -313,7 +313,7 @@ public sealed class CommandContext
 
         ServerSettings settings = Settings;
         entry.AccessClock = settings.MaxMemoryPolicy.CountsUses
-            ? UseCounter.Used(entry.AccessClock, NowMs, settings.LfuDecayMinutes, settings.LfuLogFactor, Engine.Random.Next())
+            ? LfuCounter.Used(entry.AccessClock, NowMs, settings.LfuDecayMinutes, settings.LfuLogFactor, Engine.Random.Next())
             : AccessClock.At(NowMs);
     }
 
@@ -321,7 +321,7 @@ public sealed class CommandContext
     internal bool MayExpire(ReadOnlySpan<byte> key) => Engine.ExpiresKeys(NowMs) && (Row.Has(CommandFlags.Write) && !ReadsCopy() ? Engine.Owns(key) : Engine.Expiry.Decides(key));
 
     /// <summary>In import-mode a read must remove nothing: the source may already have extended the key's expiry.</summary>
-    private bool ReadsCopy() => Settings.ImportMode && ReadingForms.OnlyReads(Row, Args);
+    private bool ReadsCopy() => Settings.ImportMode && ReadOnlyCommandForms.OnlyReads(Row, Args);
 
     private bool IsOrMissing(Entry entry, DataType type)
     {

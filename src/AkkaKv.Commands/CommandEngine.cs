@@ -26,7 +26,7 @@ public sealed class CommandEngine : IDisposable
 
     private readonly Dispatcher _dispatcher;
     private readonly CommandRunner _runner;
-    private readonly LookAhead _lookAhead;
+    private readonly RequestPrefetcher _lookAhead;
     private bool _executing;
 
     /// <summary>An engine over <paramref name="store"/>.</summary>
@@ -43,7 +43,7 @@ public sealed class CommandEngine : IDisposable
         Indexes = new IndexCatalog(this, randomSeed);
         Queries = new QueryScheduler(this);
         Events = new HostEvents(this);
-        Definitions = new Definitions(this);
+        Definitions = new ServerDefinitions(this);
         store.Limits.CopyFrom(settings.Encodings);
         settings.Encodings = store.Limits;
         Access = AccessControl.Of(settings, Table);
@@ -63,7 +63,7 @@ public sealed class CommandEngine : IDisposable
         Tracking = new TrackingTable(Sessions);
         LazyFree = new LazyFree(server, store);
         Expiry = new ExpiryPolicy(this);
-        Upkeep = new Upkeep(this);
+        BackgroundWork = new BackgroundWork(this);
         MemoryLimit = new MemoryLimit(this);
         ClientEviction = new ClientEviction(this);
         Defragmentation = new Defragmentation(this);
@@ -72,14 +72,14 @@ public sealed class CommandEngine : IDisposable
         _runner = new CommandRunner(this);
         _dispatcher = new Dispatcher(this, _runner);
         Scripts = new ScriptEngine(this, _runner);
-        Waiting = new WaitingSessions(this);
-        FormerClients = new FormerClients(this);
-        LateRequests = new LateRequests(this);
+        Waiting = new BlockedSessions(this);
+        DemotedMasterClients = new DemotedMasterClients(this);
+        SuccessorForwarder = new SuccessorForwarder(this);
         ShardSettings = new ShardSettings(this);
         ForeignKeys = new ForeignKeys(this);
-        MoveMarks = new MoveMarks(this);
+        MoveMarks = new SlotMoveMarks(this);
         Slots = new SlotOwnership(this);
-        _lookAhead = new LookAhead(this);
+        _lookAhead = new RequestPrefetcher(this);
     }
 
     /// <summary>The commands under their Redis names. <see cref="ServerSettings.Commands"/> has the names after rename-command.</summary>
@@ -134,13 +134,13 @@ public sealed class CommandEngine : IDisposable
     internal MigratingKeys MigratingKeys { get; }
 
     /// <summary>The clients in MONITOR mode.</summary>
-    public Monitors Monitors { get; } = new();
+    public MonitorSessions Monitors { get; } = new();
 
     /// <summary>CLIENT PAUSE.</summary>
     public PauseState Pause { get; } = new();
 
     /// <summary>What clients may do on the master of a shard with a quorum.</summary>
-    public ShardAccess Shard { get; } = new();
+    public QuorumAccessState Shard { get; } = new();
 
     /// <summary>The status of the node's cluster, for INFO; null: there is none.</summary>
     public IStatusSource? Status { get; set; }
@@ -163,7 +163,7 @@ public sealed class CommandEngine : IDisposable
     internal ForeignKeys ForeignKeys { get; }
 
     /// <summary>Which writes of the replication stream belong to a slot move.</summary>
-    internal MoveMarks MoveMarks { get; }
+    internal SlotMoveMarks MoveMarks { get; }
 
     /// <summary>The cluster as a session sees it: null for a router's client, which expects a single server. Pass a null session for the node's own view.</summary>
     internal ClusterState? VisibleCluster(ClientSession? session) => session is { IsRouted: true } ? null : Cluster;
@@ -187,7 +187,7 @@ public sealed class CommandEngine : IDisposable
     public ExpiryPolicy Expiry { get; }
 
     /// <summary>Background work that must keep pace with the requests.</summary>
-    internal Upkeep Upkeep { get; }
+    internal BackgroundWork BackgroundWork { get; }
 
     /// <summary>Scripts and functions.</summary>
     internal ScriptEngine Scripts { get; }
@@ -214,22 +214,22 @@ public sealed class CommandEngine : IDisposable
     public HostEvents Events { get; }
 
     /// <summary>Exports and imports users, functions, scripts and settings, for files and other nodes.</summary>
-    public Definitions Definitions { get; }
+    public ServerDefinitions Definitions { get; }
 
     /// <summary>For commands that choose at random, and for eviction.</summary>
     internal RandomSequence Random { get; }
 
     /// <summary>The blocked sessions.</summary>
-    internal WaitingSessions Waiting { get; }
+    internal BlockedSessions Waiting { get; }
 
     /// <summary>Users and parameters that operators have set for the whole shard.</summary>
     internal ShardSettings ShardSettings { get; }
 
     /// <summary>The clients that are disconnected when the server stops being a master.</summary>
-    internal FormerClients FormerClients { get; }
+    internal DemotedMasterClients DemotedMasterClients { get; }
 
     /// <summary>Requests forwarded to the new master after a handover.</summary>
-    internal LateRequests LateRequests { get; }
+    internal SuccessorForwarder SuccessorForwarder { get; }
 
     /// <inheritdoc cref="CommandRunner.EndedAtNanoseconds"/>
     public long CommandEndedAtNanoseconds => _runner.EndedAtNanoseconds;
@@ -300,7 +300,7 @@ public sealed class CommandEngine : IDisposable
     /// <summary>Prefetches for requests of several connections that use the database of <paramref name="session"/>; at most as many as <see cref="UpcomingRequests"/> holds.</summary>
     public void LookAhead(ClientSession session, ReadOnlySpan<Arguments> requests) => _lookAhead.At(Store[session.DatabaseIndex], session.Commands, requests);
 
-    /// <inheritdoc cref="Execution.LookAhead.AtKeys"/>
+    /// <inheritdoc cref="Execution.RequestPrefetcher.AtKeys"/>
     internal int LookAhead(Database database, in Arguments request, int first, int step) => _lookAhead.AtKeys(database, request, first, step);
 
     /// <summary>Executes one request of <paramref name="session"/>; the reply goes to its output.</summary>
@@ -324,7 +324,7 @@ public sealed class CommandEngine : IDisposable
         try
         {
             session.LastInteractionMs = nowMs;
-            Upkeep.NoteRequest();
+            BackgroundWork.NoteRequest();
             SetEntryClock(nowMs);
             session.BeginReply();
             _runner.Begin(follows);
@@ -405,7 +405,7 @@ public sealed class CommandEngine : IDisposable
     internal void Unblock(ClientSession session) => Waiting.Finish(session);
 
     /// <summary>Whether commands that change no data may be sent to replicas. Not on a replica, which only relays; not during a handover, when the stream must not advance; and not without a lease, when another node may be the master.</summary>
-    internal bool TellsReplicas => !Replication.IsReplica && !Replication.IsFailingOver && !Replication.IsFenced && !Pause.IsForFailover;
+    internal bool MaySendToReplicas => !Replication.IsReplica && !Replication.IsFailingOver && !Replication.IsFenced && !Pause.IsForFailover;
 
     /// <summary>Whether this server removes expired keys itself. Masters do, unless they are fenced, paused or loading. Loading includes the time until the node knows its role: a removal then would be written into another node's replication history.</summary>
     internal bool ExpiresKeys(long nowMs) => !Replication.IsReplica && !Replication.IsFenced && !Pause.IsActive(nowMs) && Server.Loading is null;
@@ -428,10 +428,10 @@ public sealed class CommandEngine : IDisposable
     internal bool IsForeign(ReadOnlySpan<byte> key) => MoveMarks.IsMarked || ForeignKeys.Hides(key);
 
     /// <summary>The initial access clock of a new key under the current maxmemory-policy.</summary>
-    private uint EntryClockAt(long nowMs) => Settings.MaxMemoryPolicy.CountsUses ? UseCounter.New(nowMs) : AccessClock.At(nowMs);
+    private uint EntryClockAt(long nowMs) => Settings.MaxMemoryPolicy.CountsUses ? LfuCounter.New(nowMs) : AccessClock.At(nowMs);
 
     /// <summary>Converts access clocks to and from the idle times and frequencies in an RDB file.</summary>
-    public KeyUse KeyUseAt(long nowMs) => new(Settings.MaxMemoryPolicy, Settings.LfuDecayMinutes, nowMs);
+    public AccessClockConverter KeyUseAt(long nowMs) => new(Settings.MaxMemoryPolicy, Settings.LfuDecayMinutes, nowMs);
 
     /// <summary>Sets the initial access clock for keys created from now on.</summary>
     internal void SetEntryClock(long nowMs) => Store.NewEntryClock = EntryClockAt(nowMs);

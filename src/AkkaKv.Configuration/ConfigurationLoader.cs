@@ -21,7 +21,7 @@ internal sealed record LoadedConfiguration
     /// <summary>The settings of the actor system that were given, for <c>ActorSystem.Create</c>.</summary>
     public required Config Akka { get; init; }
 
-    /// <inheritdoc cref="SettingPlaces.CutByComment"/>
+    /// <inheritdoc cref="SettingLocations.CutByComment"/>
     public IReadOnlyList<(string Path, string Where)> CutByComment { get; init; } = [];
 
     /// <summary>Every setting under <c>akkakv</c> with its value and where it was given.</summary>
@@ -49,14 +49,14 @@ internal static partial class ConfigurationLoader
         {
             if (ReadFile(disk, file, problems) is not { } read)
                 continue;
-            effective.Lay(read.Layer);
+            effective.Override(read.Layer);
             cut.AddRange(read.Places.CutByComment);
             akka = read.Document.OverFallback(akka);
         }
         SettingsLayer fromEnvironment = EnvironmentLayer.Read(environment, effective, problems);
         SettingsLayer fromCommandLine = ReadSets(sets, effective, problems);
-        effective.Lay(fromEnvironment);
-        effective.Lay(fromCommandLine);
+        effective.Override(fromEnvironment);
+        effective.Override(fromCommandLine);
         return Complete(disk, effective, AkkaSettings(fromCommandLine).OverFallback(akka), problems) with { CutByComment = cut };
     }
 
@@ -68,7 +68,7 @@ internal static partial class ConfigurationLoader
         var problems = new List<string>();
         SettingsLayer effective = Reference();
         SettingsLayer layer = ReadGiven(given, effective, problems);
-        effective.Lay(layer);
+        effective.Override(layer);
         return Complete(disk, effective, AkkaSettings(layer), problems);
     }
 
@@ -81,31 +81,31 @@ internal static partial class ConfigurationLoader
     {
         var problems = new List<string>();
         SettingsLayer effective = Reference();
-        effective.Lay(defaults);
-        effective.Lay(EnvironmentLayer.Read(environment, effective, problems));
-        effective.Lay(given);
+        effective.Override(defaults);
+        effective.Override(EnvironmentLayer.Read(environment, effective, problems));
+        effective.Override(given);
         return Complete(disk, effective, new HoconObject(), problems);
     }
 
     private static LoadedConfiguration Complete(IDisk disk, SettingsLayer effective, HoconObject akka, List<string> problems)
     {
-        (ClusterMembership? member, AwaitedCluster? awaited) = MembershipLayer.Lay(disk, effective, problems);
-        OwnAddress.Fill(effective);
+        (ClusterMembership? member, AwaitedCluster? awaited) = MembershipLayer.Apply(disk, effective, problems);
+        AutoAnnounceAddress.Fill(effective);
         NodeSettings settings = ReadSettings(disk, effective, problems);
-        settings = AtItsCluster(settings, member, awaited);
+        settings = WithMembership(settings, member, awaited);
         IReadOnlyList<string> overruled = [];
         if (problems.Count == 0)
-            settings = settings with { StateFolder = StateChoice.Of(disk, settings).Folder };
+            settings = settings with { StateFolder = StateDirectoryChoice.Of(disk, settings).Folder };
         if (problems.Count == 0 && settings.Has(RoleSet.Data))
         {
-            Dictionary<string, string> declared = OurEntries(effective).ToDictionary(entry => entry.Key, entry => RewrittenSettings.MarkOf(entry.Value.Text));
+            Dictionary<string, string> declared = OurEntries(effective).ToDictionary(entry => entry.Key, entry => RewrittenSettings.FingerprintOf(entry.Value.Text));
             string declaredUsers = settings.Gateway.UserLines;
-            (IReadOnlySet<string> rewritten, overruled) = RewrittenLayer.Lay(disk, settings.StateDirectory, effective, problems);
+            (IReadOnlySet<string> rewritten, overruled) = ConfigRewriteLayer.Apply(disk, settings.StateDirectory, effective, problems);
             if (rewritten.Count > 0)
-                settings = AtItsCluster(ReadSettings(disk, effective, problems), member, awaited) with { Name = settings.Name, DataDir = settings.DataDir, StateFolder = settings.StateFolder };
+                settings = WithMembership(ReadSettings(disk, effective, problems), member, awaited) with { Name = settings.Name, DataDir = settings.DataDir, StateFolder = settings.StateFolder };
             settings = settings with { Declared = declared, DeclaredUserLines = declaredUsers, Rewritten = rewritten };
-            if (settings.FoundShards is not null && problems.Count == 0)
-                settings = InItsPlace(disk, settings, problems);
+            if (settings.AutoShards is not null && problems.Count == 0)
+                settings = WithShardAssignment(disk, settings, problems);
             else if (awaited is not null && StateFiles.Data(disk, settings.StateDirectory, settings) is { Count: > 0 } data)
                 problems.Add($"{Path.GetFullPath(settings.StateDirectory)} has data ({string.Join(", ", data)}) of a server without a cluster, which would not be served: start it without one and copy its keys with redis-cli --cluster import, or move the files away");
         }
@@ -119,18 +119,18 @@ internal static partial class ConfigurationLoader
         };
     }
 
-    private static NodeSettings AtItsCluster(NodeSettings settings, ClusterMembership? member, AwaitedCluster? awaited) =>
+    private static NodeSettings WithMembership(NodeSettings settings, ClusterMembership? member, AwaitedCluster? awaited) =>
         awaited is null ? settings with { Membership = member } : settings.Awaiting(awaited);
 
-    private static NodeSettings InItsPlace(IDisk disk, NodeSettings settings, List<string> problems)
+    private static NodeSettings WithShardAssignment(IDisk disk, NodeSettings settings, List<string> problems)
     {
         try
         {
-            var file = new PlaceFile(disk, settings.StateDirectory);
+            var file = new ShardAssignmentFile(disk, settings.StateDirectory);
             DeclaredShard? place = file.Read();
             if (place is null && !file.IsPuttingAside && StateFiles.Data(disk, settings.StateDirectory, settings) is { Count: > 0 } data)
                 problems.Add($"{settings.StateDirectory} has data ({string.Join(", ", data)}) of a node without a shard assignment, which would be lost: akkakv.shards = [\"*\"] is for new nodes. Start it without that and copy its keys, or move the files away");
-            return settings.At(place);
+            return settings.WithShard(place);
         }
         catch (Exception e) when (e is FormatException or IOException or UnauthorizedAccessException)
         {
@@ -144,8 +144,8 @@ internal static partial class ConfigurationLoader
     {
         var problems = new List<string>();
         SettingsLayer effective = Reference();
-        effective.Lay(given);
-        OwnAddress.Fill(effective);
+        effective.Override(given);
+        AutoAnnounceAddress.Fill(effective);
         ReadSettings(disk, effective, problems);
         return problems;
     }
@@ -173,13 +173,13 @@ internal static partial class ConfigurationLoader
         return layer;
     }
 
-    private static (HoconObject Document, SettingsLayer Layer, SettingPlaces Places)? ReadFile(IDisk disk, string file, List<string> problems)
+    private static (HoconObject Document, SettingsLayer Layer, SettingLocations Places)? ReadFile(IDisk disk, string file, List<string> problems)
     {
-        var places = new SettingPlaces(disk);
+        var assignments = new SettingLocations(disk);
         HoconObject document;
         try
         {
-            document = Parse(disk, file, places, []).Value.GetObject()!;
+            document = Parse(disk, file, assignments, []).Value.GetObject()!;
         }
         catch (HoconException e)
         {
@@ -194,19 +194,19 @@ internal static partial class ConfigurationLoader
 
         var layer = new SettingsLayer();
         foreach ((string path, SettingEntry entry) in HoconFlattener.Flatten(document, "akkakv"))
-            layer.Set(path, entry, new SettingSource(places.Lines.GetValueOrDefault(path, file)));
+            layer.Set(path, entry, new SettingSource(assignments.Lines.GetValueOrDefault(path, file)));
         foreach ((string key, HoconValue value) in document.Items)
         {
             if (key is not ("akkakv" or "akka" or "define"))
-                problems.Add($"{places.Lines.GetValueOrDefault(key, file)}: {key}: is not a known section; a file holds akkakv, akka and define");
+                problems.Add($"{assignments.Lines.GetValueOrDefault(key, file)}: {key}: is not a known section; a file holds akkakv, akka and define");
             else if (!value.IsObject())
-                problems.Add($"{places.Lines.GetValueOrDefault(key, file)}: {key}: expected a section, {key} {{ … }}");
+                problems.Add($"{assignments.Lines.GetValueOrDefault(key, file)}: {key}: expected a section, {key} {{ … }}");
         }
-        return (document, layer, places);
+        return (document, layer, assignments);
     }
 
     /// <summary>Parses a file. Included files are resolved relative to its directory, and must exist.</summary>
-    private static HoconRoot Parse(IDisk disk, string file, SettingPlaces? places, ImmutableHashSet<string> including)
+    private static HoconRoot Parse(IDisk disk, string file, SettingLocations? assignments, ImmutableHashSet<string> including)
     {
         string path = Path.GetFullPath(file);
         if (including.Contains(path))
@@ -225,7 +225,7 @@ internal static partial class ConfigurationLoader
                 throw new HoconException($"{included} cannot be read: {Reason(e)}");
             }
         });
-        places?.Locate(file, text);
+        assignments?.Locate(file, text);
         return root;
     }
 
@@ -240,7 +240,7 @@ internal static partial class ConfigurationLoader
             if (text is null || !(path.StartsWith("akkakv.", StringComparison.Ordinal) || path.StartsWith("akka.", StringComparison.Ordinal)))
                 problems.Add($"{where} {path}: expected path=value, such as akkakv.gateway.port=7001");
             else
-                layer.Set(path, GivenText.Entry(text, EnvironmentLayer.DefaultOf(path, known)), new SettingSource(where));
+                layer.Set(path, PlainSettingText.Entry(text, EnvironmentLayer.DefaultOf(path, known)), new SettingSource(where));
         }
         return layer;
     }

@@ -34,7 +34,7 @@ internal static partial class EnvironmentLayer
             if (!isSetting && !TryMaster(name, paths, out path))
                 problems.Add($"environment {name}: names no setting; akkakv.gateway.port is {VariableOf("akkakv.gateway.port")}");
             else
-                layer.Set(path!, GivenText.Entry(value, DefaultOf(path!, known)), new SettingSource($"environment {name}"));
+                layer.Set(path!, PlainSettingText.Entry(value, DefaultOf(path!, known)), new SettingSource($"environment {name}"));
         }
         return layer;
     }
@@ -72,7 +72,7 @@ internal static partial class EnvironmentLayer
                 paths.TryAdd(VariableOf(passwordFile), passwordFile);
             }
         }
-        foreach (string path in RedisParameters.PathsOfSection.Concat(FormerPaths.All))
+        foreach (string path in RedisParameters.PathsOfSection.Concat(FormerSettingPaths.All))
             paths.TryAdd(VariableOf(path), path);
         return paths;
     }

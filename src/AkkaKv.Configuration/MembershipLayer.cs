@@ -14,7 +14,7 @@ internal static class MembershipLayer
     private const int ToSentinelPort = 20_000;
 
     /// <summary>Overrides the given settings with the derived ones. Both results are null if no cluster config file is set.</summary>
-    public static (ClusterMembership? Member, AwaitedCluster? Awaited) Lay(IDisk disk, SettingsLayer effective, List<string> problems)
+    public static (ClusterMembership? Member, AwaitedCluster? Awaited) Apply(IDisk disk, SettingsLayer effective, List<string> problems)
     {
         if (TextOf(effective, FileAt) is not { Length: > 0 } name || problems.Count > 0)
             return (null, null);
@@ -23,7 +23,7 @@ internal static class MembershipLayer
         {
             if (ClusterMembership.Read(disk, path) is { } member)
             {
-                Lay(member, effective);
+                Apply(member, effective);
                 return (member, null);
             }
         }
@@ -40,7 +40,7 @@ internal static class MembershipLayer
         return (null, new AwaitedCluster(path, busPort));
     }
 
-    private static void Lay(ClusterMembership member, SettingsLayer effective)
+    private static void Apply(ClusterMembership member, SettingsLayer effective)
     {
         var source = new SettingSource(member.Path);
         void Set(string path, string text) => effective.Set(path, new SettingEntry(text), source);
@@ -53,7 +53,7 @@ internal static class MembershipLayer
         var ownHost = TextOf(effective, "akkakv.gateway.announce-host") is { Length: > 0 } ? "0.0.0.0" : host;
         SetList("akkakv.roles", member.IsVoter ? ["data", "sentinel"] : ["data"]);
         Set("akkakv.own-data-dir", "off");
-        SetList("akkakv.shards", [FoundShards.Mark]);
+        SetList("akkakv.shards", [AutoShardSettings.Mark]);
         SetNumber("akkakv.nodes-per-shard", cluster.NodesPerShard);
         Set("akkakv.leave-timeout", "0s");
         Set("akkakv.gateway.announce-host", host);

@@ -18,20 +18,20 @@ internal sealed class NodeProcess : INodeListener
     public const string LogCategory = "AkkaKv";
 
     private readonly Machine _machine;
-    private readonly IProcessShell _shell;
+    private readonly INodeProcessEnvironment _shell;
     private readonly SerialQueue _queue;
-    private Life? _life;
+    private NodeRun? _run;
     private bool _wasAskedToStop;
 
     /// <summary>Creates a process that has not started yet.</summary>
-    public NodeProcess(Machine machine, IProcessShell shell)
+    public NodeProcess(Machine machine, INodeProcessEnvironment shell)
     {
         (_machine, _shell) = (machine, shell);
         _queue = new SerialQueue(machine.Workers, Fail);
     }
 
     /// <summary>Loads the configuration and starts the node. It must be the first call.</summary>
-    public void Start() => _queue.Post(BeginLife);
+    public void Start() => _queue.Post(BeginRun);
 
     /// <inheritdoc cref="RunningNode.Signal"/>
     public void Signal(bool isInterrupt) => AskToStop(node => node.Signal(isInterrupt));
@@ -47,11 +47,11 @@ internal sealed class NodeProcess : INodeListener
         NodeLog.GoesOn(life.Log, life.Settings.Name, reason);
     });
 
-    void INodeListener.OnStopped(NodeStop outcome) => Post(life => OnStopped(life, outcome));
+    void INodeListener.OnStopped(NodeStopResult outcome) => Post(life => OnStopped(life, outcome));
 
-    private void Post(Action<Life> step) => _queue.Post(() =>
+    private void Post(Action<NodeRun> step) => _queue.Post(() =>
     {
-        if (_life is { } life)
+        if (_run is { } life)
             step(life);
     });
 
@@ -63,51 +63,51 @@ internal sealed class NodeProcess : INodeListener
             ask(node);
     });
 
-    private void BeginLife()
+    private void BeginRun()
     {
         while (_shell.LoadConfiguration() is { Settings: { } settings } configuration)
         {
-            _life = new Life(settings, _shell.OpenLog(settings));
-            if (TryStart(_life, configuration))
+            _run = new NodeRun(settings, _shell.OpenLog(settings));
+            if (TryStart(_run, configuration))
                 return;
-            EndLife();
+            EndRun();
         }
 
         _shell.OnExited(ProcessExit.WrongConfiguration);
     }
 
     /// <summary>Returns false if the configuration must be read again, because the files that belong to it have changed.</summary>
-    private bool TryStart(Life life, LoadedConfiguration configuration)
+    private bool TryStart(NodeRun life, LoadedConfiguration configuration)
     {
         NodeSettings settings = life.Settings;
-        StartRemarks.Write(configuration, life.Log);
+        StartupWarnings.Write(configuration, life.Log);
         life.Directory = StateDirectory.Open(_machine, settings);
         if (life.Directory is null)
             return false;
         if (life.Directory.IsShared && settings.AwaitedCluster is null)
             NodeLog.DirectoryShared(life.Log, settings.DataDir, settings.Get(Setting.DbFileName));
-        if (Reassignment.TakeFirstShard(_machine.Disk, settings))
+        if (ShardReassignment.TakeFirstShard(_machine.Disk, settings))
             return false;
 
-        RewrittenLayer.Drop(_machine.Disk, settings.StateDirectory, configuration.Overruled, life.Log);
-        StrayData.Look(_machine.Disk, settings, life.Log);
+        ConfigRewriteLayer.Drop(_machine.Disk, settings.StateDirectory, configuration.Overruled, life.Log);
+        MisplacedDataFiles.AdoptOrReport(_machine.Disk, settings, life.Log);
         life.Node = new RunningNode(settings, _machine, _shell.CreateActorSystems(configuration, life.Loggers), this);
         life.OperationsPort = _shell.OpenOperationsPort(settings, life.Node);
         life.Node.Start();
         return true;
     }
 
-    private void OnStopped(Life life, NodeStop outcome)
+    private void OnStopped(NodeRun life, NodeStopResult outcome)
     {
         if (outcome.Failure is { } failure)
         {
             Fail(failure);
         }
-        else if (Reassignment.Record(_machine.Disk, outcome, life.Settings) is var (node, shard) && !_wasAskedToStop)
+        else if (ShardReassignment.Record(_machine.Disk, outcome, life.Settings) is var (node, shard) && !_wasAskedToStop)
         {
             NodeLog.HasPlace(life.Log, node, shard);
-            EndLife();
-            BeginLife();
+            EndRun();
+            BeginRun();
         }
         else
         {
@@ -120,7 +120,7 @@ internal sealed class NodeProcess : INodeListener
     {
         if (error is NodeStartException)
             _shell.ReportError(error.Message);
-        else if (_life is { } life)
+        else if (_run is { } life)
             NodeLog.Failed(life.Log, life.Settings.Name, error);
         else
             _shell.ReportError(error.ToString());
@@ -129,19 +129,19 @@ internal sealed class NodeProcess : INodeListener
 
     private void Exit(ProcessExit exit)
     {
-        EndLife();
+        EndRun();
         _shell.OnExited(exit);
     }
 
-    private void EndLife()
+    private void EndRun()
     {
-        Life? life = _life;
-        _life = null;
+        NodeRun? life = _run;
+        _run = null;
         life?.Dispose();
     }
 
     /// <summary>The resources of one run of the node, in the order in which they are acquired.</summary>
-    private sealed class Life(NodeSettings settings, ILoggerFactory loggers) : IDisposable
+    private sealed class NodeRun(NodeSettings settings, ILoggerFactory loggers) : IDisposable
     {
         public NodeSettings Settings => settings;
 

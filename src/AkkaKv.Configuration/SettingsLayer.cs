@@ -14,14 +14,14 @@ internal sealed class SettingsLayer
     public IReadOnlyDictionary<string, (SettingEntry Entry, SettingSource Source)> Settings => _settings;
 
     /// <summary>Gives one setting a value; a later value replaces an earlier one.</summary>
-    public void Set(string path, SettingEntry entry, SettingSource source) => _settings[FormerPaths.Resolve(path)] = (entry, source);
+    public void Set(string path, SettingEntry entry, SettingSource source) => _settings[FormerSettingPaths.Resolve(path)] = (entry, source);
 
     /// <summary>Removes a setting.</summary>
     public void Remove(string path) => _settings.Remove(path);
 
     /// <summary>Overrides this layer's settings with those of another.</summary>
     /// <remarks>A secret replaces the file that this layer names for it, and the reverse. An empty one does not, so an unset variable cannot remove a password file.</remarks>
-    public void Lay(SettingsLayer over)
+    public void Override(SettingsLayer over)
     {
         foreach ((string path, (SettingEntry entry, SettingSource _)) in over._settings)
         {

@@ -118,7 +118,7 @@ internal sealed class HoconResolver(HoconValue root, IReadOnlyList<HoconSubstitu
         }
         // Also check the field's previous value: it applies if the substitutions found nothing, and an object merges with it.
         if (value is { OnlyFoundNothing: true, Prior: { } hidden }) Check(hidden, via ?? First(value));
-        var parts = value.Meaning().ToList();
+        var parts = value.GetEffectiveElements().ToList();
         var isObject = parts.TrueForAll(p => p is IMightBeAHoconObject o && o.IsObject());
         if (isObject && value.Prior is { } below) Check(below, via ?? First(value));
         if (parts.Count > 1 && !isObject && !parts.TrueForAll(p => p.IsString()) && !parts.TrueForAll(p => p.IsArray()))

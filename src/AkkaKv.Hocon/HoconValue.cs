@@ -43,7 +43,7 @@ public class HoconValue : IMightBeAHoconObject
     }
 
     /// <summary>True if it is an object or may become one when substitutions are resolved.</summary>
-    internal bool CouldBeObject => Meaning().All(v => v is IMightBeAHoconObject);
+    internal bool CouldBeObject => GetEffectiveElements().All(v => v is IMightBeAHoconObject);
 
     /// <summary>A value that is this object.</summary>
     public static HoconValue OfObject(HoconObject value) => new([value]);
@@ -77,7 +77,7 @@ public class HoconValue : IMightBeAHoconObject
     {
         if (Prior is null && Values is [HoconObject only]) return only;
         HoconObject? merged = null;
-        foreach (var part in Meaning())
+        foreach (var part in GetEffectiveElements())
         {
             if ((part as IMightBeAHoconObject)?.GetObject() is not { } next) return null;
             merged = merged is null ? next : next.OverFallback(merged);
@@ -105,14 +105,14 @@ public class HoconValue : IMightBeAHoconObject
     {
         if (Values is [HoconLiteral only]) return only.Value;
         if (!IsString() && Values.Count > 0) throw new HoconException($"{Describe()} is not a string.");
-        return Values.Count == 0 ? null : string.Concat(Meaning().Select(v => v.GetString()));
+        return Values.Count == 0 ? null : string.Concat(GetEffectiveElements().Select(v => v.GetString()));
     }
 
     /// <summary>The elements of the array.</summary>
     public IList<HoconValue> GetArray()
     {
         if (!IsArray()) throw new HoconException($"{Describe()} is not an array.");
-        return Meaning().SelectMany(v => v.GetArray()).ToList();
+        return GetEffectiveElements().SelectMany(v => v.GetArray()).ToList();
     }
 
     /// <summary>true, on, yes, false, off or no.</summary>
@@ -162,7 +162,7 @@ public class HoconValue : IMightBeAHoconObject
         if (GetObject() is { } fields) return fields.ToString(indent);
         if (IsArray())
             return "[" + string.Join(", ", GetArray().Select(v => v.IsObject() ? $"{{\n{v.ToString(indent + 1)}\n{new string(' ', indent * 2)}}}" : v.ToString(indent))) + "]";
-        return Meaning().Any() ? (GetString() is { } text ? HoconText.Value(text) : "null") : "\"\"";
+        return GetEffectiveElements().Any() ? (GetString() is { } text ? HoconText.Value(text) : "null") : "\"\"";
     }
 
     /// <summary>The value in a few words, for errors.</summary>
@@ -190,9 +190,9 @@ public class HoconValue : IMightBeAHoconObject
         HasSubstitution && Values.TrueForAll(v => v is HoconSubstitution { ResolvedValue: null } or HoconLiteral { IsSeparator: true });
 
     /// <summary>The effective elements: without substitutions that found nothing, and without white space next to arrays and objects. If there are only optional substitutions that found nothing, those of the field's previous value.</summary>
-    internal IEnumerable<IHoconElement> Meaning()
+    internal IEnumerable<IHoconElement> GetEffectiveElements()
     {
-        if (OnlyFoundNothing) return Prior?.Meaning() ?? [];
+        if (OnlyFoundNothing) return Prior?.GetEffectiveElements() ?? [];
         var structural = Values.Exists(v => v is HoconLiteral { IsSeparator: true }) && Values.Exists(v => KindOf(v) is HoconKind.Array or HoconKind.Object);
         return Values.Where(v => v is not HoconSubstitution { ResolvedValue: null } && !(v is HoconLiteral { IsSeparator: true } && structural));
     }

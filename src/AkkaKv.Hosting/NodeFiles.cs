@@ -39,16 +39,16 @@ internal sealed class NodeFiles : IDisposable
                 throw new AkkaKvException("akkakv.http.port: expected 0: only the akkakv executable has an HTTP port. Use the health check and the meter instead");
             if (settings.Cluster.ConfigFile.Length > 0)
                 throw new AkkaKvException("akkakv.cluster.config-file: expected nothing: only the akkakv executable can join a cluster created by redis-cli");
-            if (settings.FoundShards is not null && settings.Has(RoleSet.Data))
+            if (settings.AutoShards is not null && settings.Has(RoleSet.Data))
                 throw new AkkaKvException("akkakv.shards: expected a list of data nodes: only the akkakv executable supports automatic shard assignment");
-            StartRemarks.Write(loaded, log);
+            StartupWarnings.Write(loaded, log);
             if (temporary is not null)
                 return new NodeFiles(loaded, held: null, temporary);
             if (StateDirectory.Open(AkkaKv.Node.Machine.Real, settings) is not { } held)
                 continue;
             try
             {
-                StrayData.Look(SystemDisk.Instance, settings, log);
+                MisplacedDataFiles.AdoptOrReport(SystemDisk.Instance, settings, log);
                 return new NodeFiles(loaded, held, temporary: null);
             }
             catch

@@ -9,14 +9,14 @@ namespace AkkaKv.Hosting;
 /// <summary>The meter <c>AkkaKv</c> of one node. Its values come from INFO; those that are collected together share one INFO call.</summary>
 internal sealed class NodeMeter : IDisposable
 {
-    private static readonly TimeSpan LookAge = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan InfoAgeMax = TimeSpan.FromMilliseconds(100);
 
     private readonly Meter _meter = new("AkkaKv");
     private readonly Lock _gate = new();
     private readonly NodeQueries _node;
     private readonly KeyValuePair<string, object?>[] _tags;
     private InfoLines? _info;
-    private long _lookedAt;
+    private long _readAt;
 
     /// <summary>Publishes the metrics of a node, tagged with its address to distinguish it from other nodes in the process.</summary>
     public NodeMeter(NodeQueries node, IPEndPoint endPoint)
@@ -36,17 +36,17 @@ internal sealed class NodeMeter : IDisposable
     public void Dispose() => _meter.Dispose();
 
     /// <summary>Reads one INFO field; no measurement if the node does not answer.</summary>
-    private Measurement<long>[] Read(string field) => Look() is { } info ? [new Measurement<long>((long)info.Number(field), _tags)] : [];
+    private Measurement<long>[] Read(string field) => ReadInfo() is { } info ? [new Measurement<long>((long)info.Number(field), _tags)] : [];
 
     /// <summary>Blocks for the node's INFO. Metric collectors have a thread of their own, and need the value synchronously.</summary>
-    private InfoLines? Look()
+    private InfoLines? ReadInfo()
     {
         lock (_gate)
         {
-            if (_lookedAt == 0 || Stopwatch.GetElapsedTime(_lookedAt) > LookAge)
+            if (_readAt == 0 || Stopwatch.GetElapsedTime(_readAt) > InfoAgeMax)
             {
                 _info = _node.InspectAsync().GetAwaiter().GetResult().Data is { } data ? new InfoLines(data.Info) : null;
-                _lookedAt = Stopwatch.GetTimestamp();
+                _readAt = Stopwatch.GetTimestamp();
             }
 
             return _info;

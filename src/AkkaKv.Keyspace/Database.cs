@@ -20,7 +20,7 @@ public sealed class Database
     private const int DetachFrom = 64 * 1024;
 
     private readonly Func<DatabaseContents> _createContents;
-    private readonly Compaction _compaction;
+    private readonly MemoryCompaction _compaction;
     private EntryBlock[] _expired = [];
     private DataType? _replaced;
 
@@ -29,7 +29,7 @@ public sealed class Database
         Index = index;
         _createContents = createContents;
         Contents = createContents();
-        _compaction = new Compaction(this);
+        _compaction = new MemoryCompaction(this);
     }
 
     /// <summary>The number of the database in its store.</summary>
@@ -112,7 +112,7 @@ public sealed class Database
         if (expires)
             Contents.Expiry.EnsureRoom();
         var offered = value.Length >= LargeValue.LengthMin && Heap.Context.Offered is { } large && large.Holds(value) ? large : null;
-        if (offered is null && slot.Exists && old.Type == DataType.String && ValuePlace.IsWorthKeeping(old, value.Length) && (old.HasExpirySpace || !expires) && !old.IsShared)
+        if (offered is null && slot.Exists && old.Type == DataType.String && ValueLocation.IsWorthKeeping(old, value.Length) && (old.HasExpirySpace || !expires) && !old.IsShared)
         {
             value.CopyTo(old.ValueRoom(value.Length));
             old.SetValueLength(value.Length);
@@ -142,7 +142,7 @@ public sealed class Database
         else
         {
             slot = Contents.Insert(hash, entry);
-            Announce(key);
+            RaiseKeyAdded(key);
         }
 
         Contents.SetExpiry(entry, expireAtMs);
@@ -153,7 +153,7 @@ public sealed class Database
     public bool TryOverwriteString(Entry entry, ReadOnlySpan<byte> value)
     {
         var block = entry.Block;
-        if (block.IsNull || block.Type != DataType.String || block.IsOutlined || !ValuePlace.IsWorthKeeping(block, value.Length))
+        if (block.IsNull || block.Type != DataType.String || block.IsOutlined || !ValueLocation.IsWorthKeeping(block, value.Length))
             return false;
         Contents.Marks.BeforeChange(block);
         value.CopyTo(block.ValueRoom(value.Length));
@@ -187,7 +187,7 @@ public sealed class Database
         {
             entry = EntryBlock.Create(Heap, key, length, length, expirySpace: false);
             Contents.Insert(hash, entry);
-            Announce(key);
+            RaiseKeyAdded(key);
         }
         else
         {
@@ -197,9 +197,9 @@ public sealed class Database
             Contents.Marks.BeforeChange(entry);
             entry.EndSharing(Heap);
             oldLength = entry.ValueLength;
-            var place = new ValuePlace(Contents, slot);
-            place.Resize(length);
-            entry = place.Block;
+            var location = new ValueLocation(Contents, slot);
+            location.Resize(length);
+            entry = location.Block;
         }
 
         entry.Form = StringForm.Raw;
@@ -323,11 +323,11 @@ public sealed class Database
     /// <summary>As <see cref="DeferExpiry"/>, for a hash in the order of <see cref="NextExpiringHash"/>.</summary>
     public void DeferFieldExpiry(ReadOnlySpan<byte> key) => Contents.ExpiringHashes.Defer(key);
 
-    /// <summary>Puts some deferred keys back in their order, looking at no more than <paramref name="places"/> keys. Returns false if none was left.</summary>
-    public bool ResumeExpiry(int places)
+    /// <summary>Puts some deferred keys back in their order, looking at no more than <paramref name="positions"/> keys. Returns false if none was left.</summary>
+    public bool ResumeExpiry(int positions)
     {
         if (!Contents.ExpiringHashes.TryGetDeferred(out var key))
-            return Contents.Expiry.ResumeSome(places);
+            return Contents.Expiry.ResumeSome(positions);
         Contents.NoteExpiringFields(Find(key).Block);
         return true;
     }
@@ -362,24 +362,24 @@ public sealed class Database
     /// <param name="type">The value's type.</param>
     /// <param name="layout">The value's memory layout.</param>
     /// <param name="content">Its bytes: packed, or the root of a structure.</param>
-    internal ValuePlace Create(ReadOnlySpan<byte> key, DataType type, ValueLayout layout, ReadOnlySpan<byte> content)
+    internal ValueLocation Create(ReadOnlySpan<byte> key, DataType type, ValueLayout layout, ReadOnlySpan<byte> content)
     {
         CheckLength(key.Length);
         Debug.Assert(!Find(key).Exists, "The key is there.");
         var entry = EntryBlock.Create(Heap, key, content.Length, content.Length, expirySpace: false);
-        entry.SetNature(type, layout);
+        entry.SetTypeAndLayout(type, layout);
         content.CopyTo(entry.Value);
-        return new ValuePlace(Contents, Place(entry, NoExpiry));
+        return new ValueLocation(Contents, PutEntry(entry, NoExpiry));
     }
 
     /// <summary>The location of an entry's value, for modifying it.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    internal unsafe ValuePlace PlaceOf(Entry entry)
+    internal unsafe ValueLocation LocationOf(Entry entry)
     {
         Debug.Assert(entry.Exists);
         var slot = entry.Slot.Exists ? entry.Slot : SlotOf(entry.Block);
         Debug.Assert(slot.Entry.Address == entry.Block.Address, "The entry is out of date.");
-        return new ValuePlace(Contents, slot);
+        return new ValueLocation(Contents, slot);
     }
 
     internal DatabaseContents ExchangeForEmpty() => Exchange(_createContents());
@@ -401,7 +401,7 @@ public sealed class Database
     }
 
     /// <summary>Inserts a new entry into the table, replacing any entry with the same key.</summary>
-    internal Slot Place(EntryBlock entry, long expireAtMs)
+    internal Slot PutEntry(EntryBlock entry, long expireAtMs)
     {
         var hash = Table.Hash(entry.Key);
         Table.Step();
@@ -417,7 +417,7 @@ public sealed class Database
         else
         {
             slot = Contents.Insert(hash, entry);
-            Announce(entry.Key);
+            RaiseKeyAdded(entry.Key);
         }
 
         Contents.NoteExpiringFields(entry);
@@ -425,7 +425,7 @@ public sealed class Database
         return slot;
     }
 
-    internal void Announce(ReadOnlySpan<byte> key)
+    internal void RaiseKeyAdded(ReadOnlySpan<byte> key)
     {
         if (_replaced is { } before)
         {
@@ -441,5 +441,5 @@ public sealed class Database
     [MethodImpl(MethodImplOptions.NoInlining)]
     private Slot SlotOf(EntryBlock entry) => Table.Find(entry, Table.Hash(entry.Key));
 
-    private void Replace(Slot slot, EntryBlock successor) => new ValuePlace(Contents, slot).Replace(successor);
+    private void Replace(Slot slot, EntryBlock successor) => new ValueLocation(Contents, slot).Replace(successor);
 }

@@ -27,7 +27,7 @@ internal sealed unsafe class DatabaseContents : IDisposable
         ExpiringHashes = new ExpiringHashes(Heap, hasher);
         ExpiringProducers = new ExpiringHashes(Heap, hasher);
         Marks = new SnapshotMarks(Heap, hasher);
-        Reclaimer = new Reclaimer(Heap);
+        Reclaimer = new ValueReclaimer(Heap);
     }
 
     public bool IsGuarded { get; }
@@ -40,7 +40,7 @@ internal sealed unsafe class DatabaseContents : IDisposable
     public NativeHeap Heap { get; }
 
     /// <summary>The number of keys in each group; null if the store has no grouping.</summary>
-    public GroupCounts? Groups { get; private set; }
+    public KeyGroupCounts? Groups { get; private set; }
 
     public HashTable Table { get; }
 
@@ -59,7 +59,7 @@ internal sealed unsafe class DatabaseContents : IDisposable
     public SnapshotMarks Marks { get; }
 
     /// <summary>Values that were taken out and are not freed yet.</summary>
-    public Reclaimer Reclaimer { get; }
+    public ValueReclaimer Reclaimer { get; }
 
     /// <summary>Bytes of native memory in use.</summary>
     public long UsedBytes => Heap.UsedBytes;
@@ -72,7 +72,7 @@ internal sealed unsafe class DatabaseContents : IDisposable
     {
         if (Groups?.Grouping == grouping)
             return;
-        Groups = grouping is null ? null : new GroupCounts(grouping);
+        Groups = grouping is null ? null : new KeyGroupCounts(grouping);
         for (var entries = Entries; Groups is not null && entries.MoveNext();)
             Groups.Add(entries.Current.Key);
     }

@@ -61,27 +61,27 @@ public sealed unsafe class ElementPrefetch
             return;
         var table = TableOf(database, entry);
         var first = new CountedTree(&((SortedSetRoot*)entry.Block.ValueAddress)->Tree, database.Contents.Heap).At(highest ? table.Count - 1 : 0);
-        var place = first;
-        for (var left = count; left > 0 && place.Exists; left--)
+        var cursor = first;
+        for (var left = count; left > 0 && cursor.Exists; left--)
         {
-            HashTable.PrefetchElement(place.Element);
-            Move(ref place, highest);
+            HashTable.PrefetchElement(cursor.Element);
+            Move(ref cursor, highest);
         }
 
-        place = first;
-        for (var left = count; left > 0 && place.Exists; left--)
+        cursor = first;
+        for (var left = count; left > 0 && cursor.Exists; left--)
         {
-            table.PrefetchBucket(table.Hash(place.Element.Key));
-            Move(ref place, highest);
+            table.PrefetchBucket(table.Hash(cursor.Element.Key));
+            Move(ref cursor, highest);
         }
     }
 
-    private static void Move(ref TreePlace place, bool downwards)
+    private static void Move(ref TreeCursor cursor, bool downwards)
     {
         if (downwards)
-            place.MovePrevious();
+            cursor.MovePrevious();
         else
-            place.MoveNext();
+            cursor.MoveNext();
     }
 
     private static HashTable TableOf(Database database, Entry entry) =>

@@ -105,7 +105,7 @@ internal readonly unsafe struct EntryBlock
     public bool HasExpiry => ExpireAtMs != Database.NoExpiry;
 
     /// <summary>The entry's position in the expiry index; meaningful only while the entry has an expiry.</summary>
-    public uint ExpiryPlace
+    public uint ExpiryPosition
     {
         get => Unsafe.ReadUnaligned<uint>(_block + FixedHeadSize + sizeof(long));
         set
@@ -240,15 +240,15 @@ internal readonly unsafe struct EntryBlock
             Value.CopyTo(next.Value);
         }
 
-        next.TakeNature(this);
+        next.CopyMetadataFrom(this);
         return next;
     }
 
     /// <summary>Sets the type and layout of a non-string value. A new entry starts as a string.</summary>
-    public void SetNature(DataType type, ValueLayout layout) => *_block = (byte)((byte)type | ((byte)layout << 4));
+    public void SetTypeAndLayout(DataType type, ValueLayout layout) => *_block = (byte)((byte)type | ((byte)layout << 4));
 
     /// <summary>Takes over type, form and access clock of another entry.</summary>
-    public void TakeNature(EntryBlock other)
+    public void CopyMetadataFrom(EntryBlock other)
     {
         *_block = *other._block;
         *(uint*)(_block + 4) = (*(uint*)(_block + 4) & ~ClockMask) | other.AccessClock;

@@ -48,7 +48,7 @@ public static class KeyTransfers
         contents.NoteExpiringFields(entry);
         if (entry.IsStructured)
             contents.Heap.Walks.Moved(entry);
-        database.Announce(to);
+        database.RaiseKeyAdded(to);
         return true;
     }
 
@@ -78,7 +78,7 @@ public static class KeyTransfers
             var copy = Copy(source, key, target.Contents.Heap, contents.Hasher);
             contents.TakeOut(hash, slot);
             contents.Reclaimer.Free(source);
-            target.Place(copy, expireAtMs);
+            target.PutEntry(copy, expireAtMs);
             return true;
         }
 
@@ -89,7 +89,7 @@ public static class KeyTransfers
         target.Contents.Insert(targetHash, entry);
         target.Contents.NoteExpiringFields(entry);
         target.Contents.SetExpiry(entry, expireAtMs);
-        target.Announce(key);
+        target.RaiseKeyAdded(key);
         return true;
     }
 
@@ -101,8 +101,8 @@ public static class KeyTransfers
         if (source.IsNull || (ReferenceEquals(target, database) && from.SequenceEqual(to)))
             return false;
 
-        PrepareToPlace(target.Contents, to, source.ExpireAtMs);
-        target.Place(Copy(source, to, target.Contents.Heap, database.Contents.Hasher), source.ExpireAtMs);
+        PrepareToPut(target.Contents, to, source.ExpireAtMs);
+        target.PutEntry(Copy(source, to, target.Contents.Heap, database.Contents.Hasher), source.ExpireAtMs);
         return true;
     }
 
@@ -110,7 +110,7 @@ public static class KeyTransfers
     private static EntryBlock Copy(EntryBlock source, ReadOnlySpan<byte> key, NativeHeap heap, KeyHasher hasher)
     {
         var copy = EntryBlock.Create(heap, key, source.ValueLength, source.ValueLength, source.HasExpiry);
-        copy.TakeNature(source);
+        copy.CopyMetadataFrom(source);
         source.Value.CopyTo(copy.Value);
         if (!source.IsStructured)
             return copy;
@@ -126,8 +126,8 @@ public static class KeyTransfers
         }
     }
 
-    /// <summary>Makes the allocations that <see cref="Database.Place"/> may need, before anything changes.</summary>
-    private static void PrepareToPlace(DatabaseContents contents, ReadOnlySpan<byte> key, long expireAtMs)
+    /// <summary>Makes the allocations that <see cref="Database.PutEntry"/> may need, before anything changes.</summary>
+    private static void PrepareToPut(DatabaseContents contents, ReadOnlySpan<byte> key, long expireAtMs)
     {
         var overwritten = contents.Table.Find(key, contents.Table.Hash(key));
         if (overwritten.Exists)

@@ -123,7 +123,7 @@ public sealed class Store : IDisposable
     }
 
     /// <summary>Whether the system is out of memory and the reserve has been tapped. Commands that need memory should then be refused.</summary>
-    public bool IsShortOfMemory => _reserve.IsBroken;
+    public bool IsShortOfMemory => _reserve.IsDepleted;
 
     private IEnumerable<NativeHeap> AllHeaps => _databases.Select(database => database.Contents.Heap).Concat(_derivedHeaps);
 
@@ -197,7 +197,7 @@ public sealed class Store : IDisposable
             pages -= database.Contents.Heap.ReleaseSomeIdle(pages);
         foreach (var heap in _derivedHeaps)
             pages -= heap.ReleaseSomeIdle(pages);
-        _heaps.Source.Stock?.ReleaseSome();
+        _heaps.Source.BlockCache?.ReleaseSome();
     }
 
     /// <summary>Gives all free memory back to the operating system that can be given back; takes up to a tenth of a second for each gigabyte.</summary>

@@ -37,7 +37,7 @@ public sealed class SystemNetwork : INetwork
     public void IsOwnHost(string host, Action<bool> done) => Report(() => IsOwnHostAsync(host), done);
 
     /// <inheritdoc/>
-    public void PrefetchAddresses(IReadOnlyList<string> hosts) => _ = KnownAddresses.Shared.PrefetchAsync(hosts);
+    public void PrefetchAddresses(IReadOnlyList<string> hosts) => _ = StaleAddressCache.Shared.PrefetchAsync(hosts);
 
     /// <inheritdoc/>
     public int SocketThreads => Io.EpollLoop.Count;
@@ -107,7 +107,7 @@ public sealed class SystemNetwork : INetwork
         try
         {
             var own = NetworkInterface.GetAllNetworkInterfaces().SelectMany(card => card.GetIPProperties().UnicastAddresses).Select(address => address.Address).ToHashSet();
-            var found = await NameServer.AskAsync(host).ConfigureAwait(false);
+            var found = await SystemResolver.AskAsync(host).ConfigureAwait(false);
             return found.Length > 0 && found.All(own.Contains);
         }
         catch (Exception e) when (e is SocketException or NetworkInformationException or ArgumentException)

@@ -42,15 +42,15 @@ public static class TcpAcceptors
     }
 
     /// <summary>The IP addresses to bind for each configured address. Those that a wildcard such as <c>0.0.0.0</c> already covers are left out.</summary>
-    internal static List<Place> Find(IReadOnlyList<ListenAddress> addresses)
+    internal static List<BindTarget> Find(IReadOnlyList<ListenAddress> addresses)
     {
-        var places = new List<Place>();
+        var places = new List<BindTarget>();
         ListenException? unknown = null;
         foreach (var address in addresses)
         {
             try
             {
-                places.Add(new Place(address, address.Resolve(isAlone: addresses.Count == 1)));
+                places.Add(new BindTarget(address, address.Resolve(isAlone: addresses.Count == 1)));
             }
             catch (SocketException e)
             {
@@ -70,7 +70,7 @@ public static class TcpAcceptors
         return [.. places.Select(place => place with { Addresses = [.. place.Addresses.Where(IsNeeded)] }).Where(place => place.Addresses.Count > 0)];
     }
 
-    private static void OpenEach(List<Place> places, bool isDual, int port, int backlog, Action<Socket> accepted, List<TcpAcceptor> acceptors)
+    private static void OpenEach(List<BindTarget> places, bool isDual, int port, int backlog, Action<Socket> accepted, List<TcpAcceptor> acceptors)
     {
         ListenException? missing = null;
         foreach (var (address, ipAddresses) in places)
@@ -101,7 +101,7 @@ public static class TcpAcceptors
     }
 
     /// <summary>A configured address with the IP addresses to bind for it.</summary>
-    internal sealed record Place(ListenAddress Address, IReadOnlyList<IPAddress> Addresses);
+    internal sealed record BindTarget(ListenAddress Address, IReadOnlyList<IPAddress> Addresses);
 }
 
 /// <summary>An address cannot be listened on.</summary>

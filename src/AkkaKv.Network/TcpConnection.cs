@@ -35,7 +35,7 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
     private bool _closeWhenSent;
     private int _closed;
     private int _receivesInARow;
-    private HeldMemory _held;
+    private ConnectionBufferUsage _held;
     private int _roomWanted = ReceiveBuffers.Size;
     private Memory<byte> _elsewhere;
     private MemoryHandle _elsewherePin;
@@ -48,7 +48,7 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
     {
         _socket = socket;
         _traffic = traffic;
-        _held = new HeldMemory(traffic);
+        _held = new ConnectionBufferUsage(traffic);
         SocketNumber = socket.Number;
         RemoteEndPoint = socket.RemoteEndPoint;
         LocalEndPoint = socket.LocalEndPoint;
@@ -191,7 +191,7 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
             {
                 output.MoveTo(_queued);
                 _held.Queued = _queued.Capacity;
-                _held.Tell();
+                _held.Report();
                 return false;
             }
             output.MoveTo(_sending);
@@ -241,7 +241,7 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
             _sendInProgress = true;
         }
         if (maySend)
-            _io.SayGoodbye();
+            _io.SendCloseNotify();
         _socket.Shutdown();
         _io.Stop();
         _socket.Dispose();
@@ -300,7 +300,7 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
         lock (_sendLock)
         {
             _held.Input = bytes;
-            _held.Tell();
+            _held.Report();
         }
     }
 
@@ -445,7 +445,7 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
             if (sent == SocketIo.Pending)
             {
                 lock (_sendLock)
-                    _held.Tell();
+                    _held.Report();
                 return;
             }
         }
@@ -469,7 +469,7 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
             _queued.MoveTo(_sending);
             _held.Sending = _sending.Capacity;
             _held.Queued = 0;
-            _held.TellLess();
+            _held.ReportIfCounted();
             if (_sending.Length > 0)
                 return true;
             _sendInProgress = false;

@@ -21,7 +21,7 @@ public interface IWorkers
     /// </summary>
     /// <param name="name">The thread's name.</param>
     /// <param name="step">Does the next part of the job.</param>
-    IWorker StartWorker(string name, Func<NextStep> step);
+    IWorker StartWorker(string name, Func<WorkerNextStep> step);
 
     /// <summary>Runs short work once after a delay. Disposing the result cancels it.</summary>
     IDisposable RunAfter(TimeSpan delay, Action work);

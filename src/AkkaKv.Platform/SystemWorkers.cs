@@ -8,7 +8,7 @@ namespace AkkaKv.Platform;
 public sealed class SystemWorkers : IWorkers
 {
     /// <summary>Keeps pending timers alive, because the garbage collector stops an unreferenced timer.</summary>
-    private static readonly ConcurrentDictionary<Delayed, bool> Pending = new();
+    private static readonly ConcurrentDictionary<DelayedWork, bool> Pending = new();
 
     private SystemWorkers()
     {
@@ -38,7 +38,7 @@ public sealed class SystemWorkers : IWorkers
     }
 
     /// <inheritdoc/>
-    public IWorker StartWorker(string name, Func<NextStep> step)
+    public IWorker StartWorker(string name, Func<WorkerNextStep> step)
     {
         var worker = new Worker(step);
         RunLong(name, worker.Run);
@@ -46,7 +46,7 @@ public sealed class SystemWorkers : IWorkers
     }
 
     /// <inheritdoc/>
-    public IDisposable RunAfter(TimeSpan delay, Action work) => new Delayed(delay, work);
+    public IDisposable RunAfter(TimeSpan delay, Action work) => new DelayedWork(delay, work);
 
     /// <inheritdoc/>
     public bool WaitUntil(Func<bool> isDone, TimeSpan timeout)
@@ -61,7 +61,7 @@ public sealed class SystemWorkers : IWorkers
     }
 
     [SuppressMessage("Design", "CA1001", Justification = "Wake may be called after the job has ended, so the event is left to its finalizer.")]
-    private sealed class Worker(Func<NextStep> step) : IWorker
+    private sealed class Worker(Func<WorkerNextStep> step) : IWorker
     {
         private readonly AutoResetEvent _woken = new(initialState: false);
 
@@ -69,8 +69,8 @@ public sealed class SystemWorkers : IWorkers
 
         public void Run()
         {
-            ThreadBorrowing.Forbid();
-            for (var next = NextStep.WhenWoken; !next.HasEnded; next = step())
+            InlineActorPolicy.Forbid();
+            for (var next = WorkerNextStep.WhenWoken; !next.HasEnded; next = step())
             {
                 if (next.WaitMs != 0)
                     _woken.WaitOne(next.WaitMs);
@@ -78,7 +78,7 @@ public sealed class SystemWorkers : IWorkers
         }
     }
 
-    private sealed class Delayed : IDisposable
+    private sealed class DelayedWork : IDisposable
     {
         /// <summary>A timer fires up to a tick of the kernel late, 4 ms on most systems. For a shorter delay than this a thread of the pool sleeps.</summary>
         private static readonly TimeSpan TimerResolution = TimeSpan.FromMilliseconds(2);
@@ -86,10 +86,10 @@ public sealed class SystemWorkers : IWorkers
         private readonly Action _work;
         private readonly Timer _timer;
 
-        public Delayed(TimeSpan delay, Action work)
+        public DelayedWork(TimeSpan delay, Action work)
         {
             _work = work;
-            _timer = new Timer(static delayed => ((Delayed)delayed!).Elapse(), this, Timeout.Infinite, Timeout.Infinite);
+            _timer = new Timer(static delayed => ((DelayedWork)delayed!).Elapse(), this, Timeout.Infinite, Timeout.Infinite);
             Pending[this] = true;
             if (delay > TimeSpan.Zero && delay < TimerResolution)
                 ThreadPool.UnsafeQueueUserWorkItem(static state => state.Delayed.SleepAndElapse(state.Delay), (Delayed: this, Delay: delay), preferLocal: false);

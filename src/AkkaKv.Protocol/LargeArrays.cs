@@ -18,8 +18,8 @@ public static class LargeArrays
     private const int StepsPerPower = 4;
 
     private static readonly Lock Gate = new();
-    private static readonly Dictionary<int, Shelf> Shelves = [];
-    private static readonly Timer Tidying = new(static _ => Tidy());
+    private static readonly Dictionary<int, LengthBucket> Shelves = [];
+    private static readonly Timer Tidying = new(static _ => ReleaseUnused());
     private static readonly TimeSpan KeptFor = TimeSpan.FromSeconds(1);
     private static long _kept;
 
@@ -40,7 +40,7 @@ public static class LargeArrays
     {
         lock (Gate)
         {
-            if (Shelves.TryGetValue(length, out Shelf? shelf) && shelf.Arrays.TryPop(out byte[]? kept))
+            if (Shelves.TryGetValue(length, out LengthBucket? shelf) && shelf.Arrays.TryPop(out byte[]? kept))
             {
                 shelf.Least = Math.Min(shelf.Least, shelf.Arrays.Count);
                 _kept -= length;
@@ -48,7 +48,7 @@ public static class LargeArrays
             }
         }
 
-        return EmptiedArrays.Take(length) ?? GC.AllocateUninitializedArray<byte>(length, pinned: true);
+        return DecommittedArrayPool.Take(length) ?? GC.AllocateUninitializedArray<byte>(length, pinned: true);
     }
 
     /// <summary>Gives back an array from <see cref="TakeExactly"/>.</summary>
@@ -63,7 +63,7 @@ public static class LargeArrays
             }
         }
 
-        ThreadPool.UnsafeQueueUserWorkItem(EmptiedArrays.Add, array, preferLocal: false);
+        ThreadPool.UnsafeQueueUserWorkItem(DecommittedArrayPool.Add, array, preferLocal: false);
     }
 
     private static int RoundUp(int length)
@@ -79,9 +79,9 @@ public static class LargeArrays
 
     private static void Keep(byte[] array)
     {
-        if (!Shelves.TryGetValue(array.Length, out Shelf? shelf))
+        if (!Shelves.TryGetValue(array.Length, out LengthBucket? shelf))
         {
-            Shelves.Add(array.Length, shelf = new Shelf());
+            Shelves.Add(array.Length, shelf = new LengthBucket());
         }
 
         shelf.Arrays.Push(array);
@@ -94,12 +94,12 @@ public static class LargeArrays
     }
 
     /// <summary>Releases the arrays that have stayed unused since the last call.</summary>
-    private static void Tidy()
+    private static void ReleaseUnused()
     {
         var surplus = new List<byte[]>();
         lock (Gate)
         {
-            foreach (Shelf shelf in Shelves.Values)
+            foreach (LengthBucket shelf in Shelves.Values)
             {
                 for (; shelf.Least > 0; shelf.Least--)
                 {
@@ -120,11 +120,11 @@ public static class LargeArrays
             }
         }
 
-        surplus.ForEach(EmptiedArrays.Add);
+        surplus.ForEach(DecommittedArrayPool.Add);
     }
 
     /// <summary>The pooled arrays of one length.</summary>
-    private sealed class Shelf
+    private sealed class LengthBucket
     {
         public readonly Stack<byte[]> Arrays = new();
 

@@ -93,7 +93,7 @@ public sealed unsafe class NativeBlock : MemoryManager<byte>
         _start = null;
 
         // malloc keeps freed memory resident unless it lies at the end of its heap.
-        Pages.Release((nint)start, Size);
+        MemoryPages.Release((nint)start, Size);
         NativeMemory.Free(start);
     }
 

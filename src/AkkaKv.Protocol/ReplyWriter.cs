@@ -109,13 +109,13 @@ public sealed class ReplyWriter(OutputBuffer output)
             return;
         }
 
-        if (value.Length > ShortBulk.LengthMax || Output.TailWith(ShortBulk.Room) is not { } tail)
+        if (value.Length > ShortBulkWriter.LengthMax || Output.TailWith(ShortBulkWriter.Room) is not { } tail)
         {
             AnyBulk(value);
             return;
         }
 
-        Output.Advance(tail, ShortBulk.Write(tail.Bytes.AsSpan(tail.End, ShortBulk.Room), value));
+        Output.Advance(tail, ShortBulkWriter.Write(tail.Bytes.AsSpan(tail.End, ShortBulkWriter.Room), value));
     }
 
     /// <summary>Writes a bulk string without copying it. The output buffer disposes of it.</summary>

@@ -90,10 +90,10 @@ public sealed class RequestParser
         consumed = start;
         BytesNeeded = 0;
         AwaitedLength = 0;
-        bool allowsShort = !Unauthenticated && BulkLengthMax >= ShortRequests.NumberMax && MultibulkMax >= ShortRequests.NumberMax;
+        bool allowsShort = !Unauthenticated && BulkLengthMax >= ShortRequestParser.NumberMax && MultibulkMax >= ShortRequestParser.NumberMax;
         while (consumed < end)
         {
-            if (allowsShort && !_inRequest && (consumed = ShortRequests.Parse(bytes, consumed, batch)) == end)
+            if (allowsShort && !_inRequest && (consumed = ShortRequestParser.Parse(bytes, consumed, batch)) == end)
             {
                 break;
             }

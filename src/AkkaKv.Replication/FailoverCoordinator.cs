@@ -58,7 +58,7 @@ public sealed class FailoverCoordinator
         if (now >= _endsAt)
         {
             if (_isForced)
-                Begin($"Failover to {Target} time out exceeded, failing over.", TakeoverRequest.WithWhatItHas, outbox);
+                Begin($"Failover to {Target} time out exceeded, failing over.", TakeoverRequest.Forced, outbox);
             else
                 Abort("Replica never caught up before timeout", outbox);
             return;
@@ -68,7 +68,7 @@ public sealed class FailoverCoordinator
         if (owesAnswers || synced is null || synced.Offset < offset || synced.State != ReplicaState.Online)
             return;
         (_host, _port) = (synced.Address, synced.Port);
-        Begin($"Failover target {Target} is synced, failing over.", TakeoverRequest.WithEverything, outbox);
+        Begin($"Failover target {Target} is synced, failing over.", TakeoverRequest.Lossless, outbox);
     }
 
     /// <summary>The target has answered the request to take over.</summary>

@@ -17,7 +17,7 @@ public sealed class FullSyncQueue(FullSyncSettings settings)
     private const long KeptGraceMs = 1_000;
 
     private readonly List<Waiting> _waiting = [];
-    private readonly List<Taking> _taking = [];
+    private readonly List<Receiver> _taking = [];
     private bool _isRunning;
     private long _notBefore;
 
@@ -47,7 +47,7 @@ public sealed class FullSyncQueue(FullSyncSettings settings)
     {
         _waiting.RemoveAll(waiting => waiting.Replica == replica);
         if (_taking.RemoveAll(taking => taking.Replica == replica) > 0)
-            GoOn(now, outbox);
+            Advance(now, outbox);
     }
 
     /// <summary>A replica can take the next piece.</summary>
@@ -56,7 +56,7 @@ public sealed class FullSyncQueue(FullSyncSettings settings)
         if (_taking.Find(taking => taking.Replica == replica) is not { } ready)
             return;
         ready.IsReady = true;
-        GoOn(now, outbox);
+        Advance(now, outbox);
     }
 
     /// <summary>The piece was written and given to the replicas.</summary>
@@ -94,17 +94,17 @@ public sealed class FullSyncQueue(FullSyncSettings settings)
                 Drop(slow, $"it has read nothing of its snapshot for {idleMs} ms, and others wait for it", outbox);
         }
 
-        GoOn(now, outbox);
+        Advance(now, outbox);
     }
 
-    private void Drop(Taking slow, string reason, List<FullSyncEffect> outbox)
+    private void Drop(Receiver slow, string reason, List<FullSyncEffect> outbox)
     {
         _taking.Remove(slow);
         outbox.Add(new FullSyncEffect.Drop(slow.Replica, reason));
     }
 
     /// <summary>Writes the next piece if all replicas are ready for it. If none is left, abandons the snapshot and begins the next.</summary>
-    private void GoOn(long now, List<FullSyncEffect> outbox)
+    private void Advance(long now, List<FullSyncEffect> outbox)
     {
         if (_isRunning && _taking.Count == 0)
         {
@@ -134,14 +134,14 @@ public sealed class FullSyncQueue(FullSyncSettings settings)
             return;
         List<Waiting> chosen = _waiting[0].IsAlone ? [_waiting[0]] : [.. _waiting.Where(waiting => !waiting.IsAlone && waiting.Format == _waiting[0].Format)];
         _waiting.RemoveAll(chosen.Contains);
-        _taking.AddRange(chosen.Select(waiting => new Taking(waiting, now)));
+        _taking.AddRange(chosen.Select(waiting => new Receiver(waiting, now)));
         _isRunning = true;
         outbox.Add(new FullSyncEffect.Begin([.. chosen.Select(waiting => waiting.Replica)]));
     }
 
     private sealed record Waiting(long Replica, bool IsAlone, int Format, long AskedAt);
 
-    private sealed class Taking(Waiting waiting, long now)
+    private sealed class Receiver(Waiting waiting, long now)
     {
         public long Replica => waiting.Replica;
 

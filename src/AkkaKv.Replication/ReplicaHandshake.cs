@@ -12,7 +12,7 @@ public sealed class ReplicaHandshake
     /// <summary>The capability by which an AkkaKv master hands its role only to a replica that has caught up. Other servers ignore unknown capabilities.</summary>
     internal const string LosslessFailover = "lossless-failover";
 
-    /// <summary>The prefix of the capability that carries an AkkaKv replica's <see cref="HashSeedMark"/>.</summary>
+    /// <summary>The prefix of the capability that carries an AkkaKv replica's <see cref="HashSeedFingerprint"/>.</summary>
     internal const string HashSeed = "hash-seed-";
 
     /// <summary>The prefix of the capability that carries an AkkaKv replica's shard name.</summary>
@@ -65,9 +65,9 @@ public sealed class ReplicaHandshake
     public int ValkeyMajorVersion { get; private set; }
 
     /// <summary>Whether the sender hands over its master role only if this node has its whole stream ("capa lossless-failover", AkkaKv's own).</summary>
-    public bool GivesRoleOnlyWithEverything { get; private set; }
+    public bool RequiresLosslessFailover { get; private set; }
 
-    /// <summary>The <see cref="Replication.HashSeedMark"/> of the replica's data ("capa hash-seed-…", AkkaKv's own); empty if not sent.</summary>
+    /// <summary>The <see cref="Replication.HashSeedFingerprint"/> of the replica's data ("capa hash-seed-…", AkkaKv's own); empty if not sent.</summary>
     public string HashSeedMark { get; private set; } = "";
 
     /// <summary>The replica's shard ("capa shard:…", AkkaKv's own); empty if not sent.</summary>
@@ -77,7 +77,7 @@ public sealed class ReplicaHandshake
     public string ClusterId { get; private set; } = "";
 
     /// <summary>The replica's state as a quorum member ("capa quorum-member:…", AkkaKv's own); null if it sent none.</summary>
-    public QuorumStatement? Member { get; private set; }
+    public QuorumMemberHello? Member { get; private set; }
 
     /// <summary>The epoch of this master's lease when it answered the handshake; 0 if it had no lease.</summary>
     public long HeardInEpoch { get; set; }
@@ -138,14 +138,14 @@ public sealed class ReplicaHandshake
             UnderstandsSearchIndexes |= Ascii.EqualsIgnoreCase(value, SearchIndexes);
             IsObserver |= Ascii.EqualsIgnoreCase(value, "observer"u8);
             OffersRdbChannel |= Ascii.EqualsIgnoreCase(value, "rdb-channel-repl"u8);
-            GivesRoleOnlyWithEverything |= Ascii.EqualsIgnoreCase(value, "lossless-failover"u8);
+            RequiresLosslessFailover |= Ascii.EqualsIgnoreCase(value, "lossless-failover"u8);
             if (value.StartsWith("hash-seed-"u8))
                 HashSeedMark = Encoding.ASCII.GetString(value[HashSeed.Length..]);
             if (value.StartsWith("shard:"u8))
                 ShardName = Encoding.UTF8.GetString(value[Shard.Length..]);
             if (value.StartsWith("cluster:"u8))
                 ClusterId = Encoding.ASCII.GetString(value[Cluster.Length..]);
-            Member = IsObserver ? null : QuorumStatement.TryRead(value) ?? Member;
+            Member = IsObserver ? null : QuorumMemberHello.TryRead(value) ?? Member;
         }
         else if (Ascii.EqualsIgnoreCase(option, "version"u8))
         {

@@ -8,9 +8,9 @@ public abstract record ReplicaInput
     }
 
     /// <summary>The replica needs a full resynchronisation and waits for its snapshot. <see cref="Decided"/> reports when that begins.</summary>
-    public sealed record Waits : ReplicaInput
+    public sealed record WaitingForSnapshot : ReplicaInput
     {
-        public static readonly Waits Instance = new();
+        public static readonly WaitingForSnapshot Instance = new();
     }
 
     /// <summary>The decision on its PSYNC, with the id and offset of the master's history at that moment (for a full one: those of the snapshot).</summary>
@@ -20,9 +20,9 @@ public abstract record ReplicaInput
     public sealed record Refused(string Error) : ReplicaInput;
 
     /// <summary>The next command in the stream is one that the replica does not understand.</summary>
-    public sealed record Obstructed : ReplicaInput
+    public sealed record UnsupportedCommand : ReplicaInput
     {
-        public static readonly Obstructed Instance = new();
+        public static readonly UnsupportedCommand Instance = new();
     }
 
     /// <summary>The snapshot can be sent.</summary>

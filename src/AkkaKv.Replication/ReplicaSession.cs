@@ -50,7 +50,7 @@ public sealed class ReplicaSession(ReplicaHandshake handshake, bool isOldForm, R
             return;
         switch (input)
         {
-            case ReplicaInput.Waits when !_hasStarted:
+            case ReplicaInput.WaitingForSnapshot when !_hasStarted:
                 _keptAliveAt = now;
                 Change(ReplicaState.WaitsForSnapshot, outbox);
                 break;
@@ -61,7 +61,7 @@ public sealed class ReplicaSession(ReplicaHandshake handshake, bool isOldForm, R
                 Send($"-{refused.Error}\r\n", outbox);
                 Close("its request was refused", true, outbox);
                 break;
-            case ReplicaInput.Obstructed:
+            case ReplicaInput.UnsupportedCommand:
                 Close("it would not understand the next command", true, outbox);
                 break;
             case ReplicaInput.SnapshotReady ready when _hasStarted && State == ReplicaState.WaitsForSnapshot:

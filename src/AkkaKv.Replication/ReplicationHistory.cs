@@ -39,7 +39,7 @@ public sealed class ReplicationHistory(ReplicationBuffer buffer, ReplicationId i
     }
 
     /// <summary>Records that another node has received the id and follows this history.</summary>
-    public void Tell() => _isIdSecret = false;
+    public void MarkIdShared() => _isIdSecret = false;
 
     /// <summary>
     /// Starts keeping history for the first replica of a master. Always under a new id, since what came before was not kept. Nothing
@@ -92,7 +92,7 @@ public sealed class ReplicationHistory(ReplicationBuffer buffer, ReplicationId i
         if (masterId.IsNone || masterId == Id)
             return false;
         Promote(masterId);
-        Tell();
+        MarkIdShared();
         return true;
     }
 
@@ -104,7 +104,7 @@ public sealed class ReplicationHistory(ReplicationBuffer buffer, ReplicationId i
     }
 
     /// <summary>Begins an unrelated history. No partial resynchronisation is possible with earlier data, in either direction.</summary>
-    public void StartAnew(ReplicationId fresh)
+    public void Reset(ReplicationId fresh)
     {
         Rename(fresh);
         if (Buffer.IsActive)

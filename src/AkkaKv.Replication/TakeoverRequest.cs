@@ -7,8 +7,8 @@ public enum TakeoverRequest
     None,
 
     /// <summary>The other node takes over only if it has the whole stream.</summary>
-    WithEverything,
+    Lossless,
 
     /// <summary>The other node takes over even if it has not caught up (FAILOVER … FORCE).</summary>
-    WithWhatItHas,
+    Forced,
 }

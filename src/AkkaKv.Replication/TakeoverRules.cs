@@ -19,7 +19,7 @@ public static class TakeoverRules
         if (!wasInStep)
             return "ERR PSYNC FAILOVER refused: this replica has not yet synchronised with its current master.";
         // With a quorum even FORCE must not lose writes: the master's data would be replaced by those of a node that lacks some of them.
-        return (asking.GivesRoleOnlyWithEverything || asking.Member is not null) && offset > history.Offset
+        return (asking.RequiresLosslessFailover || asking.Member is not null) && offset > history.Offset
             ? $"ERR PSYNC FAILOVER refused: this replica lacks {offset - history.Offset} bytes of the stream."
             : null;
     }

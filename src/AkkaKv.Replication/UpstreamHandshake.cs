@@ -17,7 +17,7 @@ internal sealed class UpstreamHandshake(UpstreamSettings settings)
     private readonly ArrayBufferWriter<byte> _ack = new();
     private int _loginsNotRefused;
 
-    public static ReadOnlyMemory<byte> Ping { get; } = StreamCommands.Ping.ToArray();
+    public static ReadOnlyMemory<byte> Ping { get; } = ReplicationStreamCommands.Ping.ToArray();
 
     /// <summary>The epoch of the master's lease, if it leads a shard with a quorum; else 0.</summary>
     public long MasterEpoch { get; private set; }
@@ -27,7 +27,7 @@ internal sealed class UpstreamHandshake(UpstreamSettings settings)
 
     /// <summary>Builds the AUTH and REPLCONF requests as one pipeline.</summary>
     /// <param name="member">The node's state as a quorum member; null if it is not one.</param>
-    public ReadOnlyMemory<byte> Introduce(QuorumStatement? member)
+    public ReadOnlyMemory<byte> Introduce(QuorumMemberHello? member)
     {
         var output = new ArrayBufferWriter<byte>();
         _awaited.Clear();
@@ -40,7 +40,7 @@ internal sealed class UpstreamHandshake(UpstreamSettings settings)
         if (settings.AnnouncedAddress.Length > 0)
             Add(output, "REPLCONF", "ip-address", settings.AnnouncedAddress);
         Add(output, "REPLCONF", "version", ValkeyVersion);
-        string[] handover = settings.Takeover == TakeoverRequest.WithEverything ? ["capa", ReplicaHandshake.LosslessFailover] : [];
+        string[] handover = settings.Takeover == TakeoverRequest.Lossless ? ["capa", ReplicaHandshake.LosslessFailover] : [];
         string[] hashes = settings.HashSeedMark.Length > 0 ? ["capa", ReplicaHandshake.HashSeed + settings.HashSeedMark] : [];
         string[] shard = settings.ShardName.Length > 0 ? ["capa", ReplicaHandshake.Shard + settings.ShardName] : [];
         string[] cluster = settings.ClusterId.Length > 0 ? ["capa", ReplicaHandshake.Cluster + settings.ClusterId] : [];

@@ -26,7 +26,7 @@ public abstract record UpstreamInput
     public sealed record Position(ReplicationId Id, long Offset) : UpstreamInput
     {
         /// <summary>The node's state as a quorum member; null if it is not one.</summary>
-        public QuorumStatement? Member { get; init; }
+        public QuorumMemberHello? Member { get; init; }
     }
 
     /// <summary>The connection is made.</summary>

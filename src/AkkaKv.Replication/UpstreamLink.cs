@@ -21,7 +21,7 @@ public sealed class UpstreamLink(UpstreamSettings settings)
     private static readonly ReadOnlyMemory<byte> NewLine = "\n"u8.ToArray();
 
     private readonly LineReader _lines = new();
-    private readonly RetryPauses _pauses = new(settings.RetryMinMs);
+    private readonly ReconnectBackoff _pauses = new(settings.RetryMinMs);
     private UpstreamHandshake _handshake = new(settings);
 
     private bool _asksFailover = settings.Takeover != TakeoverRequest.None;
@@ -244,7 +244,7 @@ public sealed class UpstreamLink(UpstreamSettings settings)
         else
         {
             // -NOMASTERLINK and -LOADING are temporary, and any other error may be too, so retry.
-            Fail(now, $"Unexpected reply to PSYNC from master: {line}", outbox, isEarly: line.AsSpan(1).SequenceEqual(QuorumLeadership.NotYet));
+            Fail(now, $"Unexpected reply to PSYNC from master: {line}", outbox, isEarly: line.AsSpan(1).SequenceEqual(QuorumLeadership.NotReadyError));
         }
     }
 
@@ -370,7 +370,7 @@ public sealed class UpstreamLink(UpstreamSettings settings)
 
         _hasMetUnsupported = true;
         Leave("The link to the master is closed: its snapshot holds an unsupported type", now, outbox);
-        _attemptAt = now + RetryPauses.AfterUnsupported(Settings);
+        _attemptAt = now + ReconnectBackoff.AfterUnsupported(Settings);
         Wait(outbox);
     }
 

@@ -31,7 +31,7 @@ public sealed record UpstreamSettings(
     TakeoverRequest Takeover = TakeoverRequest.None,
     long AckPeriodMs = 1_000)
 {
-    /// <summary>The <see cref="HashSeedMark"/> of this node's data. If empty, a partial resynchronisation is allowed whatever the master's seed is.</summary>
+    /// <summary>The <see cref="HashSeedFingerprint"/> of this node's data. If empty, a partial resynchronisation is allowed whatever the master's seed is.</summary>
     public string HashSeedMark { get; init; } = "";
 
     /// <summary>The shard that this node belongs to, in a cluster of several; else empty.</summary>

@@ -24,7 +24,7 @@ internal static class RouterErrors
         new(RouterErrorKind.UnknownOutcome, "UNKNOWNOUTCOME The connection to the master was lost before it answered; the command may or may not have been executed");
 
     /// <summary>The error for WAIT after a change of master. The new master would report its replicas as caught up with writes that it may never have received.</summary>
-    public static RouterError CannotVouch { get; } =
+    public static RouterError WaitAfterMasterChange { get; } =
         new(RouterErrorKind.UnknownOutcome, "UNKNOWNOUTCOME The connection to the master has changed; its replicas may not have what was written before");
 
     public static RouterError Overtaken { get; } =

@@ -26,7 +26,7 @@ public sealed class RouterLoop
     /// <param name="common">The state shared with the router's other loops.</param>
     /// <param name="clock">The time.</param>
     /// <param name="hasShards">Whether keys belong to slots. If not, there is one master.</param>
-    public RouterLoop(IRouterHost host, RouterCommon common, IClock clock, bool hasShards)
+    public RouterLoop(IRouterHost host, RouterSharedState common, IClock clock, bool hasShards)
     {
         (Host, Common, _clock) = (host, common, clock);
         Shards = new ShardTable(this, hasShards);
@@ -46,7 +46,7 @@ public sealed class RouterLoop
 
     internal IRouterHost Host { get; }
 
-    internal RouterCommon Common { get; }
+    internal RouterSharedState Common { get; }
 
     internal RouterLimits Limits => Common.Limits;
 
@@ -170,7 +170,7 @@ public sealed class RouterLoop
     }
 
     /// <summary>Summarises the masters' last reports, and requests new ones where they are stale.</summary>
-    public MasterSurvey SurveyMasters() => MasterSurvey.Of([.. Shards.All.Where(shard => shard.HasSlots)]);
+    public MasterHealthSummary SurveyMasters() => MasterHealthSummary.Of([.. Shards.All.Where(shard => shard.HasSlots)]);
 
     /// <summary>Adds this loop's figures to <paramref name="sum"/>.</summary>
     public void AddStatisticsTo(RouterStatistics sum)

@@ -13,7 +13,7 @@ public sealed record ConfiguredLogin(string? User, SecretPair Passwords, bool Is
     /// <summary>Returns a master's settings with the effective login.</summary>
     public MasterSettings ApplyTo(MasterSettings master)
     {
-        var (mark, usedMark) = (PasswordMark.Of(Passwords.Current), PasswordMark.Of(master.AuthPassword));
+        var (mark, usedMark) = (PasswordFingerprint.Of(Passwords.Current), PasswordFingerprint.Of(master.AuthPassword));
         var wasSetByCommand = !master.IsPasswordFromFile && usedMark != master.ConfiguredPasswordMark && usedMark != mark;
         if (wasSetByCommand && (IsOnlyDefault || !Passwords.IsSet || mark == master.ConfiguredPasswordMark))
             return master;

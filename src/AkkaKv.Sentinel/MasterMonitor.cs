@@ -18,16 +18,16 @@ public sealed class MasterMonitor
 
     private readonly SteadyClock _clock;
     private readonly TiltGuard _tilt;
-    private readonly SubjectiveDetector _subjective;
-    private readonly ObjectiveDetector _objective;
-    private readonly VoteBook _votes;
-    private readonly VoteDesk _desk;
+    private readonly SubjectiveDownDetector _subjective;
+    private readonly ObjectiveDownDetector _objective;
+    private readonly VoterState _votes;
+    private readonly VoteRequestHandler _desk;
     private readonly ElectionSchedule _schedule;
-    private readonly LeaseBook _leases;
+    private readonly LeaseGrantor _leases;
     private readonly ConfigurationSwitch _configuration;
-    private readonly InstanceReports _reports;
+    private readonly InstanceReportHandler _reports;
     private readonly RoleCorrection _correction;
-    private readonly PeerBook _peers;
+    private readonly PeerTracker _peers;
     private readonly RedisSentinels _redisSentinels;
     private MasterSummary? _lastSummary;
     private bool _isStarted;
@@ -56,17 +56,17 @@ public sealed class MasterMonitor
             Restore(restored);
         _clock = new SteadyClock(now);
         _tilt = new TiltGuard(State);
-        _objective = new ObjectiveDetector(State);
-        _votes = new VoteBook(State);
+        _objective = new ObjectiveDownDetector(State);
+        _votes = new VoterState(State);
         _schedule = new ElectionSchedule(State, _votes);
-        _subjective = new SubjectiveDetector(State, _schedule);
+        _subjective = new SubjectiveDownDetector(State, _schedule);
         _configuration = new ConfigurationSwitch(State);
         Failover = new FailoverMachine(State, _votes, _schedule, _configuration);
-        _leases = new LeaseBook(State, _votes, Failover, _schedule, restored);
-        _desk = new VoteDesk(State, _votes, Failover, _schedule, _leases);
-        _reports = new InstanceReports(State, Failover);
+        _leases = new LeaseGrantor(State, _votes, Failover, _schedule, restored);
+        _desk = new VoteRequestHandler(State, _votes, Failover, _schedule, _leases);
+        _reports = new InstanceReportHandler(State, Failover);
         _correction = new RoleCorrection(State, Failover, _configuration);
-        _peers = new PeerBook(State, _votes, Failover, _schedule, _configuration, _leases);
+        _peers = new PeerTracker(State, _votes, Failover, _schedule, _configuration, _leases);
         _redisSentinels = new RedisSentinels(State, _peers, Failover);
         NextDeadline = now;
     }
@@ -91,7 +91,7 @@ public sealed class MasterMonitor
     public FailoverState FailoverState => Failover.State;
 
     /// <summary>The silence after which an instance is down, in milliseconds: down-after-milliseconds, or more if replies are usually late.</summary>
-    public long SilenceMaxMs => State.Patience.LimitMs;
+    public long SilenceMaxMs => State.DownTimeout.LimitMs;
 
     /// <summary>The epoch of the configuration in force.</summary>
     public long ConfigEpoch => State.ConfigEpoch;
@@ -126,10 +126,10 @@ public sealed class MasterMonitor
             State.Announce(State.Master.Address);
         }
         _tilt.Observe(_clock);
-        State.Patience.Pass();
+        State.DownTimeout.DropOldSamples();
         // A stall of this process suggests that other processes on the machine are delayed too.
         if (!State.InTilt)
-            State.Patience.Note(_clock.StoodStillMs);
+            State.DownTimeout.RecordDelay(_clock.PausedMs);
         var isRoutine = now < NextDeadline && IsSignOfLifeOnly(input);
         var effectCount = outbox.Count;
         TakeIn(input);
@@ -148,7 +148,7 @@ public sealed class MasterMonitor
     {
         Step(now, TimePassed.Instance, outbox);
         // With discovered voters, a candidate that is unknown here may still count this sentinel as a voter.
-        if (State.Voters.AreFound || State.Voters.Includes(candidate))
+        if (State.Voters.AreDiscovered || State.Voters.Includes(candidate))
             _desk.Vote(candidate, epoch);
         Step(now, TimePassed.Instance, outbox);
         return (State.Leader, State.LeaderEpoch);
@@ -179,10 +179,10 @@ public sealed class MasterMonitor
                 _redisSentinels.Lost(lost.Link);
                 FindInstance(lost.Link)?.Link.Failed(lost.Reason);
                 break;
-            case HelloHeard hello:
+            case RedisHelloArrived hello:
                 _redisSentinels.OnGreeting(hello.Payload);
                 break;
-            case OpinionArrived opinion:
+            case MasterDownReplyArrived opinion:
                 _redisSentinels.OnOpinion(opinion);
                 break;
             case ReplyArrived reply:
@@ -209,11 +209,11 @@ public sealed class MasterMonitor
             case NodeStatusArrived arrived:
                 _reports.OnStatus(arrived.Status);
                 break;
-            case ConfigurationRecalled recalled:
+            case NewerConfigurationReported recalled:
                 _peers.OnRecalled(recalled);
                 break;
-            case NodeAtWork atWork:
-                _reports.OnAtWork(atWork);
+            case NodeBusyReported atWork:
+                _reports.OnBusy(atWork);
                 break;
             case LeaseMessageArrived { Message: LeaseRequest request }:
                 _reports.OnLeaseRequest(request);
@@ -236,31 +236,31 @@ public sealed class MasterMonitor
             case FailoverRequested requested when !Failover.IsRunning && MayVote:
                 State.Outbox.Add(new WriteLog(EventLevel.Warning, $"Executing user requested FAILOVER of '{Name}'"));
                 // With a quorum, a lagging replica could not lead, so use a coordinated handover in which the master waits for it.
-                Failover.Start(manual: true, requested.IsCoordinated || (QuorumChoice.IsNeeded(State) && !State.Master.IsDown));
+                Failover.Start(manual: true, requested.IsCoordinated || (QuorumReplicaSelection.IsNeeded(State) && !State.Master.IsDown));
                 break;
             case FailoverRequested:
                 break;
-            case InfoWanted:
+            case InfoRefreshRequested:
                 _reports.Refresh();
                 break;
             case ResetRequested:
                 Reset();
                 break;
-            case ReplicaDismissed dismissed:
+            case ReplicaRemoved dismissed:
                 Forget(dismissed.Address, dismissed.IsElsewhere);
 
                 // A replica that has moved to another shard tells the other sentinels itself.
                 if (!dismissed.IsElsewhere)
                     State.Outbox.Add(new TellPeers(new ReplicaForgotten(Name, State.Identity.Id, dismissed.Address)));
                 break;
-            case MasterPlaceHeard place:
-                if (place.Address == State.Master.Address)
-                    State.Master.IsElsewhere = place.IsElsewhere;
+            case MasterAssignmentReported assignment:
+                if (assignment.Address == State.Master.Address)
+                    State.Master.IsElsewhere = assignment.IsElsewhere;
                 break;
             case LossAccepted:
-                foreach (var line in LossPlan.Describe(State))
+                foreach (var line in DataLossPlan.Describe(State))
                     State.Outbox.Add(new WriteLog(EventLevel.Warning, $"ACCEPT-DATA-LOSS {Name}: {line}"));
-                State.MasterEpoch = LossPlan.Accept(State);
+                State.MasterEpoch = DataLossPlan.Accept(State);
                 State.Outbox.Add(new WriteLog(EventLevel.Warning, $"A user accepts that '{Name}' may lose acknowledged writes: the next master need not have them all"));
                 State.Persist();
                 break;
@@ -295,13 +295,13 @@ public sealed class MasterMonitor
         _leases.ReleaseEnded();
         foreach (var instance in State.Instances)
             instance.Link.Maintain(InfoPeriodOf(instance));
-        _votes.RegainMemory();
+        _votes.ResumeVotingIfSafe();
         _subjective.Check();
         _leases.Expire();
         _desk.AnswerPostponed();
         if (!State.InTilt)
             Act();
-        _peers.Speak();
+        _peers.SendHelloIfDue();
         _leases.Grant();
         _redisSentinels.Maintain();
         Summarize();
@@ -358,14 +358,14 @@ public sealed class MasterMonitor
         return instance switch
         {
             // The replica pushes each change itself. Only the sentinel that chooses among the replicas needs a fresh INFO.
-            WatchedReplica { TellsItsState: true, CameBack: false } when !Failover.IsRunning => timings.InfoPeriodMs,
+            WatchedReplica { PushesStatus: true, CameBack: false } when !Failover.IsRunning => timings.InfoPeriodMs,
             WatchedReplica when isFailingOver => timings.UrgentInfoPeriodMs,
             WatchedReplica { CameBack: true } => timings.UrgentInfoPeriodMs,
             WatchedReplica { MasterLinkUp: false } => Math.Min(timings.InfoPeriodMs, timings.PingPeriodMs),
             // Replicas of a master in the cluster announce themselves.
-            WatchedMaster { TellsItsState: false } when State.Replicas.Count == 0 => Math.Min(timings.InfoPeriodMs, timings.PingPeriodMs),
+            WatchedMaster { PushesStatus: false } when State.Replicas.Count == 0 => Math.Min(timings.InfoPeriodMs, timings.PingPeriodMs),
             // Only INFO shows whether a master that is silent on the cluster port still has its lease.
-            WatchedMaster { TellsItsState: false, Quorum: not null } => Math.Min(timings.InfoPeriodMs, timings.PingPeriodMs),
+            WatchedMaster { PushesStatus: false, Quorum: not null } => Math.Min(timings.InfoPeriodMs, timings.PingPeriodMs),
             _ => timings.InfoPeriodMs,
         };
     }
@@ -394,8 +394,8 @@ public sealed class MasterMonitor
             Name, status, State.Shown(CurrentAddress), State.Replicas.Count, State.Peers.Count + 1, State.ConfigEpoch, State.InTilt)
         {
             NodeAddress = CurrentAddress,
-            ReplicaAddresses = Same(_lastSummary?.ReplicaAddresses, replica => true),
-            DownReplicas = Same(_lastSummary?.DownReplicas, replica => replica.IsDown),
+            ReplicaAddresses = AddressesWhere(_lastSummary?.ReplicaAddresses, replica => true),
+            DownReplicas = AddressesWhere(_lastSummary?.DownReplicas, replica => replica.IsDown),
         };
         if (summary == _lastSummary)
             return;
@@ -404,7 +404,7 @@ public sealed class MasterMonitor
     }
 
     /// <summary>The addresses of the non-master instances that match the predicate. Returns the previous set if it is unchanged, because this runs at every step.</summary>
-    private AddressSet Same(AddressSet? last, Predicate<WatchedInstance> isOne)
+    private AddressSet AddressesWhere(AddressSet? last, Predicate<WatchedInstance> isOne)
     {
         last ??= AddressSet.Empty;
         var count = 0;

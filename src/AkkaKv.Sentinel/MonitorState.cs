@@ -17,12 +17,12 @@ internal sealed class MonitorState
         Identity = identity;
         Settings = settings;
         Timings = timings;
-        Voters = voters is null ? new KnownVoters(this) : voters;
+        Voters = voters is null ? new DiscoveredVoters(this) : voters;
         Now = now;
         StartedAt = now;
         _randomState = seed;
         Outbox = new SentinelOutbox();
-        Patience = new Patience(this);
+        DownTimeout = new AdaptiveDownTimeout(this);
         Master = new WatchedMaster(this, settings.Address);
     }
 
@@ -49,7 +49,7 @@ internal sealed class MonitorState
     public SentinelOutbox Outbox { get; set; }
 
     /// <summary>The adaptive down timeout.</summary>
-    public Patience Patience { get; }
+    public AdaptiveDownTimeout DownTimeout { get; }
 
     public WatchedMaster Master { get; set; }
 
@@ -98,8 +98,8 @@ internal sealed class MonitorState
     /// <summary>The interval between PINGs to an instance.</summary>
     public long PingPeriodMs => Math.Clamp(Settings.DownAfterMs / 5, 10, Timings.PingPeriodMs);
 
-    /// <summary>The next <see cref="Beat"/>, aligned to the host's clock, which all monitors share.</summary>
-    public long NextBeat(long last, long periodMs) => Beat.After(last - AheadOfHostMs, periodMs) + AheadOfHostMs;
+    /// <summary>The next <see cref="AlignedPeriod"/>, aligned to the host's clock, which all monitors share.</summary>
+    public long NextBeat(long last, long periodMs) => AlignedPeriod.After(last - AheadOfHostMs, periodMs) + AheadOfHostMs;
 
     /// <summary>The replica that this sentinel's failover has promoted, until the configuration is switched.</summary>
     public WatchedReplica? NewMaster { get; set; }

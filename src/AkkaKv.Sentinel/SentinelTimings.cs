@@ -43,7 +43,7 @@ public sealed record SentinelTimings
     public long ReconnectPauseMaxMs { get; init; } = 1_000;
 
     /// <summary>Upper limit of the adaptive down timeout, which exceeds down-after-milliseconds while replies are usually late.</summary>
-    public long PatienceMaxMs { get; init; } = 10_000;
+    public long DownTimeoutMaxMs { get; init; } = 10_000;
 
     /// <summary>How long after its own start a sentinel waits for the master's first answer, before it has it replaced.</summary>
     public long FirstContactMs { get; init; } = 10_000;
@@ -52,7 +52,7 @@ public sealed record SentinelTimings
     public long ElectionTimeoutMs { get; init; } = 500;
 
     /// <summary>How long an elected Redis Sentinel is given to promote a replica before another election is tried.</summary>
-    public long RedisLeaderPatienceMs { get; init; } = 10_000;
+    public long RedisLeaderTimeoutMs { get; init; } = 10_000;
 
     /// <summary>How much later than its predecessor the next sentinel by rank becomes a candidate.</summary>
     public long ElectionStaggerMs { get; init; } = 30;
@@ -82,7 +82,7 @@ public sealed record SentinelTimings
     public long HandoverPauseMaxMs { get; init; } = 1_000;
 
     /// <summary>The polling interval during a handover, for replicas that do not push their status.</summary>
-    public long HandoverLookMs { get; init; } = 10;
+    public long HandoverPollMs { get; init; } = 10;
 
     /// <summary>How long a replica may still take over after the old master has exited, because the takeover request may be in transit.</summary>
     public long HandoverGraceMs { get; init; } = 250;

@@ -17,7 +17,7 @@ internal static partial class Daemon
     private static readonly TimeSpan StartMax = TimeSpan.FromSeconds(10);
 
     /// <summary>Whether this process is the one in the background.</summary>
-    public static bool IsThis { get; } = Environment.GetEnvironmentVariable(Variable) is not null;
+    public static bool IsCurrentProcess { get; } = Environment.GetEnvironmentVariable(Variable) is not null;
 
     /// <summary>Starts the server in the background.</summary>
     /// <param name="arguments">All arguments of this process.</param>
@@ -36,7 +36,7 @@ internal static partial class Daemon
         try
         {
             readiness.Bind(new UnixDomainSocketEndPoint(path));
-            info.Environment[ServiceManager.Variable] = path;
+            info.Environment[SystemdNotifier.Variable] = path;
             using var server = new Process { StartInfo = info };
             server.OutputDataReceived += (_, line) => Say(Console.Out, line.Data);
             server.ErrorDataReceived += (_, line) => Say(Console.Error, line.Data);
@@ -70,7 +70,7 @@ internal static partial class Daemon
     /// <summary>Detaches from the terminal and the session of the parent process.</summary>
     public static void Detach()
     {
-        if (!IsThis || OperatingSystem.IsWindows())
+        if (!IsCurrentProcess || OperatingSystem.IsWindows())
             return;
         // Clear the variable, so that child processes do not take themselves for the daemon.
         Environment.SetEnvironmentVariable(Variable, null);

@@ -18,7 +18,7 @@ internal sealed class PidFile : IDisposable
     /// <summary>Writes the pid file, if one is configured. A failure is only reported; the server runs without the file.</summary>
     public static PidFile? Write(ProcessDirectives process)
     {
-        if ((process.PidFile ?? (Daemon.IsThis ? OfDaemons : null)) is not { } path)
+        if ((process.PidFile ?? (Daemon.IsCurrentProcess ? OfDaemons : null)) is not { } path)
             return null;
         var isOpened = false;
         try

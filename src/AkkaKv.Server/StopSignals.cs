@@ -39,14 +39,14 @@ internal sealed class StopSignals : IDisposable
     /// <summary>Whether the first signal was SIGINT.</summary>
     public bool IsInterrupt { get; private set; }
 
-    /// <summary>Cancelled by the signal after <see cref="GoOn"/>, and by <see cref="Insist"/>: the process must end even if data is lost.</summary>
-    public CancellationToken Insisted => _insisted.Token;
+    /// <summary>Cancelled by the signal after <see cref="OnStopRefused"/>, and by <see cref="ForceStop"/>: the process must end even if data is lost.</summary>
+    public CancellationToken Forced => _insisted.Token;
 
     /// <summary>Records that a stop was refused because it would lose data, so the next signal forces it.</summary>
-    public void GoOn() => _wentOn = true;
+    public void OnStopRefused() => _wentOn = true;
 
     /// <summary>Forces the stop, when no parent is left to send a second signal.</summary>
-    public void Insist() => _insisted.Cancel();
+    public void ForceStop() => _insisted.Cancel();
 
     /// <inheritdoc/>
     public void Dispose()

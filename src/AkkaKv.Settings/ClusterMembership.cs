@@ -10,8 +10,8 @@ namespace AkkaKv.Settings;
 /// <param name="Self">This node, as the others know it.</param>
 /// <param name="BusPort">The node's cluster bus port.</param>
 /// <param name="Cluster">The cluster.</param>
-/// <param name="FirstPlace">The node's shard assignment for its first start in the cluster; null: it was already applied, or the sentinels will assign one.</param>
-public sealed record ClusterMembership(ShardNode Self, int BusPort, FoundedCluster Cluster, FoundedShard? FirstPlace)
+/// <param name="InitialShard">The node's shard assignment for its first start in the cluster; null: it was already applied, or the sentinels will assign one.</param>
+public sealed record ClusterMembership(ShardNode Self, int BusPort, BootstrappedCluster Cluster, BootstrappedShard? InitialShard)
 {
     private const string Format = "1";
 
@@ -39,7 +39,7 @@ public sealed record ClusterMembership(ShardNode Self, int BusPort, FoundedClust
             isOther = json.GetProperty("format").GetString() != Format;
             if (isOther)
                 throw new FormatException();
-            var cluster = FoundedCluster.Parse(json.GetProperty("cluster"));
+            var cluster = BootstrappedCluster.Parse(json.GetProperty("cluster"));
             var place = json.GetProperty("first-place").GetString();
             var self = new ShardNode(json.GetProperty("host").GetString()!, json.GetProperty("port").GetInt32());
             return new ClusterMembership(self, json.GetProperty("bus-port").GetInt32(), cluster, cluster.Shards.FirstOrDefault(shard => shard.Name == place)) { Path = path };
@@ -56,14 +56,14 @@ public sealed record ClusterMembership(ShardNode Self, int BusPort, FoundedClust
     public void Write(IDisk disk, string path)
     {
         // A node that joins later may be assigned to a shard that was not part of the bootstrap.
-        var cluster = FirstPlace is null || Cluster.Shards.Any(shard => shard.Name == FirstPlace.Name) ? Cluster : Cluster with { Shards = [.. Cluster.Shards, FirstPlace] };
+        var cluster = InitialShard is null || Cluster.Shards.Any(shard => shard.Name == InitialShard.Name) ? Cluster : Cluster with { Shards = [.. Cluster.Shards, InitialShard] };
         var json = new JsonObject
         {
             ["format"] = Format,
             ["host"] = Self.Host,
             ["port"] = Self.Port,
             ["bus-port"] = BusPort,
-            ["first-place"] = FirstPlace?.Name,
+            ["first-place"] = InitialShard?.Name,
             ["cluster"] = cluster.ToJson(),
         };
         DurableFiles.Write(disk, path, JsonSerializer.SerializeToUtf8Bytes(json));

@@ -14,7 +14,7 @@ public sealed record DeclaredShard(string Name, IReadOnlyList<HostPort> Nodes)
     internal static IReadOnlyList<DeclaredShard> Read(SettingsReader reader)
     {
         var shards = new List<DeclaredShard>();
-        if (reader.ListText(At) == FoundShards.Mark)
+        if (reader.ListText(At) == AutoShardSettings.Mark)
             return shards;
         foreach (string item in reader.List(At))
         {
@@ -52,12 +52,12 @@ public sealed record DeclaredShard(string Name, IReadOnlyList<HostPort> Nodes)
             reader.Report(At, $"expected this data node in one of them, {self}");
             return settings;
         }
-        return settings with { Replication = settings.Replication.In(own, self) };
+        return settings with { Replication = settings.Replication.ForShard(own, self) };
     }
 
     internal static void CheckVoters(NodeSettings settings, SettingsReader reader)
     {
-        if (settings.Sentinel.Voters.Any(DeclaredKnowledge.IsId))
+        if (settings.Sentinel.Voters.Any(DeclaredSentinelState.IsId))
             reader.Report(At, "expected nothing, because a Redis Sentinel is among akkakv.sentinel.voters, which does not support shards");
     }
 }

@@ -24,7 +24,7 @@ public sealed record GatewaySettings
     public bool HasTcpPort => Port != 0 || TlsPort != 0 || UnixSocket is null;
 
     /// <summary>Whether the other nodes connect to the <see cref="TlsPort"/>, because replication uses TLS.</summary>
-    public bool TellsTlsPort { get; init; }
+    public bool AnnouncesTlsPort { get; init; }
 
     /// <summary>The host announced to other nodes and clients; empty: the first of <see cref="Host"/>.</summary>
     public required string AnnounceHost { get; init; }
@@ -36,7 +36,7 @@ public sealed record GatewaySettings
     public string ReachableHost => AnnounceHost.Length > 0 ? AnnounceHost : ListenAddress.FirstHost(Host);
 
     /// <summary>The port that others connect to; 0 while the system's choice is not known.</summary>
-    public int ReachablePort => AnnouncePort != 0 ? AnnouncePort : TlsPort != 0 && (TellsTlsPort || Port == 0) ? TlsPort : Port;
+    public int ReachablePort => AnnouncePort != 0 ? AnnouncePort : TlsPort != 0 && (AnnouncesTlsPort || Port == 0) ? TlsPort : Port;
 
     /// <summary>The default user's password as it is configured. CONFIG SET does not change it.</summary>
     public required RotatingSecret Password { get; init; }

@@ -58,16 +58,16 @@ public sealed record NodeSettings
     public IReadOnlyList<DeclaredShard> Shards { get; init; } = [];
 
     /// <summary>The settings of automatic sharding; null: the shards are declared, or there are none.</summary>
-    public FoundShards? FoundShards { get; init; }
+    public AutoShardSettings? AutoShards { get; init; }
 
-    /// <summary>The node's membership in a cluster of <see cref="FoundShards"/> that was created by hand; null for any other node.</summary>
+    /// <summary>The node's membership in a cluster of <see cref="AutoShards"/> that was created by hand; null for any other node.</summary>
     public ClusterMembership? Membership { get; init; }
 
     /// <summary>The node waits to be put into a cluster by hand; null: it does not.</summary>
     public AwaitedCluster? AwaitedCluster { get; init; }
 
     /// <summary>Whether the keys are divided among several masters.</summary>
-    public bool HasShards => Shards.Count > 0 || FoundShards is not null || AwaitedCluster is not null;
+    public bool HasShards => Shards.Count > 0 || AutoShards is not null || AwaitedCluster is not null;
 
     /// <summary>Whether this is a data node without a shard assignment, and therefore without data.</summary>
     public bool IsSpare { get; init; }
@@ -99,7 +99,7 @@ public sealed record NodeSettings
     /// <summary>The values of parameters without an effect in AkkaKv, for CONFIG GET.</summary>
     public IReadOnlyList<(string Name, string Value)> Shown { get; init; } = [];
 
-    /// <summary>The fingerprint (<see cref="RewrittenSettings.MarkOf"/>) of each value that the configuration itself declares, by path.</summary>
+    /// <summary>The fingerprint (<see cref="RewrittenSettings.FingerprintOf"/>) of each value that the configuration itself declares, by path.</summary>
     public IReadOnlyDictionary<string, string> Declared { get; init; } = new Dictionary<string, string>();
 
     /// <summary>The users that the configuration itself declares, without those saved by CONFIG REWRITE.</summary>
@@ -115,7 +115,7 @@ public sealed record NodeSettings
     public SecretFile? SecretFileOf(string? path) => SecretFiles.FirstOrDefault(file => file.Setting == path);
 
     /// <summary>The fingerprint of the value that the configuration declares at a path.</summary>
-    public string MarkOfDeclared(string path) => Declared.GetValueOrDefault(path, RewrittenSettings.MarkOf(null));
+    public string FingerprintOfDeclared(string path) => Declared.GetValueOrDefault(path, RewrittenSettings.FingerprintOf(null));
 
     /// <summary>The paths that the configuration declares below a section.</summary>
     public IEnumerable<string> DeclaredPaths(string section) => Declared.Keys.Where(path => path.StartsWith(section + ".", StringComparison.Ordinal));
@@ -133,11 +133,11 @@ public sealed record NodeSettings
     /// <summary>Whether the voters are discovered instead of named: every sentinel that watches the same master votes, as in Redis.</summary>
     public bool FindsVoters => Sentinel.Voters is ["*"];
 
-    /// <summary>These settings with a shard assignment among <see cref="FoundShards"/>; null makes the node a spare.</summary>
-    public NodeSettings At(DeclaredShard? place)
+    /// <summary>These settings with a shard assignment among <see cref="AutoShards"/>; null makes the node a spare.</summary>
+    public NodeSettings WithShard(DeclaredShard? place)
     {
         if (place is not null)
-            return this with { IsSpare = false, Replication = Replication.In(place, new HostPort(Gateway.ReachableHost, Gateway.ReachablePort)) };
+            return this with { IsSpare = false, Replication = Replication.ForShard(place, new HostPort(Gateway.ReachableHost, Gateway.ReachablePort)) };
 
         return WithoutData() with { IsSpare = true };
     }
@@ -195,9 +195,9 @@ public sealed record NodeSettings
         {
             Name = name.Length > 0 ? name : DefaultName(settings),
             IsNamed = name.Length > 0,
-            Gateway = settings.Gateway with { TellsTlsPort = settings.Get(Setting.TlsReplication) },
+            Gateway = settings.Gateway with { AnnouncesTlsPort = settings.Get(Setting.TlsReplication) },
         };
-        settings = FoundShards.Read(reader) is { } found
+        settings = AutoShardSettings.Read(reader) is { } found
             ? found.Apply(settings, reader)
             : DeclaredShard.Apply(DeclaredShard.Read(reader), settings, reader);
         CheckTogether(settings, reader);

@@ -38,6 +38,6 @@ internal static class RenamedCommands
         var taken = commands.Find(System.Text.Encoding.ASCII.GetBytes(name));
         if (taken is not null && taken != row)
             return "is the name of another command";
-        return NodeCommands.Keep(name) && !row.Name.Equals(name, StringComparison.OrdinalIgnoreCase) ? "is reserved, because other nodes still call another command by it" : null;
+        return NodeHandshakeCommands.IsReserved(name) && !row.Name.Equals(name, StringComparison.OrdinalIgnoreCase) ? "is reserved, because other nodes still call another command by it" : null;
     }
 }

@@ -27,7 +27,7 @@ public sealed record ReplicationSettings
     public QuorumSettings Quorum { get; init; } = QuorumSettings.None;
 
     /// <summary>These settings for a node of a shard. By default it replicates the shard's first node, and a quorum of "*" becomes all of the shard's nodes.</summary>
-    internal ReplicationSettings In(DeclaredShard shard, HostPort self) => this with
+    internal ReplicationSettings ForShard(DeclaredShard shard, HostPort self) => this with
     {
         MasterName = shard.Name,
         ReplicaOf = ReplicaOf ?? (shard.Nodes[0] == self ? null : shard.Nodes[0]),
@@ -58,7 +58,7 @@ public sealed record ReplicationSettings
     }
 
     /// <summary>Warnings about values that will not work but are accepted, because CONFIG SET accepts them as Redis does.</summary>
-    public static IEnumerable<string> Doubts(SettingValues values)
+    public static IEnumerable<string> ListWarnings(SettingValues values)
     {
         string source = values.Get(Setting.SourceAddress);
         if (values.Get(Setting.ReplTimeout) <= values.Get(Setting.ReplPingPeriod))

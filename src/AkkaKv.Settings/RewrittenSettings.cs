@@ -9,7 +9,7 @@ namespace AkkaKv.Settings;
 /// <summary>One setting saved by CONFIG REWRITE.</summary>
 /// <param name="Path">The setting's full path.</param>
 /// <param name="Text">Its value; null: the value that the configuration declares was removed.</param>
-/// <param name="InsteadOf">The <see cref="RewrittenSettings.MarkOf"/> of the configured value at the time of the rewrite.</param>
+/// <param name="InsteadOf">The <see cref="RewrittenSettings.FingerprintOf"/> of the configured value at the time of the rewrite.</param>
 public sealed record RewrittenSetting(string Path, string? Text, string InsteadOf);
 
 /// <summary>The settings saved by CONFIG REWRITE, in a file in the node's own directory, because the configuration itself is never written. At a start each overrides the configuration, unless the operator has changed the configured value since.</summary>
@@ -21,7 +21,7 @@ public sealed class RewrittenSettings(IDisk disk, string directory)
     public string FilePath => _file.FilePath;
 
     /// <summary>A fingerprint of a declared value that does not reveal it, as it may be a password.</summary>
-    public static string MarkOf(string? declared) =>
+    public static string FingerprintOf(string? declared) =>
         declared is null ? "" : Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(declared)).AsSpan(0, 8));
 
     /// <summary>Reads the saved settings; empty if there is no file.</summary>
@@ -37,7 +37,7 @@ public sealed class RewrittenSettings(IDisk disk, string directory)
             using var document = JsonDocument.Parse(bytes);
             return
             [
-                .. document.RootElement.EnumerateObject().Select(setting => FormerPaths.Resolve(new RewrittenSetting(
+                .. document.RootElement.EnumerateObject().Select(setting => FormerSettingPaths.Resolve(new RewrittenSetting(
                     setting.Name, setting.Value.GetProperty("value").GetString(), setting.Value.GetProperty("instead-of").GetString() ?? ""))),
             ];
         }

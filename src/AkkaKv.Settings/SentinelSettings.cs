@@ -53,7 +53,7 @@ public sealed record SentinelSettings
     /// <summary>The shards that balancing neither takes slots from nor gives slots to.</summary>
     public IReadOnlyList<string> BalanceExcept { get; init; } = [];
 
-    /// <summary>With <see cref="FoundShards"/>: how long a data node may be down before another one replaces it.</summary>
+    /// <summary>With <see cref="AutoShardSettings"/>: how long a data node may be down before another one replaces it.</summary>
     public TimeSpan ReplaceAfter { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>Whether SENTINEL MONITOR accepts host names. Clients get the resolved addresses.</summary>
@@ -130,7 +130,7 @@ public sealed record SentinelSettings
     private static string ReadId(SettingsReader reader, string path)
     {
         var id = reader.Text(path);
-        if (id.Length > 0 && !DeclaredKnowledge.IsId(id))
+        if (id.Length > 0 && !DeclaredSentinelState.IsId(id))
             reader.Report(path, $"expected 40 hexadecimal digits, or nothing, found '{id}'");
         return id;
     }
@@ -179,7 +179,7 @@ public sealed record WatchedMasterSettings
     public required IReadOnlyList<string> RenameCommands { get; init; }
 
     /// <summary>The sentinels, replicas and epochs known for this master at the very first start.</summary>
-    public DeclaredKnowledge Known { get; init; } = DeclaredKnowledge.None;
+    public DeclaredSentinelState Known { get; init; } = DeclaredSentinelState.None;
 
     /// <summary>User for the watched instances; empty: the default user.</summary>
     public required string User { get; init; }
@@ -207,7 +207,7 @@ public sealed record WatchedMasterSettings
             NotificationScript = Script(reader, $"{at}.notification-script", Default("notification-script")),
             ClientReconfigScript = Script(reader, $"{at}.client-reconfig-script", Default("client-reconfig-script")),
             RenameCommands = Renamed(reader, $"{at}.rename-commands", Default("rename-commands")),
-            Known = DeclaredKnowledge.Read(reader, at, defaults),
+            Known = DeclaredSentinelState.Read(reader, at, defaults),
             User = reader.Text($"{at}.user", Default("user")),
             Password = defaults is null ? reader.Secrets.Read($"{at}.password") : reader.Secrets.ReadOptional($"{at}.password") ?? reader.Secrets.Read($"{defaults}.password"),
         };

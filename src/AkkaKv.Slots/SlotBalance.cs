@@ -4,7 +4,7 @@ namespace AkkaKv.Slots;
 /// <param name="From">The overloaded source shard.</param>
 /// <param name="To">The underloaded target shard.</param>
 /// <param name="Fraction">The fraction of the source to move, above 0; 1 means everything.</param>
-public sealed record ShareToMove(string From, string To, double Fraction)
+public sealed record RebalanceMove(string From, string To, double Fraction)
 {
     /// <summary>The weights of the load that the fraction refers to; null if it refers to the number of slots.</summary>
     public LoadWeights? Weights { get; init; }
@@ -23,7 +23,7 @@ public static class SlotBalance
     /// <param name="map">The slot map.</param>
     /// <param name="loads">The loads of all shards that can have slots.</param>
     /// <param name="newcomers">The shards that have not received their share yet.</param>
-    public static ShareToMove? Plan(SlotMap map, IReadOnlyList<ShardLoad> loads, IReadOnlySet<string> newcomers)
+    public static RebalanceMove? Plan(SlotMap map, IReadOnlyList<ShardLoad> loads, IReadOnlySet<string> newcomers)
     {
         var staying = loads.Where(load => !load.Leaves).ToList();
         if (map.Moves.Count > 0 || staying.Count == 0)
@@ -43,14 +43,14 @@ public static class SlotBalance
         map.RangesOf(shardName).Sum(range => range.Count) >= (1 - Tolerance) * KeySlot.Count / shardCount;
 
     /// <summary>Moves slots to the shard with the fewest, filling it to about the average unless all are near it. No small remainder is left, because a shard that returns meanwhile would keep only that.</summary>
-    private static ShareToMove PlanLeaving(SlotMap map, ShardLoad leaving, List<ShardLoad> staying)
+    private static RebalanceMove PlanLeaving(SlotMap map, ShardLoad leaving, List<ShardLoad> staying)
     {
         var least = staying.MinBy(load => SlotsOf(map, load))!;
         var room = (KeySlot.Count / staying.Count) + 1 - SlotsOf(map, least);
-        return new ShareToMove(leaving.ShardName, least.ShardName, Math.Min(1, (double)room / SlotsOf(map, leaving)) is var part and > 0.05 and < 0.8 ? part : 1);
+        return new RebalanceMove(leaving.ShardName, least.ShardName, Math.Min(1, (double)room / SlotsOf(map, leaving)) is var part and > 0.05 and < 0.8 ? part : 1);
     }
 
-    private static ShareToMove? PlanEven(List<(ShardLoad Load, double Share, LoadWeights? Weights)> shards, IReadOnlySet<string> newcomers)
+    private static RebalanceMove? PlanEven(List<(ShardLoad Load, double Share, LoadWeights? Weights)> shards, IReadOnlySet<string> newcomers)
     {
         if (shards.Count < 2)
             return null;
@@ -62,7 +62,7 @@ public static class SlotBalance
 
         // Neither shard may end up on the other side of the average.
         var amount = Math.Min(most.Share - average, average - least.Share);
-        return isUneven && amount > 0 ? new ShareToMove(most.Load.ShardName, least.Load.ShardName, Math.Min(amount / most.Share, 0.99)) { Weights = most.Weights } : null;
+        return isUneven && amount > 0 ? new RebalanceMove(most.Load.ShardName, least.Load.ShardName, Math.Min(amount / most.Share, 0.99)) { Weights = most.Weights } : null;
     }
 
     private static int SlotsOf(SlotMap map, ShardLoad load) => map.RangesOf(load.ShardName).Sum(range => range.Count);

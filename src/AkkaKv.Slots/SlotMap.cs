@@ -7,9 +7,9 @@ public sealed class SlotMap : IEquatable<SlotMap>
     public const int ShardsMax = 4096;
 
     /// <summary>The number of shard indexes handed out before any is reused.</summary>
-    private const int PlacesKept = 1024;
+    private const int IndexesKept = 1024;
 
-    private const ushort Nobody = ushort.MaxValue;
+    private const ushort NoOwner = ushort.MaxValue;
 
     private readonly ushort[] _owners;
 
@@ -67,12 +67,12 @@ public sealed class SlotMap : IEquatable<SlotMap>
         if (version < 1 || shards.Count is 0 or > ShardsMax || shards.Select(shard => shard.Shard).Distinct(StringComparer.Ordinal).Count() < shards.Count)
             throw new FormatException("A slot map has a version from 1 on and shards with different names.");
         var owners = new ushort[KeySlot.Count];
-        owners.AsSpan().Fill(Nobody);
+        owners.AsSpan().Fill(NoOwner);
         for (var shard = 0; shard < shards.Count; shard++)
         {
             foreach (var ((first, last), from, _) in shards[shard].Slots)
             {
-                if (first < 0 || last >= KeySlot.Count || first > last || from < 1 || from > version || owners.AsSpan(first, last - first + 1).ContainsAnyExcept(Nobody))
+                if (first < 0 || last >= KeySlot.Count || first > last || from < 1 || from > version || owners.AsSpan(first, last - first + 1).ContainsAnyExcept(NoOwner))
                     throw new FormatException($"The slots {first} to {last} of shard '{shards[shard].Shard}' are invalid, or also belong to another shard.");
                 owners.AsSpan(first, last - first + 1).Fill((ushort)shard);
             }
@@ -102,7 +102,7 @@ public sealed class SlotMap : IEquatable<SlotMap>
     }
 
     /// <summary>The index of a slot's shard in <see cref="Shards"/>; -1 if the slot is unassigned.</summary>
-    public int IndexOfOwner(int slot) => _owners[slot] == Nobody ? -1 : _owners[slot];
+    public int IndexOfOwner(int slot) => _owners[slot] == NoOwner ? -1 : _owners[slot];
 
     /// <summary>The index of a shard in <see cref="Shards"/>; -1 if it is not listed.</summary>
     public int IndexOf(string shard) => (_places ??= Shards.Index().ToDictionary(one => one.Item, one => one.Index, StringComparer.Ordinal)).GetValueOrDefault(shard, -1);
@@ -204,7 +204,7 @@ public sealed class SlotMap : IEquatable<SlotMap>
         var shards = Shards.ToList();
         if (shards.Contains(shard))
             return shards;
-        var free = shards.Count < PlacesKept ? -1 : Enumerable.Range(0, shards.Count).FirstOrDefault(index => !IsInUse(index), -1);
+        var free = shards.Count < IndexesKept ? -1 : Enumerable.Range(0, shards.Count).FirstOrDefault(index => !IsInUse(index), -1);
         if (free < 0)
             shards.Add(shard);
         else

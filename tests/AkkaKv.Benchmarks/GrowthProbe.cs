@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace AkkaKv.Benchmarks;
 
-/// <summary>Adds and removes keys, times every change, and prints the slowest: resizing a table must never stall a command. The run is repeated identically, so a change that is slow every time can be told from one that the machine delayed once. Processor time is a second check. Reading it is a system call, so it is measured per <see cref="Changes.GroupSize"/> changes and is an upper bound for each. A similar time spent on a preallocated array shows the machine's own stalls, which a virtual machine counts as processor time.</summary>
+/// <summary>Adds and removes keys, times every change, and prints the slowest: resizing a table must never stall a command. The run is repeated identically, so a change that is slow every time can be told from one that the machine delayed once. Processor time is a second check. Reading it is a system call, so it is measured per <see cref="KeyChangeTimer.GroupSize"/> changes and is an upper bound for each. A similar time spent on a preallocated array shows the machine's own stalls, which a virtual machine counts as processor time.</summary>
 internal static class GrowthProbe
 {
     private const int Rounds = 3;
@@ -12,12 +12,12 @@ internal static class GrowthProbe
     public static int Execute(int keyCount)
     {
         using (var warmUp = new Dataset(50_000))
-            Run(warmUp, new OldMemory(), new Changes(warmUp.KeyCount), new Changes(warmUp.KeyCount), new Changes(warmUp.KeyCount));
+            Run(warmUp, new PreallocatedMemory(), new KeyChangeTimer(warmUp.KeyCount), new KeyChangeTimer(warmUp.KeyCount), new KeyChangeTimer(warmUp.KeyCount));
 
         // Free memory on another thread, as a node does.
         using var data = new Dataset(keyCount, freesElsewhere: static memory => ThreadPool.UnsafeQueueUserWorkItem(static freed => freed.Dispose(), memory, preferLocal: false));
-        var oldMemory = new OldMemory();
-        Changes alone = new(keyCount), adding = new(keyCount), removing = new(keyCount);
+        var oldMemory = new PreallocatedMemory();
+        KeyChangeTimer alone = new(keyCount), adding = new(keyCount), removing = new(keyCount);
         for (var round = 0; round < Rounds; round++)
             Run(data, oldMemory, alone, adding, removing);
 
@@ -25,7 +25,7 @@ internal static class GrowthProbe
         Console.WriteLine();
         Console.WriteLine(
             "| | slowest, each time | at key | 2nd | 10th | 100th | 1000th | slowest, once | at key | 2nd | 10th "
-            + $"| processor time of {Changes.GroupSize}, most, each time | once | at key | 2nd | 10th | wall s |");
+            + $"| processor time of {KeyChangeTimer.GroupSize}, most, each time | once | at key | 2nd | 10th | wall s |");
         Console.WriteLine("|---|---|---|---|---|---|---|---|---|---|---|---|---|---|---|---|---|");
         alone.Print("the machine alone");
         adding.Print("adding");
@@ -33,7 +33,7 @@ internal static class GrowthProbe
         return Math.Max(adding.Slowest, removing.Slowest) <= LimitMicroseconds ? 0 : 1;
     }
 
-    private static void Run(Dataset data, OldMemory oldMemory, Changes alone, Changes adding, Changes removing)
+    private static void Run(Dataset data, PreallocatedMemory oldMemory, KeyChangeTimer alone, KeyChangeTimer adding, KeyChangeTimer removing)
     {
         alone.Time((_, _) => oldMemory.Walk(), data);
         adding.Time(static (it, i) => it.Database.SetString(it.Key(i), it.Value, -1), data);
@@ -41,14 +41,14 @@ internal static class GrowthProbe
     }
 
     /// <summary>Preallocated memory; one pass over it takes about as long as changing a key.</summary>
-    private sealed class OldMemory
+    private sealed class PreallocatedMemory
     {
         private const int StepsPerWalk = 3;
 
         private readonly long[] _cells = new long[64 * 1024 * 1024];
         private ulong _random = 1;
 
-        public OldMemory() => Array.Fill(_cells, 1);
+        public PreallocatedMemory() => Array.Fill(_cells, 1);
 
         public void Walk()
         {
@@ -61,13 +61,13 @@ internal static class GrowthProbe
     }
 
     /// <summary>Applies the same change to every key several times, and records each duration in microseconds.</summary>
-    private sealed class Changes(int keyCount)
+    private sealed class KeyChangeTimer(int keyCount)
     {
         /// <summary>Changes whose processor time is measured together.</summary>
         public const int GroupSize = 32;
 
-        private readonly Extremes _wall = new(keyCount);
-        private readonly Extremes _processor = new((keyCount + GroupSize - 1) / GroupSize);
+        private readonly DurationRanges _wall = new(keyCount);
+        private readonly DurationRanges _processor = new((keyCount + GroupSize - 1) / GroupSize);
         private TimeSpan _total;
 
         /// <summary>The largest of the per-change minimum durations, in microseconds.</summary>
@@ -109,9 +109,9 @@ internal static class GrowthProbe
     }
 
     /// <summary>The minimum and maximum duration of each measured item.</summary>
-    private sealed class Extremes
+    private sealed class DurationRanges
     {
-        public Extremes(int count)
+        public DurationRanges(int count)
         {
             (Least, Most) = (new float[count], new float[count]);
             Array.Fill(Least, float.MaxValue);

@@ -14,13 +14,13 @@ public sealed class HostedNodeTests
     public async Task A_node_serves_the_services_of_its_application_from_their_start_to_their_stop()
     {
         var builder = Host.CreateEmptyApplicationBuilder(null);
-        builder.Services.AddSingleton<Visitor>();
-        builder.Services.AddHostedService(provider => provider.GetRequiredService<Visitor>());
+        builder.Services.AddSingleton<NodeUsingService>();
+        builder.Services.AddHostedService(provider => provider.GetRequiredService<NodeUsingService>());
         builder.Services.AddAkkaKv(options => options.Databases = 1);
         using var host = builder.Build();
         await host.StartAsync();
         await host.StopAsync();
-        Assert.Equal(2, host.Services.GetRequiredService<Visitor>().Visits);
+        Assert.Equal(2, host.Services.GetRequiredService<NodeUsingService>().Visits);
     }
 
     [Fact]
@@ -40,7 +40,7 @@ public sealed class HostedNodeTests
     [Fact]
     public async Task The_node_logs_through_the_application()
     {
-        using var lines = new Lines();
+        using var lines = new CollectingLoggerProvider();
         var builder = Host.CreateEmptyApplicationBuilder(null);
         builder.Logging.AddProvider(lines);
         builder.Services.AddAkkaKv();
@@ -89,7 +89,7 @@ public sealed class HostedNodeTests
     }
 
     /// <summary>A service that needs the node at both ends of its life.</summary>
-    private sealed class Visitor(AkkaKvServer server) : IHostedService
+    private sealed class NodeUsingService(AkkaKvServer server) : IHostedService
     {
         public long Visits { get; private set; }
 
@@ -105,7 +105,7 @@ public sealed class HostedNodeTests
     }
 
     /// <summary>Keeps what is logged.</summary>
-    private sealed class Lines : ILoggerProvider
+    private sealed class CollectingLoggerProvider : ILoggerProvider
     {
         public ConcurrentQueue<string> All { get; } = [];
 

@@ -36,7 +36,7 @@ internal sealed class AssociationReports : HandlerActor
         var cause = error.Cause.GetBaseException();
         var reason = cause.Message;
         var now = Environment.TickCount64;
-        if (_reported.TryGetValue(error.RemoteAddress, out var reported) && reported.Reason == reason && (cause is not NodeRefusedException || now - reported.At < RepeatedLines.SilenceMs))
+        if (_reported.TryGetValue(error.RemoteAddress, out var reported) && reported.Reason == reason && (cause is not NodeRefusedException || now - reported.At < LogThrottle.SilenceMs))
             return;
         _reported[error.RemoteAddress] = (reason, now);
         _log.Warning("No connection to node {0}: {1}", error.RemoteAddress, reason);

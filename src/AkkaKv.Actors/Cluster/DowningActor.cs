@@ -11,7 +11,7 @@ namespace AkkaKv.Actors.Cluster;
 /// <remarks>Gossip that marks a member unreachable reaches that member only if it is alive and some link to it works. Akka does not always pass this proof of life to a leader without its own link to the member, so every node that has the proof reports it to the leaders.</remarks>
 internal sealed class DowningActor : HandlerActor
 {
-    private const long LookIntervalMs = 500;
+    private const long CheckIntervalMs = 500;
 
     /// <summary>How long another node's report that it reaches a member counts.</summary>
     private const long ReportValidMs = 2_000;
@@ -27,31 +27,31 @@ internal sealed class DowningActor : HandlerActor
     /// <summary>Creates the actor.</summary>
     public DowningActor()
     {
-        Receive<Look>(_ => OnLook());
+        Receive<CheckTick>(_ => OnCheck());
         Receive<MembersReached>(OnReached);
     }
 
     /// <inheritdoc/>
     protected override void PreStart()
     {
-        var (self, interval) = (Self, TimeSpan.FromMilliseconds(LookIntervalMs));
+        var (self, interval) = (Self, TimeSpan.FromMilliseconds(CheckIntervalMs));
 
         // Checked on the scheduler's thread, so the actor is not woken while all members are reachable. One extra check resets the policy's timers.
         _looking = Context.System.Scheduler.Advanced.ScheduleRepeatedlyCancelable(interval, interval, () =>
         {
             if (_sawUnreachable || _cluster.State.Unreachable.Count > 0)
-                self.Tell(Look.Instance, ActorRefs.NoSender);
+                self.Tell(CheckTick.Instance, ActorRefs.NoSender);
         });
     }
 
     /// <inheritdoc/>
     protected override void PostStop() => _looking?.Cancel();
 
-    private void OnLook()
+    private void OnCheck()
     {
         // Time in which this process was paused does not count: it could not receive messages.
         var now = Environment.TickCount64;
-        var elapsedMs = Math.Min(now - _lookedAt, 2 * LookIntervalMs);
+        var elapsedMs = Math.Min(now - _lookedAt, 2 * CheckIntervalMs);
         _lookedAt = now;
 
         foreach (var (uid, _) in _reportedAt.Where(report => now - report.Value > ReportValidMs).ToList())
@@ -62,7 +62,7 @@ internal sealed class DowningActor : HandlerActor
 
         // Only leaders get the reports, so a new leader restarts the timers.
         var decides = state.Unreachable.Count > 0 && _cluster.SelfAddress.Equals(state.Leader);
-        foreach (var address in _policy.Look(decides ? Describe(state) : [], elapsedMs))
+        foreach (var address in _policy.SelectMembersToDown(decides ? Describe(state) : [], elapsedMs))
         {
             _log.Info("No member reaches node {0}: it is removed from the membership, and joins again when it is back", address);
             _cluster.Down(Address.Parse(address));
@@ -101,8 +101,8 @@ internal sealed class DowningActor : HandlerActor
             HasSeenGossip(member, state) || _reportedAt.ContainsKey(member.UniqueAddress.Uid))),
     ];
 
-    private sealed class Look
+    private sealed class CheckTick
     {
-        public static readonly Look Instance = new();
+        public static readonly CheckTick Instance = new();
     }
 }

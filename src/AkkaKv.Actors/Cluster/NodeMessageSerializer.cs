@@ -52,29 +52,29 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
     /// <inheritdoc/>
     public override string Manifest(object o) => o switch
     {
-        NodeAnnouncement { Knows: not null } => ShardAnnouncementManifest,
+        NodeAnnouncement { ViewDigest: not null } => ShardAnnouncementManifest,
         NodeAnnouncement => AnnouncementManifest,
-        ShardsTold => ShardsManifest,
+        ShardsUpdate => ShardsManifest,
         MessagePublished => PublishedManifest,
         DataNodeStatus => StatusManifest,
-        KeyspaceAtWork => AtWorkManifest,
+        KeyspaceBusyNotice => AtWorkManifest,
         MasterChanged => MasterManifest,
-        SentinelViewAsked => ViewAskedManifest,
+        SentinelViewRequest => ViewAskedManifest,
         SentinelView => ViewManifest,
-        MasterLeaves => LeavesManifest,
-        MembershipAsked => MembershipAskedManifest,
-        OtherCluster => OtherClusterManifest,
+        HandoverNotice => LeavesManifest,
+        MembershipRequest => MembershipAskedManifest,
+        OtherClusterNotice => OtherClusterManifest,
         MembersReached => MembersReachedManifest,
-        SlotChangeAsked => SlotChangeManifest,
-        ShardLoadTold => ShardLoadManifest,
-        ShareAsked => ShareManifest,
-        PlaceTold => PlaceManifest,
-        QuorumNodesTold => QuorumNodesManifest,
-        LeaveAsked => LeaveAskedManifest,
-        LeaveAnswered => LeaveAnsweredManifest,
-        SettingsTold => SettingsManifest,
-        SlotMapAsked => MapAskedManifest,
-        SlotMapRecalled => MapRecalledManifest,
+        SlotChangeRequest => SlotChangeManifest,
+        ShardLoadReport => ShardLoadManifest,
+        RebalanceRequest => ShareManifest,
+        ShardAssignmentNotice => PlaceManifest,
+        QuorumNodesUpdate => QuorumNodesManifest,
+        LeavePermissionRequest => LeaveAskedManifest,
+        LeavePermissionResponse => LeaveAnsweredManifest,
+        SettingsUpdate => SettingsManifest,
+        SlotMapRequest => MapAskedManifest,
+        SlotMapResponse => MapRecalledManifest,
         _ => throw new ArgumentException($"{o.GetType()} is not a node message.", nameof(o)),
     };
 
@@ -93,17 +93,17 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
                 writer.Write(m.Port);
                 writer.Write(m.Id);
                 writer.Write(m.MasterName);
-                if (m.Knows is { } known)
+                if (m.ViewDigest is { } known)
                     writer.Write(known);
                 WriteMemory(writer, m);
                 break;
-            case SettingsTold m:
+            case SettingsUpdate m:
                 WriteRequests(writer, m.Requests);
                 break;
-            case SlotMapRecalled m:
+            case SlotMapResponse m:
                 SlotMapLayout.Write(writer, m.Map);
                 break;
-            case ShardsTold m:
+            case ShardsUpdate m:
                 SlotMapLayout.Write(writer, m.Map);
                 writer.Write((ushort)m.Shards.Count);
                 foreach (var shard in m.Shards)
@@ -134,7 +134,7 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
                 if (m.Zone is not null)
                     writer.Write(m.Zone);
                 break;
-            case KeyspaceAtWork m:
+            case KeyspaceBusyNotice m:
                 writer.Write(m.Host);
                 writer.Write(m.Port);
                 writer.Write(m.RunId);
@@ -146,18 +146,18 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
                 writer.Write(m.Port);
                 writer.Write(m.ConfigEpoch);
                 break;
-            case SentinelViewAsked m:
+            case SentinelViewRequest m:
                 writer.Write(m.OutlookVersion);
                 break;
-            case SlotMapAsked:
+            case SlotMapRequest:
                 break;
             case SentinelView m:
                 WriteCompressed(writer, Encoding.UTF8.GetBytes(m.Json));
                 break;
-            case MasterLeaves m:
+            case HandoverNotice m:
                 writer.Write(m.MasterName);
                 break;
-            case MembershipAsked m:
+            case MembershipRequest m:
                 writer.Write(m.Uid);
                 writer.Write(m.IsStranger);
                 break;
@@ -166,7 +166,7 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
                 foreach (var uid in m.Uids)
                     writer.Write(uid);
                 break;
-            case OtherCluster m:
+            case OtherClusterNotice m:
                 writer.Write(m.MemberCount);
                 if (m.Rank is not { } rank)
                     break;
@@ -174,18 +174,18 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
                 writer.Write(rank.FirstAddress);
                 writer.Write(m.Uid);
                 break;
-            case SlotChangeAsked m:
+            case SlotChangeRequest m:
                 SlotMapLayout.Write(writer, m.Change);
                 writer.Write(m.Attempt);
                 break;
-            case ShardLoadTold { Load: var load }:
+            case ShardLoadReport { Load: var load }:
                 writer.Write(load.ShardName);
                 writer.Write(load.Bytes);
                 writer.Write(load.CommandsPerSecond);
                 writer.Write(load.Leaves);
                 writer.Write(load.IsIndivisible);
                 break;
-            case ShareAsked { Share: var share } m:
+            case RebalanceRequest { Share: var share } m:
                 writer.Write(share.From);
                 writer.Write(share.To);
                 writer.Write(share.Fraction);
@@ -198,7 +198,7 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
                 }
 
                 break;
-            case PlaceTold m:
+            case ShardAssignmentNotice m:
                 writer.Write(m.ShardName);
                 writer.Write((ushort)m.Nodes.Count);
                 foreach (var node in m.Nodes)
@@ -208,23 +208,23 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
                 }
 
                 break;
-            case QuorumNodesTold m:
+            case QuorumNodesUpdate m:
                 writer.Write(m.ShardName);
                 writer.Write(m.Nodes);
                 break;
-            case LeaveAsked m:
+            case LeavePermissionRequest m:
                 writer.Write(m.Host);
                 writer.Write(m.Port);
                 writer.Write(m.ShardName);
                 writer.Write(m.WaitedMs);
                 break;
-            case LeaveAnswered m:
+            case LeavePermissionResponse m:
                 writer.Write((byte)m.Verdict);
                 break;
             default:
                 throw new ArgumentException($"{obj.GetType()} is not a node message.", nameof(obj));
         }
-        if (obj is SentinelNews { ClusterId.Length: > 0 } news)
+        if (obj is SentinelNotice { ClusterId.Length: > 0 } news)
             writer.Write(news.ClusterId);
         writer.Flush();
         return stream.ToArray();
@@ -239,15 +239,15 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
             AnnouncementManifest or ShardAnnouncementManifest => new NodeAnnouncement(
                 ReadRoles(reader), reader.ReadString(), reader.ReadInt32(), reader.ReadString(), reader.ReadString())
             {
-                Knows = manifest == ShardAnnouncementManifest ? reader.ReadInt64() : null,
+                ViewDigest = manifest == ShardAnnouncementManifest ? reader.ReadInt64() : null,
                 ClusterId = HasMore(reader) ? reader.ReadString() : "",
-                Witness = HasMore(reader) && reader.ReadBoolean() ? new DataWitness(reader.ReadString(), reader.ReadInt32(), reader.ReadBoolean(), reader.ReadInt64()) : null,
+                Witness = HasMore(reader) && reader.ReadBoolean() ? new DataNodeEvidence(reader.ReadString(), reader.ReadInt32(), reader.ReadBoolean(), reader.ReadInt64()) : null,
                 AsksForSettings = HasMore(reader) && reader.ReadBoolean(),
                 Zone = HasMore(reader) ? reader.ReadString() : "",
             },
-            SettingsManifest => new SettingsTold(ReadRequests(reader)),
-            MapAskedManifest => new SlotMapAsked(),
-            MapRecalledManifest => new SlotMapRecalled(SlotMapLayout.Read(reader) ?? throw new InvalidDataException("A data node's slot map response has no map.")),
+            SettingsManifest => new SettingsUpdate(ReadRequests(reader)),
+            MapAskedManifest => new SlotMapRequest(),
+            MapRecalledManifest => new SlotMapResponse(SlotMapLayout.Read(reader) ?? throw new InvalidDataException("A data node's slot map response has no map.")),
             ShardsManifest => ReadShardsTold(reader),
             PublishedManifest => new MessagePublished(ReadBytes(reader), ReadBytes(reader), reader.ReadString(), reader.ReadBoolean()),
             StatusManifest => new DataNodeStatus(
@@ -260,25 +260,25 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
                 NodeTimeoutMs = HasMore(reader) ? reader.ReadInt64() : 0,
                 Zone = HasMore(reader) ? reader.ReadString() : null,
             },
-            AtWorkManifest => new KeyspaceAtWork(reader.ReadString(), reader.ReadInt32(), reader.ReadString(), reader.ReadInt64()),
+            AtWorkManifest => new KeyspaceBusyNotice(reader.ReadString(), reader.ReadInt32(), reader.ReadString(), reader.ReadInt64()),
             MasterManifest => new MasterChanged(reader.ReadString(), reader.ReadString(), reader.ReadInt32(), reader.ReadInt64()) { ClusterId = HasMore(reader) ? reader.ReadString() : "" },
-            ViewAskedManifest => new SentinelViewAsked { OutlookVersion = HasMore(reader) ? reader.ReadInt32() : 0 },
+            ViewAskedManifest => new SentinelViewRequest { OutlookVersion = HasMore(reader) ? reader.ReadInt32() : 0 },
             ViewManifest => new SentinelView(Encoding.UTF8.GetString(ReadCompressed(reader))),
-            LeavesManifest => new MasterLeaves(reader.ReadString()),
-            MembershipAskedManifest => new MembershipAsked(reader.ReadInt32()) { IsStranger = HasMore(reader) && reader.ReadBoolean() },
+            LeavesManifest => new HandoverNotice(reader.ReadString()),
+            MembershipAskedManifest => new MembershipRequest(reader.ReadInt32()) { IsStranger = HasMore(reader) && reader.ReadBoolean() },
             OtherClusterManifest => ReadOtherCluster(reader),
             MembersReachedManifest => ReadMembersReached(reader),
-            SlotChangeManifest => new SlotChangeAsked(SlotMapLayout.ReadChange(reader), reader.ReadInt32()),
-            ShardLoadManifest => new ShardLoadTold(new ShardLoad(reader.ReadString(), reader.ReadInt64(), reader.ReadInt64())
+            SlotChangeManifest => new SlotChangeRequest(SlotMapLayout.ReadChange(reader), reader.ReadInt32()),
+            ShardLoadManifest => new ShardLoadReport(new ShardLoad(reader.ReadString(), reader.ReadInt64(), reader.ReadInt64())
             {
                 Leaves = reader.ReadBoolean(),
                 IsIndivisible = HasMore(reader) && reader.ReadBoolean(),
             }),
             ShareManifest => ReadShareAsked(reader),
-            PlaceManifest => new PlaceTold(reader.ReadString(), ReadNodes(reader)) { ClusterId = HasMore(reader) ? reader.ReadString() : "" },
-            QuorumNodesManifest => new QuorumNodesTold(reader.ReadString(), reader.ReadString()),
-            LeaveAskedManifest => new LeaveAsked(reader.ReadString(), reader.ReadInt32(), reader.ReadString(), reader.ReadInt64()),
-            LeaveAnsweredManifest => new LeaveAnswered((LeaveVerdict)reader.ReadByte()),
+            PlaceManifest => new ShardAssignmentNotice(reader.ReadString(), ReadNodes(reader)) { ClusterId = HasMore(reader) ? reader.ReadString() : "" },
+            QuorumNodesManifest => new QuorumNodesUpdate(reader.ReadString(), reader.ReadString()),
+            LeaveAskedManifest => new LeavePermissionRequest(reader.ReadString(), reader.ReadInt32(), reader.ReadString(), reader.ReadInt64()),
+            LeaveAnsweredManifest => new LeavePermissionResponse((LeaveVerdict)reader.ReadByte()),
             _ => throw new ArgumentException($"Unknown node message '{manifest}'.", nameof(manifest)),
         };
     }
@@ -342,7 +342,7 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
         }
     }
 
-    private static ShardsTold ReadShardsTold(BinaryReader reader)
+    private static ShardsUpdate ReadShardsTold(BinaryReader reader)
     {
         var (map, shards) = (SlotMapLayout.Read(reader), ReadShards(reader));
         var isWhole = HasMore(reader) && reader.ReadBoolean();
@@ -352,7 +352,7 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
                 shards[i] = shards[i] with { Hostnames = [.. shards[i].Nodes.Select(_ => reader.ReadString())] };
         }
 
-        return new ShardsTold(map, shards) { IsWhole = isWhole, ClusterId = HasMore(reader) ? reader.ReadString() : "" };
+        return new ShardsUpdate(map, shards) { IsWhole = isWhole, ClusterId = HasMore(reader) ? reader.ReadString() : "" };
     }
 
     /// <summary>The list grows as items are read, so a false count allocates no memory.</summary>
@@ -364,16 +364,16 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
         return new MembersReached(uids);
     }
 
-    private static OtherCluster ReadOtherCluster(BinaryReader reader)
+    private static OtherClusterNotice ReadOtherCluster(BinaryReader reader)
     {
-        var other = new OtherCluster(reader.ReadInt32());
+        var other = new OtherClusterNotice(reader.ReadInt32());
         return HasMore(reader) ? other with { Rank = new ClusterRank(reader.ReadInt32(), other.MemberCount, reader.ReadString()), Uid = reader.ReadInt32() } : other;
     }
 
-    private static ShareAsked ReadShareAsked(BinaryReader reader)
+    private static RebalanceRequest ReadShareAsked(BinaryReader reader)
     {
-        var (share, version) = (new ShareToMove(reader.ReadString(), reader.ReadString(), reader.ReadDouble()), reader.ReadInt64());
-        return new ShareAsked(share with { Weights = HasMore(reader) ? new LoadWeights(reader.ReadDouble(), reader.ReadDouble(), reader.ReadDouble()) : null }, version);
+        var (share, version) = (new RebalanceMove(reader.ReadString(), reader.ReadString(), reader.ReadDouble()), reader.ReadInt64());
+        return new RebalanceRequest(share with { Weights = HasMore(reader) ? new LoadWeights(reader.ReadDouble(), reader.ReadDouble(), reader.ReadDouble()) : null }, version);
     }
 
     /// <summary>A view of many masters exceeds the remoting frame size, and is repetitive enough to compress well.</summary>

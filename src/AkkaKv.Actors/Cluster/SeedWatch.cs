@@ -11,11 +11,11 @@ using AkkaKv.Settings;
 namespace AkkaKv.Actors.Cluster;
 
 /// <summary><c>/user/seeds</c>: detects that this node was removed from its cluster, or that the cluster has split in two. Akka repairs neither. The node asks seed nodes and sentinels whether it is a member in their view; they answer only if it is not.</summary>
-/// <remarks>Where the <see cref="RejoinPolicy"/> says so the node downs itself, and <see cref="LifeCycle.Rejoining"/> joins again.</remarks>
+/// <remarks>Where the <see cref="RejoinPolicy"/> says so the node downs itself, and <see cref="LifeCycle.RejoinLoop"/> joins again.</remarks>
 internal sealed class SeedWatch : HandlerActor, IWithTimers
 {
     /// <summary>Answers from a second cluster before an error is logged. The other node should have joined this cluster by then.</summary>
-    private const int AnswersToTell = 20;
+    private const int AnswersBeforeError = 20;
 
     /// <summary>Rounds without an answer after which a node's earlier answers are forgotten.</summary>
     private const int SilentRoundsMax = 3;
@@ -35,7 +35,7 @@ internal sealed class SeedWatch : HandlerActor, IWithTimers
     private readonly Dictionary<Address, (long Since, long Round)> _refusals = [];
     private readonly HashSet<Address> _strangers = [];
     private readonly IMembership _membership = Context.GetMembership();
-    private readonly RejoinMemory _memory;
+    private readonly RejoinState _memory;
     private readonly Address[] _seeds;
     private readonly FormerMembers? _formerMembers;
     private bool _isNotingFailing;
@@ -45,15 +45,15 @@ internal sealed class SeedWatch : HandlerActor, IWithTimers
     /// <param name="settings">The node's settings.</param>
     /// <param name="formerMembers">The file in which a seed node records the other members.</param>
     /// <param name="memory">Gets the nodes through which to join again.</param>
-    public SeedWatch(NodeSettings settings, FormerMembers? formerMembers, RejoinMemory memory)
+    public SeedWatch(NodeSettings settings, FormerMembers? formerMembers, RejoinState memory)
     {
         (_formerMembers, _memory) = (formerMembers, memory);
 
         // Akka's list has the configured seeds first, then former members.
         _seeds = [.. _cluster.Settings.SeedNodes.Take(settings.Cluster.Seeds.Count)];
         Receive<Ask>(_ => OnAsk());
-        Receive<MembershipAsked>(OnMembershipAsked);
-        Receive<OtherCluster>(OnOtherCluster);
+        Receive<MembershipRequest>(OnMembershipAsked);
+        Receive<OtherClusterNotice>(OnOtherCluster);
         Receive<ThisActorSystemQuarantinedEvent>(OnQuarantined);
     }
 
@@ -87,7 +87,7 @@ internal sealed class SeedWatch : HandlerActor, IWithTimers
         // Members are queried round-robin, which keeps an idle cluster cheap.
         var known = _seeds.Union(_sentinelsSeenAt.Keys).Where(address => !address.Equals(_cluster.SelfAddress)).ToList();
         foreach (var address in known.Where((address, index) => index == _round % known.Count || !IsMember(address)).Union(_answers.Keys).Union(_refusals.Keys).Union(_strangers))
-            _membership.At(address, Self.Path.Name).Tell(new MembershipAsked(_cluster.SelfUniqueAddress.Uid) { IsStranger = !IsMember(address) }, Self);
+            _membership.At(address, Self.Path.Name).Tell(new MembershipRequest(_cluster.SelfUniqueAddress.Uid) { IsStranger = !IsMember(address) }, Self);
         _strangers.Clear();
     }
 
@@ -117,7 +117,7 @@ internal sealed class SeedWatch : HandlerActor, IWithTimers
         _memory.Contacts = [.. _sentinelsSeenAt.Keys.Select(ToHostPort)];
     }
 
-    private void OnMembershipAsked(MembershipAsked asked)
+    private void OnMembershipAsked(MembershipRequest asked)
     {
         var asker = Sender.Path.Address;
         if (!IsJoined)
@@ -130,10 +130,10 @@ internal sealed class SeedWatch : HandlerActor, IWithTimers
         if (isMember)
             return;
         var rank = Rank();
-        Sender.Tell(new OtherCluster(rank.MemberCount) { Rank = rank, Uid = _cluster.SelfUniqueAddress.Uid }, Self);
+        Sender.Tell(new OtherClusterNotice(rank.MemberCount) { Rank = rank, Uid = _cluster.SelfUniqueAddress.Uid }, Self);
     }
 
-    private void OnOtherCluster(OtherCluster other)
+    private void OnOtherCluster(OtherClusterNotice other)
     {
         var node = Sender.Path.Address;
         var (answers, round) = _answers.GetValueOrDefault(node);
@@ -146,11 +146,11 @@ internal sealed class SeedWatch : HandlerActor, IWithTimers
             if (other.Rank is { } rank && RejoinPolicy.WasRemoved(answers, _cluster.SelfMember.Status == MemberStatus.Up))
                 OnRemoved(node, own, rank);
         }
-        else if (RejoinPolicy.GivesWay(answers, own, other))
+        else if (RejoinPolicy.JoinsOtherCluster(answers, own, other))
         {
             Rejoin(node, $"Node {node} is in another cluster (size {other.MemberCount}): this node leaves its own (size {own.MemberCount}) and joins the other");
         }
-        else if (answers == AnswersToTell)
+        else if (answers == AnswersBeforeError)
         {
             _log.Error("There are two clusters: node {0} is in one of {1}, this node in one of {2}. Restart the nodes of the smaller one", node, other.MemberCount, own.MemberCount);
         }

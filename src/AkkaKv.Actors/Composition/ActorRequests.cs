@@ -28,7 +28,7 @@ internal sealed class ActorRequests(ActorSystem system, SerialQueue queue)
             timer.Dispose();
             if (answer is Status.Failure failure)
             {
-                failed(PortOpening.NameSetting(failure.Cause, section));
+                failed(PortErrors.NameSetting(failure.Cause, section));
                 return;
             }
 

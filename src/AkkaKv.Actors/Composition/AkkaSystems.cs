@@ -24,33 +24,33 @@ public sealed class AkkaSystems(Config akka, ILoggerFactory loggers) : IActorSys
     public ActorSystem CreateLocal(NodeSettings settings) => ForwardLog(ActorSystem.Create(settings.Cluster.Name, ActorSystemConfiguration.Local(settings, akka)));
 
     /// <inheritdoc/>
-    public ActorSystem CreateCluster(NodeSettings settings, TlsContext tls, RejoinMemory memory)
+    public ActorSystem CreateCluster(NodeSettings settings, TlsContext tls, RejoinState memory)
     {
         var cluster = settings.Cluster;
         var config = ActorSystemConfiguration.Clustered(settings, akka, [.. memory.Contacts, .. FormerMembersOf(settings)?.Read() ?? []]);
         var rotating = settings.SecretFileOf("akkakv.cluster.secret") is not null || cluster.Secret.Value.Accepted.Count > 1 ? cluster.Secret : null;
 
         // With a setup Akka looks for an app.config although it has been given its settings, which takes a tenth of the start time.
-        return ForwardLog(PortOpening.OpenClusterPort(cluster, () => cluster.Tls || rotating is not null
+        return ForwardLog(PortErrors.OpenClusterPort(cluster, () => cluster.Tls || rotating is not null
             ? ActorSystem.Create(cluster.Name, ActorSystemSetup.Create(BootstrapSetup.Create().WithConfig(config), new NodeTransportSetup(tls, rotating)))
             : ActorSystem.Create(cluster.Name, config)));
     }
 
     /// <inheritdoc/>
-    public void StartMembershipActors(ActorSystem cluster, NodeSettings settings, RejoinMemory memory)
+    public void StartMembershipActors(ActorSystem cluster, NodeSettings settings, RejoinState memory)
     {
         cluster.ActorOf(Props.Create(() => new AssociationReports()), "associations");
         cluster.ActorOf(Props.Create(() => new DowningActor()), "downing");
         cluster.ActorOf(Props.Create(() => new SeedWatch(settings, FormerMembersOf(settings), memory)), "seeds");
         if (cluster.Scheduler is SleepingScheduler scheduler)
-            scheduler.IsIdle = new GossipPace(Akka.Cluster.Cluster.Get(cluster)).IsIdle;
+            scheduler.IsIdle = new GossipThrottle(Akka.Cluster.Cluster.Get(cluster)).IsIdle;
     }
 
     /// <inheritdoc/>
     public void WarmUp(ActorSystem local, NodeSettings settings)
     {
         if (settings.Roles.HasFlag(RoleSet.Data))
-            local.ActorOf(AttachRehearsal.Props(settings.StateDirectory), "rehearsal");
+            local.ActorOf(FullSyncWarmUp.Props(settings.StateDirectory), "rehearsal");
         SystemWorkers.Instance.Run(() => FailoverWarmUp.Run(settings));
     }
 

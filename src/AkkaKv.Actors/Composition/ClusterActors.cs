@@ -17,14 +17,14 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Actors.Composition;
 
-/// <summary>The actors that talk to other nodes. They have an actor system of their own, which <see cref="Rejoining"/> replaces whenever it ends. A sentinel then starts again from its file.</summary>
-internal sealed class ClusterActors : IClusterParts
+/// <summary>The actors that talk to other nodes. They have an actor system of their own, which <see cref="RejoinLoop"/> replaces whenever it ends. A sentinel then starts again from its file.</summary>
+internal sealed class ClusterActors : IClusterActorSystem
 {
     private readonly NodeContext _context;
     private readonly TlsContext _tls;
     private readonly ActorSystem _local;
-    private readonly Rejoining _rejoining;
-    private readonly RejoinMemory _memory = new();
+    private readonly RejoinLoop _rejoining;
+    private readonly RejoinState _memory = new();
     private LocalActors _localActors = new(ActorRefs.Nobody, null, ActorRefs.Nobody);
     private (AskToLeave Request, Action<LeaveVerdict> Answered)? _leaving;
     private volatile ActorSystem _system;
@@ -38,7 +38,7 @@ internal sealed class ClusterActors : IClusterParts
     public ClusterActors(NodeContext context, TlsContext tls, ActorSystem local)
     {
         (_context, _tls, _local) = (context, tls, local);
-        _rejoining = new Rejoining(this, context.Queue, new ActorLog(local.EventStream, nameof(ClusterActors), typeof(ClusterActors)).AsLog());
+        _rejoining = new RejoinLoop(this, context.Queue, new ActorLog(local.EventStream, nameof(ClusterActors), typeof(ClusterActors)).AsLog());
         _system = CreateSystem();
         local.ActorOf(RelayActor.Props(() => _node), "node");
         local.ActorOf(RelayActor.Props(() => _place), "place");
@@ -77,7 +77,7 @@ internal sealed class ClusterActors : IClusterParts
             failed);
     }
 
-    /// <inheritdoc cref="INodeParts.AskToLeave"/>
+    /// <inheritdoc cref="INodeActors.AskToLeave"/>
     public void AskToLeave(Action<LeaveVerdict> answered)
     {
         if (_place.IsNobody())
@@ -90,21 +90,21 @@ internal sealed class ClusterActors : IClusterParts
         SendLeaveRequest();
     }
 
-    /// <inheritdoc cref="INodeParts.HandOver"/>
-    public void HandOver(Action done) => Requests.Send<Done>(_lease, AkkaKv.Node.Fencing.HandOver.Instance, _ => done());
+    /// <inheritdoc cref="INodeActors.StartHandoverRequest"/>
+    public void HandOver(Action done) => Requests.Send<Done>(_lease, AkkaKv.Node.Fencing.StartHandoverRequest.Instance, _ => done());
 
-    /// <inheritdoc cref="Rejoining.Stop"/>
+    /// <inheritdoc cref="RejoinLoop.Stop"/>
     public void Stop(Action terminated) => _rejoining.Stop(terminated);
 
-    void IClusterParts.Recreate(Action<Exception> failed)
+    void IClusterActorSystem.Recreate(Action<Exception> failed)
     {
         _system = CreateSystem();
         StartActors(_ => SendLeaveRequest(), failed);
     }
 
-    void IClusterParts.Watch(Action ended) => _context.Systems.Watch(_system, () => _context.Queue.Post(ended));
+    void IClusterActorSystem.Watch(Action ended) => _context.Systems.Watch(_system, () => _context.Queue.Post(ended));
 
-    void IClusterParts.Terminate(Action terminated) => _context.Systems.Terminate(_system, () => _context.Queue.Post(terminated));
+    void IClusterActorSystem.Terminate(Action terminated) => _context.Systems.Terminate(_system, () => _context.Queue.Post(terminated));
 
     /// <summary>The request is lost with its actor if the node rejoins meanwhile, so each new actor gets it again.</summary>
     private void SendLeaveRequest()
@@ -154,11 +154,11 @@ internal sealed class ClusterActors : IClusterParts
     {
         var (keyspace, _, router) = _localActors;
         _context.Systems.StartMembershipActors(system, Settings, _memory);
-        if (Settings.FoundShards is { } found && Settings.Has(RoleSet.Data))
+        if (Settings.AutoShards is { } found && Settings.Has(RoleSet.Data))
             _place = system.ActorOf(PlaceActor.Props(Settings, found, keyspace, _context.Control.Reassign), "place");
         _node = system.ActorOf(NodeActor.Props(_context.Machine, Announcement(Settings) with { Zone = Settings.Zone }, keyspace, _sentinel, router, Settings, _memory), "node");
         if (Settings.Has(RoleSet.Data))
-            system.ActorOf(PulseActor.Props(Settings, keyspace), "pulse");
+            system.ActorOf(BusyNoticeActor.Props(Settings, keyspace), "pulse");
     }
 
     private static NodeAnnouncement Announcement(NodeSettings settings)
@@ -170,6 +170,6 @@ internal sealed class ClusterActors : IClusterParts
         var id = settings.Has(RoleSet.Sentinel) ? SentinelIds.Of(settings.Cluster.Name, settings.Name) : "";
         return !settings.HasShards
             ? new NodeAnnouncement([.. ActorSystemConfiguration.Roles(settings)], host, port, id, "")
-            : new NodeAnnouncement([.. ActorSystemConfiguration.Roles(settings)], host, port, id, settings.Has(RoleSet.Data) ? settings.Replication.MasterName : "") { Knows = 0 };
+            : new NodeAnnouncement([.. ActorSystemConfiguration.Roles(settings)], host, port, id, settings.Has(RoleSet.Data) ? settings.Replication.MasterName : "") { ViewDigest = 0 };
     }
 }

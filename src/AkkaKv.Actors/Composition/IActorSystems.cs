@@ -14,10 +14,10 @@ public interface IActorSystems
 
     /// <summary>Creates an actor system that opens the cluster port and begins to join, and connects it to the log.</summary>
     /// <exception cref="NodeStartException">The port cannot be opened.</exception>
-    ActorSystem CreateCluster(NodeSettings settings, TlsContext tls, RejoinMemory memory);
+    ActorSystem CreateCluster(NodeSettings settings, TlsContext tls, RejoinState memory);
 
     /// <summary>Starts the actors that only serve Akka.Cluster.</summary>
-    void StartMembershipActors(ActorSystem cluster, NodeSettings settings, RejoinMemory memory);
+    void StartMembershipActors(ActorSystem cluster, NodeSettings settings, RejoinState memory);
 
     /// <summary>Precompiles latency-critical code. Called once the node's data is loaded.</summary>
     void WarmUp(ActorSystem local, NodeSettings settings);

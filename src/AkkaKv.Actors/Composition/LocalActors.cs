@@ -7,4 +7,4 @@ namespace AkkaKv.Actors.Composition;
 /// <param name="Keyspace">Owns the data.</param>
 /// <param name="Fence">The master's lease; null: the node needs none.</param>
 /// <param name="Router">Forwards clients.</param>
-internal sealed record LocalActors(IActorRef Keyspace, Fence? Fence, IActorRef Router);
+internal sealed record LocalActors(IActorRef Keyspace, WriteFence? Fence, IActorRef Router);

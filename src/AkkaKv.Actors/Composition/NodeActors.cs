@@ -19,14 +19,14 @@ using AkkaKv.Slots;
 namespace AkkaKv.Actors.Composition;
 
 /// <summary>Composes a node from its settings: a local actor system with the data and the router, and in a cluster the <see cref="ClusterActors"/> beside it.</summary>
-internal sealed class NodeActors(NodeContext context) : INodeParts
+internal sealed class NodeActors(NodeContext context) : INodeActors
 {
     private readonly NodeSettings _settings = context.Settings;
     private ActorSystem? _system;
     private IActorRef? _gateway;
     private volatile ClusterActors? _cluster;
     private IActorRef _sentinel = ActorRefs.Nobody;
-    private Fence? _fence;
+    private WriteFence? _fence;
 
     /// <summary>The client address of the node's first role; null until it listens.</summary>
     public IPEndPoint? EndPoint { get; private set; }
@@ -160,9 +160,9 @@ internal sealed class NodeActors(NodeContext context) : INodeParts
             return;
         }
 
-        _fence = _settings.Cluster.Enabled && _settings.Replication.Fencing ? new Fence(context.Machine.Clock) : null;
+        _fence = _settings.Cluster.Enabled && _settings.Replication.Fencing ? new WriteFence(context.Machine.Clock) : null;
         var traffic = new TrafficCounters();
-        var desk = new BusyDesk(context.Machine.Clock);
+        var desk = new BusyScriptResponder(context.Machine.Clock);
         var inForce = EngineConfiguration.Of(_settings);
         inForce.MaxClients = OpenFileLimit.FitAtStart(context.Machine.Process, inForce.MaxClients, Log);
         Keyspace = Local.ActorOf(

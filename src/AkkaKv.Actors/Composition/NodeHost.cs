@@ -54,7 +54,7 @@ public sealed class NodeHost : INodeListener
 
     void INodeListener.OnStopRefused(string reason) => throw new InvalidOperationException("A node refused a signal that was not sent.");
 
-    void INodeListener.OnStopped(NodeStop outcome)
+    void INodeListener.OnStopped(NodeStopResult outcome)
     {
         if (outcome.Failure is { } failure && !_started.TrySetException(failure))
             _stopped.SetException(failure);

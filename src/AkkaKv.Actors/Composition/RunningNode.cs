@@ -46,7 +46,7 @@ public sealed class RunningNode : INodeControl
     /// <inheritdoc/>
     public void Stop() => _queue.Post(_life.Stop);
 
-    void INodeControl.Reassign(PlaceChange change) => _queue.Post(() => _life.Reassign(change));
+    void INodeControl.Reassign(AssignmentChange change) => _queue.Post(() => _life.Reassign(change));
 
     void INodeControl.Join(ClusterMembership membership) => _queue.Post(() => _life.Join(membership));
 

@@ -17,7 +17,7 @@ using AkkaKv.Settings;
 namespace AkkaKv.Actors.DataNode;
 
 /// <summary><c>/user/keyspace</c>: runs a <see cref="DataNodeCore"/>. Its dispatcher is inline, so a batch of requests is executed on the thread that delivers it.</summary>
-internal sealed class KeyspaceActor : UntypedActor, IWithTimers, IDataNodeShell
+internal sealed class KeyspaceActor : UntypedActor, IWithTimers, IDataNodeHost
 {
     private readonly Action _shutdown;
     private readonly Action<ClusterMembership> _joined;
@@ -50,19 +50,19 @@ internal sealed class KeyspaceActor : UntypedActor, IWithTimers, IDataNodeShell
     /// <inheritdoc/>
     public IReplicationActors ReplicationActors { get; } = new ReplicationActors(Context);
 
-    IMailbox IDataNodeShell.Sender => Sender.AsMailbox(Self);
+    IMailbox IDataNodeHost.Sender => Sender.AsMailbox(Self);
 
     /// <summary>The actor's props; see the constructor and <see cref="DataNodeSetup"/>. Use them with the inline dispatcher.</summary>
     public static Props Props(
-        NodeSettings settings, ServerSettings inForce, TlsContext tls, TrafficCounters traffic, BusyDesk desk, Fence? fence, Action shutdown, Action<ClusterMembership> joined)
+        NodeSettings settings, ServerSettings inForce, TlsContext tls, TrafficCounters traffic, BusyScriptResponder desk, WriteFence? fence, Action shutdown, Action<ClusterMembership> joined)
     {
         var setup = new DataNodeSetup(inForce, tls, desk, fence);
         return Akka.Actor.Props.Create(() => new KeyspaceActor(settings, traffic, setup, shutdown, joined));
     }
 
-    void IDataNodeShell.SetCronInterval(TimeSpan interval) => Timers.StartPeriodicTimer(nameof(KeyspaceCron), KeyspaceCron.Instance, interval);
+    void IDataNodeHost.SetCronInterval(TimeSpan interval) => Timers.StartPeriodicTimer(nameof(KeyspaceCron), KeyspaceCron.Instance, interval);
 
-    void IDataNodeShell.SetLogLevel(LogThreshold level)
+    void IDataNodeHost.SetLogLevel(LogThreshold level)
     {
         // The level is the event stream's, so that a line below it is not even formatted.
         Context.System.EventStream.SetLogLevel(level switch
@@ -75,9 +75,9 @@ internal sealed class KeyspaceActor : UntypedActor, IWithTimers, IDataNodeShell
         Context.ActorSelection("/user/log-level").Tell(Context.System.EventStream.LogLevel);
     }
 
-    void IDataNodeShell.EndNode() => _shutdown();
+    void IDataNodeHost.EndNode() => _shutdown();
 
-    void IDataNodeShell.Join(ClusterMembership membership) => _joined(membership);
+    void IDataNodeHost.Join(ClusterMembership membership) => _joined(membership);
 
     /// <inheritdoc/>
     protected override void PreStart() => _node.Start();

@@ -13,7 +13,7 @@ public abstract class HandlerActor : UntypedActor
     protected void Receive<T>(Action<T> handler) => _handlers.Add((typeof(T), message => handler((T)message)));
 
     /// <summary>Whether the actor keeps running with its state after a handler has thrown. Otherwise Akka restarts it, which closes its ports and connections.</summary>
-    private protected virtual bool OutlivesDefects => false;
+    private protected virtual bool SurvivesExceptions => false;
 
     /// <summary>Called after a handler has thrown and the actor keeps running.</summary>
     private protected virtual void Recover()
@@ -27,7 +27,7 @@ public abstract class HandlerActor : UntypedActor
         {
             Dispatch(message);
         }
-        catch (Exception defect) when (OutlivesDefects)
+        catch (Exception defect) when (SurvivesExceptions)
         {
             Context.GetActorLog().AsLog().Error(defect, "A defect inside the server, at {0}; the node goes on", message.GetType().Name);
             Recover();

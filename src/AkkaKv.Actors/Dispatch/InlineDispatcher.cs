@@ -26,12 +26,12 @@ public sealed class InlineDispatcher : MessageDispatcher
     }
 
     /// <summary>Excludes the calling thread from borrowing: the messages it sends are handled on the thread pool. For threads that must stay responsive, such as the scheduler's, because a borrowed thread may also have to run a slow batch from another thread.</summary>
-    public static void SpareThisThread() => ThreadBorrowing.Forbid();
+    public static void ExcludeThisThread() => InlineActorPolicy.Forbid();
 
     /// <inheritdoc/>
     protected override void ExecuteTask(IRunnable run)
     {
-        if (!_neverWaits && ThreadBorrowing.IsForbidden)
+        if (!_neverWaits && InlineActorPolicy.IsForbidden)
             ThreadPool.UnsafeQueueUserWorkItem(run, preferLocal: false);
         else
             _trampoline.Value!.Run(run);

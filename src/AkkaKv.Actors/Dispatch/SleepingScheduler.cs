@@ -128,7 +128,7 @@ public sealed class SleepingScheduler : SchedulerBase, IDisposable
     private void Run()
     {
         // All timers depend on this thread, so only actors that never block run on it.
-        InlineDispatcher.SpareThisThread();
+        InlineDispatcher.ExcludeThisThread();
         while (TakeDue(waits: true) is { } first)
         {
             using var batch = HeartbeatBatch.Open();

@@ -17,7 +17,7 @@ internal static class FailoverWarmUp
     public static void Run(NodeSettings settings)
     {
         if (settings.Roles.HasFlag(RoleSet.Sentinel))
-            FailoverRehearsal.Run();
+            SentinelFailoverWarmUp.Run();
         if (!settings.Cluster.Enabled)
             return;
 
@@ -25,7 +25,7 @@ internal static class FailoverWarmUp
         if (settings.Roles.HasFlag(RoleSet.Data))
         {
             TakeOver();
-            TakeoverCode.Load();
+            TakeoverPreloader.Load();
         }
     }
 
@@ -50,7 +50,7 @@ internal static class FailoverWarmUp
         lease.Ask(now: 0);
         foreach (var sentinel in (string[])["a", "b"])
             lease.OnGrant(new LeaseGrant(Name, Name, Term: 1, AskedAt: 0, sentinel, LengthMs: 100, Needed: 2) { Epoch = 1 }, now: 0);
-        var leadership = new QuorumLeadership(new QuorumStanding(Name), [Name]);
+        var leadership = new QuorumLeadership(new QuorumMemberState(Name), [Name]);
         leadership.Lead(lease.Epoch, hasPast: false, lease.IsEstablished(now: 0));
         if (leadership.NextMark() is { } mark)
             leadership.Marked(mark, mark.Encode().Length);

@@ -15,22 +15,22 @@ namespace AkkaKv.Actors.Fencing;
 internal sealed class LeaseActor : HandlerActor, IWithTimers
 {
     private readonly IActorRef _self = Context.Self;
-    private readonly Fence _fence;
-    private readonly SentinelVoices _sentinels;
+    private readonly WriteFence _fence;
+    private readonly SentinelRefs _sentinels;
     private readonly LeaseKeeper _keeper;
     private IDisposable? _subscription;
 
-    public LeaseActor(NodeSettings settings, Fence fence)
+    public LeaseActor(NodeSettings settings, WriteFence fence)
     {
-        var turns = new ActorTurns(Self, Timers);
+        var turns = new ActorTurnScheduler(Self, Timers);
         _fence = fence;
-        _sentinels = new SentinelVoices(new ActorClusterLinks(Context, Self));
+        _sentinels = new SentinelRefs(new ActorClusterLinks(Context, Self));
         _keeper = new LeaseKeeper(settings, fence, _sentinels, turns, Context.GetMachine(), Context.GetActorLog().AsLog());
-        Receive<ActorTurns.Work>(turns.Run);
+        Receive<ActorTurnScheduler.Work>(turns.Run);
         Receive<LeaseGrant>(_keeper.OnGrant);
         Receive<ClusterMember>(OnMember);
         Receive<FenceRequest>(OnFenceRequest);
-        Receive<HandOver>(_ => OnHandOver(Sender));
+        Receive<StartHandoverRequest>(_ => OnHandOver(Sender));
     }
 
     /// <summary>These are messages and not scheduled work, because they must survive a restart of the actor.</summary>
@@ -45,13 +45,13 @@ internal sealed class LeaseActor : HandlerActor, IWithTimers
     public ITimerScheduler Timers { get; set; } = null!;
 
     /// <summary>The actor's props.</summary>
-    public static Props Props(NodeSettings settings, Fence fence) => Akka.Actor.Props.Create(() => new LeaseActor(settings, fence)).WithDispatcher(ActorSystemConfiguration.MonitorDispatcher);
+    public static Props Props(NodeSettings settings, WriteFence fence) => Akka.Actor.Props.Create(() => new LeaseActor(settings, fence)).WithDispatcher(ActorSystemConfiguration.MonitorDispatcher);
 
     /// <inheritdoc/>
     protected override void PreStart()
     {
         _subscription = Context.GetMembership().Subscribe(Self);
-        _fence.ReignChanged += PostRoleChanged;
+        _fence.TermChanged += PostRoleChanged;
         _fence.EstablishRequested += PostEstablish;
         _fence.ReplacementRequested += PostMakeRoom;
         _keeper.Start();
@@ -60,7 +60,7 @@ internal sealed class LeaseActor : HandlerActor, IWithTimers
     /// <inheritdoc/>
     protected override void PostStop()
     {
-        _fence.ReignChanged -= PostRoleChanged;
+        _fence.TermChanged -= PostRoleChanged;
         _fence.EstablishRequested -= PostEstablish;
         _fence.ReplacementRequested -= PostMakeRoom;
         _keeper.Stop();
@@ -86,7 +86,7 @@ internal sealed class LeaseActor : HandlerActor, IWithTimers
         else if (request == FenceRequest.Establish)
             _keeper.Establish();
         else
-            _keeper.MakeRoom();
+            _keeper.RequestReplacement();
     }
 
     private void OnHandOver(IActorRef asker) => _keeper.HandOver(() => asker.Tell(Done.Instance));

@@ -21,7 +21,7 @@ public sealed class GatewayActor : HandlerActor
     /// <param name="keyspace">Takes the requests.</param>
     /// <param name="traffic">Counts the bytes on the sockets.</param>
     /// <param name="desk">Answers clients while a long script runs.</param>
-    public GatewayActor(GatewaySettings settings, ServerSettings inForce, TlsContext tls, IActorRef keyspace, TrafficCounters traffic, BusyDesk desk)
+    public GatewayActor(GatewaySettings settings, ServerSettings inForce, TlsContext tls, IActorRef keyspace, TrafficCounters traffic, BusyScriptResponder desk)
     {
         var machine = Context.GetMachine();
         var mailbox = keyspace.AsMailbox();
@@ -34,10 +34,10 @@ public sealed class GatewayActor : HandlerActor
     }
 
     /// <inheritdoc/>
-    private protected override bool OutlivesDefects => true;
+    private protected override bool SurvivesExceptions => true;
 
     /// <summary>The actor's props; see the constructor.</summary>
-    public static Props Props(GatewaySettings settings, ServerSettings inForce, TlsContext tls, IActorRef keyspace, TrafficCounters traffic, BusyDesk desk) =>
+    public static Props Props(GatewaySettings settings, ServerSettings inForce, TlsContext tls, IActorRef keyspace, TrafficCounters traffic, BusyScriptResponder desk) =>
         Akka.Actor.Props.Create(() => new GatewayActor(settings, inForce, tls, keyspace, traffic, desk));
 
     /// <inheritdoc/>

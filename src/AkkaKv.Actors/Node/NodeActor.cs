@@ -27,13 +27,13 @@ public sealed class NodeActor : HandlerActor, IWithTimers
     private readonly IActorRef _keyspace;
     private readonly IActorRef _sentinel;
     private readonly IActorRef _router;
-    private readonly ActorTurns _turns;
+    private readonly ActorTurnScheduler _turns;
     private readonly ActorClusterLinks _links;
-    private readonly ClusterMemory? _memory;
+    private readonly ClusterRecordKeeper? _memory;
     private readonly NodeMessenger _messenger;
     private readonly NodeAnnouncer _announcer;
     private readonly SettingsExchange? _settings;
-    private readonly TopologyNews _topology;
+    private readonly TopologyUpdater _topology;
     private readonly AddressPrefetch _addresses;
     private readonly PublishRelay _published;
     private IDisposable? _subscription;
@@ -45,43 +45,43 @@ public sealed class NodeActor : HandlerActor, IWithTimers
     /// <param name="router">Is notified of the masters to forward to.</param>
     /// <param name="settings">The node's settings, which locate its cluster record; null: no record is kept.</param>
     /// <param name="rejoin">The state kept from before the node rejoined.</param>
-    public NodeActor(NodeAnnouncement self, IActorRef keyspace, IActorRef sentinel, IActorRef router, NodeSettings? settings, RejoinMemory rejoin)
+    public NodeActor(NodeAnnouncement self, IActorRef keyspace, IActorRef sentinel, IActorRef router, NodeSettings? settings, RejoinState rejoin)
     {
         var machine = Context.GetMachine();
         var local = new LocalRoles(MailboxOf(keyspace), MailboxOf(sentinel), MailboxOf(router));
         (_self, _keyspace, _sentinel, _router) = (self, keyspace, sentinel, router);
-        _turns = new ActorTurns(Self, Timers);
+        _turns = new ActorTurnScheduler(Self, Timers);
         _links = new ActorClusterLinks(Context, Self);
-        _memory = ClusterMemory.IsKeptBy(settings) ? new ClusterMemory(settings, _turns, machine, _log) : null;
+        _memory = ClusterRecordKeeper.IsKeptBy(settings) ? new ClusterRecordKeeper(settings, _turns, machine, _log) : null;
         _messenger = new NodeMessenger(_links, _members, _memory);
         _announcer = new NodeAnnouncer(self, local, _members, _messenger, _memory, rejoin, machine.Clock);
         _settings = local.Keyspace is null ? null : new SettingsExchange(local.Keyspace, _announcer, _members, _messenger, rejoin, _turns, machine);
-        _topology = new TopologyNews(self, local, _memory, rejoin, _settings, machine.Network, new ForgottenFailovers(CountSentinels, machine.Clock));
+        _topology = new TopologyUpdater(self, local, _memory, rejoin, _settings, machine.Network, new ForgottenFailoverDetector(CountSentinels, machine.Clock));
         _addresses = new AddressPrefetch(self, local, _members, rejoin, machine);
 
         // Every actor answers Identify, also those of earlier versions.
         _published = new PublishRelay(_links, _members, _messenger, position => new Identify(position), WarnOfDrops);
         if (_memory is not null)
-            _memory.Saved += _announcer.ShareMemory;
+            _memory.Saved += _announcer.PublishRecord;
 
-        Receive<ActorTurns.Work>(_turns.Run);
+        Receive<ActorTurnScheduler.Work>(_turns.Run);
         Receive<MessagePublished>(OnPublished);
         Receive<ClusterMember>(OnMember);
         Receive<NodeAnnouncement>(OnAnnouncement);
-        Receive<SlotMapAsked>(_ => OnMapAsked());
-        Receive<SettingsTold>(told => _settings?.OnTold(told));
+        Receive<SlotMapRequest>(_ => OnMapAsked());
+        Receive<SettingsUpdate>(told => _settings?.OnUpdate(told));
         Receive<ActorIdentity>(OnProbeAnswered);
         Receive<DataNodeStatus>(OnStatus);
         Receive<MasterChanged>(OnMasterChanged);
-        Receive<MasterLeaves>(OnMasterLeaves);
-        Receive<ShardsTold>(OnShards);
-        Receive<SlotChangeAsked>(OnSlotChangeAsked);
-        Receive<ShardLoadTold>(OnLoad);
-        Receive<ShareAsked>(OnShareAsked);
-        Receive<QuorumNodesTold>(told => _keyspace.Tell(told, Sender));
-        Receive<PlaceTold>(told => Context.ActorSelection($"../{ActorNames.Place}").Tell(new PlaceChecked(told), Self));
+        Receive<HandoverNotice>(OnMasterLeaves);
+        Receive<ShardsUpdate>(OnShards);
+        Receive<SlotChangeRequest>(OnSlotChangeAsked);
+        Receive<ShardLoadReport>(OnLoad);
+        Receive<RebalanceRequest>(OnShareAsked);
+        Receive<QuorumNodesUpdate>(told => _keyspace.Tell(told, Sender));
+        Receive<ShardAssignmentNotice>(told => Context.ActorSelection($"../{ActorNames.Assignment}").Tell(new VerifiedAssignment(told), Self));
         Receive<AskSentinels>(_ => OnAskSentinels());
-        Receive<SentinelViewAsked>(OnViewAsked);
+        Receive<SentinelViewRequest>(OnViewAsked);
     }
 
     /// <inheritdoc/>
@@ -93,12 +93,12 @@ public sealed class NodeActor : HandlerActor, IWithTimers
 
     /// <summary>The actor's props; see the constructor.</summary>
     /// <exception cref="NodeStartException">The node's cluster record cannot be read.</exception>
-    public static Props Props(Machine machine, NodeAnnouncement self, IActorRef keyspace, IActorRef sentinel, IActorRef router, NodeSettings? settings = null, RejoinMemory? rejoin = null)
+    public static Props Props(Machine machine, NodeAnnouncement self, IActorRef keyspace, IActorRef sentinel, IActorRef router, NodeSettings? settings = null, RejoinState? rejoin = null)
     {
         // Read here so that a damaged file fails the node's start, and not only the actor.
-        if (ClusterMemory.IsKeptBy(settings))
+        if (ClusterRecordKeeper.IsKeptBy(settings))
             _ = new ClusterRecordFile(machine.Disk, settings.StateDirectory).Read(settings.Membership);
-        var props = Akka.Actor.Props.Create(() => new NodeActor(self, keyspace, sentinel, router, settings, rejoin ?? new RejoinMemory()));
+        var props = Akka.Actor.Props.Create(() => new NodeActor(self, keyspace, sentinel, router, settings, rejoin ?? new RejoinState()));
 
         // A sentinel gets a message from every node every second, and forwards it without a thread hop. Not with a keyspace, which would occupy the socket's thread with client requests.
         return keyspace.IsNobody() && !sentinel.IsNobody() ? props.WithDispatcher(ActorSystemConfiguration.SentinelDispatcher) : props;
@@ -110,7 +110,7 @@ public sealed class NodeActor : HandlerActor, IWithTimers
         _subscription = _membership.Subscribe(Self);
         _turns.StartPeriodicTimer(nameof(Repeat), NodeAnnouncer.RepeatInterval, NodeAnnouncer.RepeatInterval, Repeat);
         _announcer.Start();
-        if (_self.Knows is not null)
+        if (_self.ViewDigest is not null)
             _settings?.Fetch();
     }
 
@@ -166,17 +166,17 @@ public sealed class NodeActor : HandlerActor, IWithTimers
         if (!_announcer.Hear(announcement, Sender.GetNode(), sender))
             return;
         if (announcement.AsksForSettings)
-            _settings?.OnAsked(sender);
+            _settings?.OnRequest(sender);
         _sentinel.Tell(announcement, Sender);
     }
 
     private void OnMapAsked()
     {
         if (_memory?.Record.Map is { } map)
-            ReplyTo.Post(new SlotMapRecalled(map));
+            ReplyTo.Post(new SlotMapResponse(map));
     }
 
-    private void OnShards(ShardsTold told)
+    private void OnShards(ShardsUpdate told)
     {
         _topology.OnShards(told, IsFromThisNode ? _links.Self : Sender.GetNode(), ReplyTo);
         if (!IsFromThisNode)
@@ -186,7 +186,7 @@ public sealed class NodeActor : HandlerActor, IWithTimers
     }
 
     /// <summary>Each attempt goes to one sentinel, because several would compete for the proposal.</summary>
-    private void OnSlotChangeAsked(SlotChangeAsked asked)
+    private void OnSlotChangeAsked(SlotChangeRequest asked)
     {
         if (!IsFromThisNode)
         {
@@ -205,7 +205,7 @@ public sealed class NodeActor : HandlerActor, IWithTimers
             _sentinel.Tell(asked, Self);
     }
 
-    private void OnLoad(ShardLoadTold load)
+    private void OnLoad(ShardLoadReport load)
     {
         _sentinel.Tell(load, Sender);
         if (IsFromThisNode)
@@ -213,7 +213,7 @@ public sealed class NodeActor : HandlerActor, IWithTimers
     }
 
     /// <summary>Sent to all nodes of the shard; each knows whether it is the master.</summary>
-    private void OnShareAsked(ShareAsked asked)
+    private void OnShareAsked(RebalanceRequest asked)
     {
         _keyspace.Tell(asked, Sender);
         if (IsFromThisNode)
@@ -258,7 +258,7 @@ public sealed class NodeActor : HandlerActor, IWithTimers
         _messenger.TellShard(change.MasterName, change);
     }
 
-    private void OnMasterLeaves(MasterLeaves leaves)
+    private void OnMasterLeaves(HandoverNotice leaves)
     {
         _router.Tell(leaves, Sender);
         if (IsFromThisNode)
@@ -270,11 +270,11 @@ public sealed class NodeActor : HandlerActor, IWithTimers
         List<ICanTell> sentinels = [.. _members.With(RoleNames.Sentinel).Select(node => _membership.At(_links.AddressOf(node), ActorNames.Node))];
         if (!_sentinel.IsNobody())
             sentinels.Add(Self);
-        var question = new SentinelViewAsked { OutlookVersion = _hyperion.TryUse() ? SentinelOutlook.Version : 0 };
+        var question = new SentinelViewRequest { OutlookVersion = _hyperion.TryUse() ? SentinelOutlook.Version : 0 };
         Context.ActorOf(SentinelViewsActor.Props(sentinels, question, Sender));
     }
 
-    private void OnViewAsked(SentinelViewAsked question)
+    private void OnViewAsked(SentinelViewRequest question)
     {
         var credentials = StatusCollector.Of(Context)?.Credentials ?? CredentialOutlook.Fine;
         if (!_sentinel.IsNobody())

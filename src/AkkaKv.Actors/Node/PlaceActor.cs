@@ -16,24 +16,24 @@ internal sealed class PlaceActor : HandlerActor, IWithTimers
     private readonly NodeDeparture _departure;
     private IDisposable? _subscription;
 
-    public PlaceActor(NodeSettings settings, FoundShards shards, IActorRef keyspace, Action<PlaceChange> changed)
+    public PlaceActor(NodeSettings settings, AutoShardSettings shards, IActorRef keyspace, Action<AssignmentChange> changed)
     {
-        var turns = new ActorTurns(Self, Timers);
+        var turns = new ActorTurnScheduler(Self, Timers);
         var links = new ActorClusterLinks(Context, Self);
-        var sentinels = new SentinelVoices(links);
+        var sentinels = new SentinelRefs(links);
         _departure = new NodeDeparture(settings, shards.LeaveTimeout, sentinels, links, keyspace.AsMailbox(Self), turns, Context.GetMachine(), Context.GetActorLog().AsLog());
         var assignment = new ShardAssignment(settings.IsSpare, _departure, keyspace.AsMailbox(Self), turns, changed);
-        Receive<ActorTurns.Work>(turns.Run);
+        Receive<ActorTurnScheduler.Work>(turns.Run);
         Receive<ClusterMember>(member => sentinels.Observe(member.Address.ToHostPort(), member.Roles, member.Status));
 
-        // Only NodeActor knows the cluster id. It drops another cluster's assignment, and returns any other as PlaceChecked.
-        Receive<PlaceTold>(told => Context.ActorSelection($"../{ActorNames.Node}").Tell(told, Sender));
-        Receive<PlaceChecked>(told => assignment.OnTold(told.Place));
-        Receive<PlaceChosen>(assignment.OnChosen);
-        Receive<PlaceGivenUp>(assignment.OnGivenUp);
+        // Only NodeActor knows the cluster id. It drops another cluster's assignment, and returns any other as VerifiedAssignment.
+        Receive<ShardAssignmentNotice>(told => Context.ActorSelection($"../{ActorNames.Node}").Tell(told, Sender));
+        Receive<VerifiedAssignment>(told => assignment.OnNotice(told.Assignment));
+        Receive<OperatorAssignment>(assignment.OnChosen);
+        Receive<ReleaseAssignmentResult>(assignment.OnReleased);
         Receive<AskToLeave>(ask => _departure.Begin(ask, Sender.AsMailbox(Self)));
-        Receive<LeaveAsked>(asked => _departure.OnAskedByDataNode(asked, Sender.AsMailbox(Self)));
-        Receive<LeaveAnswered>(OnAnswered);
+        Receive<LeavePermissionRequest>(asked => _departure.OnAskedByDataNode(asked, Sender.AsMailbox(Self)));
+        Receive<LeavePermissionResponse>(OnAnswered);
     }
 
     /// <inheritdoc/>
@@ -44,7 +44,7 @@ internal sealed class PlaceActor : HandlerActor, IWithTimers
     /// <param name="shards">The settings for automatically assigned shards.</param>
     /// <param name="keyspace">The node's keyspace.</param>
     /// <param name="changed">Restarts the node with its new assignment.</param>
-    public static Props Props(NodeSettings settings, FoundShards shards, IActorRef keyspace, Action<PlaceChange> changed) =>
+    public static Props Props(NodeSettings settings, AutoShardSettings shards, IActorRef keyspace, Action<AssignmentChange> changed) =>
         Akka.Actor.Props.Create(() => new PlaceActor(settings, shards, keyspace, changed));
 
     /// <inheritdoc/>
@@ -53,9 +53,9 @@ internal sealed class PlaceActor : HandlerActor, IWithTimers
     /// <inheritdoc/>
     protected override void PostStop() => _subscription?.Dispose();
 
-    private void OnAnswered(LeaveAnswered answer)
+    private void OnAnswered(LeavePermissionResponse answer)
     {
-        if (Sender.Path.Name == ActorNames.Place)
+        if (Sender.Path.Name == ActorNames.Assignment)
             _departure.OnDataNodeAnswered();
         else
             _departure.OnSentinelAnswered(answer.Verdict);

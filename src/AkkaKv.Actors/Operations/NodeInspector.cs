@@ -9,7 +9,7 @@ namespace AkkaKv.Actors.Operations;
 /// <summary>Requests reports from the actors of a node's roles, in parallel. The actor of a role that the node does not have is <see cref="ActorRefs.Nobody"/>.</summary>
 internal sealed class NodeInspector(IActorRef keyspace, IActorRef sentinel, IActorRef router)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan AskTimeout = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
 
     /// <summary>How long a report waits for fresh replies from other processes. The short wait is for processes that are down, and for health probes.</summary>
@@ -59,7 +59,7 @@ internal sealed class NodeInspector(IActorRef keyspace, IActorRef sentinel, IAct
         var waited = Stopwatch.StartNew();
         while (true)
         {
-            var answer = await actor.Ask<T>(question, Patience).ConfigureAwait(false);
+            var answer = await actor.Ask<T>(question, AskTimeout).ConfigureAwait(false);
             if (isFinal(answer, waited.Elapsed))
                 return answer;
             await Task.Delay(PollInterval).ConfigureAwait(false);
@@ -87,12 +87,12 @@ internal sealed class NodeInspector(IActorRef keyspace, IActorRef sentinel, IAct
     {
         var inspection = new KeyspaceInspection();
         keyspace.Tell(inspection, ActorRefs.NoSender);
-        return inspection.Report.WaitAsync(Patience);
+        return inspection.Report.WaitAsync(AskTimeout);
     }
 
     private static async Task<SentinelReport> InspectSentinel(IActorRef sentinel, DescribeMaster question)
     {
-        var overview = await sentinel.Ask<SentinelOverview>(DescribeSentinel.Instance, Patience).ConfigureAwait(false);
+        var overview = await sentinel.Ask<SentinelOverview>(DescribeSentinel.Instance, AskTimeout).ConfigureAwait(false);
         var masters = await Task.WhenAll(overview.Monitors.Select(monitor => AskUntil<MasterReport>(monitor, question, IsFinal))).ConfigureAwait(false);
         return new SentinelReport(overview.Info, masters, overview.Events) { Slots = overview.Slots, Process = overview.Process };
 

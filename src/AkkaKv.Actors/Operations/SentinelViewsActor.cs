@@ -18,24 +18,24 @@ internal sealed record SentinelViews(IReadOnlyList<SentinelOutlook> Views);
 internal sealed class SentinelViewsActor : HandlerActor, IWithTimers
 {
     /// <summary>Without any answer the cluster counts as down, so slow sentinels get time.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan FirstAnswerTimeout = TimeSpan.FromSeconds(3);
 
     /// <summary>Once one sentinel has answered, a dead one must not delay the status page for long.</summary>
-    private static readonly TimeSpan PatienceWithOthers = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan NextAnswerTimeout = TimeSpan.FromMilliseconds(500);
 
     private readonly List<SentinelOutlook> _views = [];
     private readonly IReadOnlyList<ICanTell> _sentinels;
-    private readonly SentinelViewAsked _question;
+    private readonly SentinelViewRequest _question;
     private readonly IActorRef _asker;
 
-    public SentinelViewsActor(IReadOnlyList<ICanTell> sentinels, SentinelViewAsked question, IActorRef asker)
+    public SentinelViewsActor(IReadOnlyList<ICanTell> sentinels, SentinelViewRequest question, IActorRef asker)
     {
         _sentinels = sentinels;
         _question = question;
         _asker = asker;
         Receive<SentinelOutlook>(OnView);
         Receive<SentinelView>(view => OnView(OutlookJson.TryRead(view)));
-        Receive<TimeIsOver>(_ => Finish());
+        Receive<DeadlineReached>(_ => Finish());
     }
 
     /// <inheritdoc/>
@@ -45,13 +45,13 @@ internal sealed class SentinelViewsActor : HandlerActor, IWithTimers
     /// <param name="sentinels">The node actors of the sentinels.</param>
     /// <param name="question">The request to send them.</param>
     /// <param name="asker">The requester.</param>
-    public static Props Props(IReadOnlyList<ICanTell> sentinels, SentinelViewAsked question, IActorRef asker) =>
+    public static Props Props(IReadOnlyList<ICanTell> sentinels, SentinelViewRequest question, IActorRef asker) =>
         Akka.Actor.Props.Create(() => new SentinelViewsActor(sentinels, question, asker));
 
     /// <inheritdoc/>
     protected override void PreStart()
     {
-        Timers.StartSingleTimer(nameof(TimeIsOver), TimeIsOver.Instance, _sentinels.Count == 0 ? TimeSpan.Zero : Patience);
+        Timers.StartSingleTimer(nameof(DeadlineReached), DeadlineReached.Instance, _sentinels.Count == 0 ? TimeSpan.Zero : FirstAnswerTimeout);
         foreach (var sentinel in _sentinels)
             sentinel.Tell(_question, Self);
     }
@@ -63,7 +63,7 @@ internal sealed class SentinelViewsActor : HandlerActor, IWithTimers
 
         // Earlier releases answer at once but with an incomplete view, so their answer does not shorten the wait.
         if (view.Self.Id.Length > 0)
-            Timers.StartSingleTimer(nameof(PatienceWithOthers), TimeIsOver.Instance, PatienceWithOthers);
+            Timers.StartSingleTimer(nameof(NextAnswerTimeout), DeadlineReached.Instance, NextAnswerTimeout);
         _views.Add(view);
         if (_views.Count == _sentinels.Count)
             Finish();
@@ -75,8 +75,8 @@ internal sealed class SentinelViewsActor : HandlerActor, IWithTimers
         Context.Stop(Self);
     }
 
-    private sealed class TimeIsOver
+    private sealed class DeadlineReached
     {
-        public static readonly TimeIsOver Instance = new();
+        public static readonly DeadlineReached Instance = new();
     }
 }

@@ -23,7 +23,7 @@ internal sealed class HeartbeatFrames(ExtendedActorSystem system, Address node)
     public static ReadOnlySpan<byte> Offer => [0x12, 0x02, 0x08, 0x03, 0x78, 0x02];
 
     /// <summary>Whether a frame is a heartbeat frame.</summary>
-    public static bool IsOne(ReadOnlySpan<byte> frame) => frame[0] == 0;
+    public static bool IsHeartbeat(ReadOnlySpan<byte> frame) => frame[0] == 0;
 
     /// <summary>Whether a frame can name this actor.</summary>
     public static bool CanName(ActorPath actor) => actor is { Depth: 2, Parent.Name: "user" };
@@ -91,6 +91,6 @@ internal sealed class HeartbeatFrames(ExtendedActorSystem system, Address node)
 
     private sealed record Inbound(byte[] Header, IActorRef Receiver, IActorRef Sender, int Serializer, string Manifest)
     {
-        public RecentMessages Recent { get; } = new();
+        public RecentMessageCache Recent { get; } = new();
     }
 }

@@ -7,7 +7,7 @@ namespace AkkaKv.Actors.Remoting;
 internal sealed class HeartbeatLink(ExtendedActorSystem system, Address node)
 {
     /// <summary>Not a multiple of the scheduler's beat, so that the probe is sent between two heartbeats.</summary>
-    private static readonly TimeSpan QuestionDelay = TimeSpan.FromMilliseconds(230);
+    private static readonly TimeSpan ProbeDelay = TimeSpan.FromMilliseconds(230);
 
     private NodeAssociation? _connection;
     private long _sentByRemoting;
@@ -55,11 +55,11 @@ internal sealed class HeartbeatLink(ExtendedActorSystem system, Address node)
     {
         try
         {
-            await Task.Delay(QuestionDelay).ConfigureAwait(false);
+            await Task.Delay(ProbeDelay).ConfigureAwait(false);
             if (connection != Volatile.Read(ref _connection))
                 return;
             var sent = Volatile.Read(ref _sentByRemoting);
-            await system.ActorSelection(new RootActorPath(node) / "user").Ask(new Identify(null), 2 * connection.Patience).ConfigureAwait(false);
+            await system.ActorSelection(new RootActorPath(node) / "user").Ask(new Identify(null), 2 * connection.ReceiptTimeout).ConfigureAwait(false);
             Volatile.Write(ref _settled, sent);
         }
         catch (AskTimeoutException)

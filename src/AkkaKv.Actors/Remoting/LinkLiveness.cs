@@ -22,7 +22,7 @@ internal sealed class LinkLiveness(long now, long patienceMs)
     public static ReadOnlySpan<byte> Receipt => [0x12, 0x02, 0x08, 0x03, 0x78, 0x01];
 
     /// <summary>Called before each write. Returns false if the connection is dead.</summary>
-    public bool Writes(long now)
+    public bool OnWrite(long now)
     {
         _writtenAt = now;
         if (now - _heardAt >= OwedAfterMs)
@@ -33,7 +33,7 @@ internal sealed class LinkLiveness(long now, long patienceMs)
     /// <summary>Called when bytes have arrived. Returns true if a receipt is due, which is never before Akka.Remote's own greeting.</summary>
     /// <param name="isReceipt">Whether the bytes are only a receipt.</param>
     /// <param name="now">The time.</param>
-    public bool Hears(bool isReceipt, long now)
+    public bool OnReceived(bool isReceipt, long now)
     {
         (_heardAt, _owedSince) = (now, null);
         return !isReceipt && now - _writtenAt >= ReceiptAfterMs;

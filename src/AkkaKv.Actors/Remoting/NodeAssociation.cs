@@ -56,7 +56,7 @@ internal sealed class NodeAssociation : AssociationHandle
         _stream = stream;
         (_link, _heartbeats) = (link, link?.OnOpened());
         _dropped = dropped;
-        Patience = patience;
+        ReceiptTimeout = patience;
         _liveness = new LinkLiveness(Environment.TickCount64, (long)patience.TotalMilliseconds);
         _frameLengthMax = frameLengthMax;
         _ = ReceiveAsync();
@@ -66,7 +66,7 @@ internal sealed class NodeAssociation : AssociationHandle
     public Task Ended => _ended.Task;
 
     /// <summary>How long the other node may take to acknowledge data.</summary>
-    public TimeSpan Patience { get; }
+    public TimeSpan ReceiptTimeout { get; }
 
     /// <summary>Whether this node opened the connection.</summary>
     public bool IsOutbound { get; init; }
@@ -165,7 +165,7 @@ internal sealed class NodeAssociation : AssociationHandle
     {
         bool isAlive;
         lock (_gate)
-            isAlive = _liveness.Writes(Environment.TickCount64);
+            isAlive = _liveness.OnWrite(Environment.TickCount64);
         if (!isAlive)
             Abort();
         lock (_gate)
@@ -188,7 +188,7 @@ internal sealed class NodeAssociation : AssociationHandle
         var isReceipt = unread.Length == Frames.HeaderLength + LinkLiveness.Receipt.Length && unread.EndsWith(LinkLiveness.Receipt);
         bool isDue;
         lock (_gate)
-            isDue = _liveness.Hears(isReceipt, Environment.TickCount64);
+            isDue = _liveness.OnReceived(isReceipt, Environment.TickCount64);
         if (isDue && Append(LinkLiveness.Receipt))
             Flush();
     }
@@ -276,7 +276,7 @@ internal sealed class NodeAssociation : AssociationHandle
             if (bytes.Length - start < frameLength)
                 return start;
             var frame = bytes.Slice(start + Frames.HeaderLength, frameLength - Frames.HeaderLength);
-            if (_heartbeats is not null && HeartbeatFrames.IsOne(frame))
+            if (_heartbeats is not null && HeartbeatFrames.IsHeartbeat(frame))
                 _heartbeats.Deliver(frame);
             else if (frame.SequenceEqual(HeartbeatFrames.Offer))
                 _takesHeartbeats = true;

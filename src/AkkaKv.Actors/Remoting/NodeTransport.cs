@@ -30,7 +30,7 @@ public sealed class NodeTransport : Transport
     private readonly TaskCompletionSource<IAssociationEventListener> _listener = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly ConcurrentDictionary<NodeAssociation, bool> _associations = new();
     private readonly PendingHandshakes _pending = new(PendingHandshakesMax);
-    private readonly RepeatedLines _lines = new();
+    private readonly LogThrottle _lines = new();
     private readonly CancellationTokenSource _shutdown = new();
     private readonly ILoggingAdapter _log;
     private readonly TimeSpan _handshakeTimeout;
@@ -191,7 +191,7 @@ public sealed class NodeTransport : Transport
     {
         SocketOptions.SetNoDelay(socket);
         Stream stream = new NetworkStream(socket, ownsSocket: true);
-        var place = _pending.Add(stream);
+        var node = _pending.Add(stream);
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(_shutdown.Token);
         deadline.CancelAfter(_handshakeTimeout);
         try
@@ -216,7 +216,7 @@ public sealed class NodeTransport : Transport
         }
         finally
         {
-            _pending.Remove(place);
+            _pending.Remove(node);
         }
     }
 }

@@ -21,7 +21,7 @@ internal sealed class PendingHandshakes(int countMax)
     public LinkedListNode<Stream> Add(Stream stream)
     {
         Stream? oldest = null;
-        LinkedListNode<Stream> place;
+        LinkedListNode<Stream> node;
         lock (_gate)
         {
             if (_streams.Count >= countMax)
@@ -29,19 +29,19 @@ internal sealed class PendingHandshakes(int countMax)
                 oldest = _streams.First!.Value;
                 _streams.RemoveFirst();
             }
-            place = _streams.AddLast(stream);
+            node = _streams.AddLast(stream);
         }
         oldest?.Dispose();
-        return place;
+        return node;
     }
 
     /// <summary>Removes a handshake that has succeeded or failed.</summary>
-    public void Remove(LinkedListNode<Stream> place)
+    public void Remove(LinkedListNode<Stream> node)
     {
         lock (_gate)
         {
-            if (place.List is not null)
-                _streams.Remove(place);
+            if (node.List is not null)
+                _streams.Remove(node);
         }
     }
 }

@@ -14,7 +14,7 @@ internal sealed class UpstreamActor : LinkActor
     }
 
     /// <inheritdoc/>
-    private protected override bool OutlivesDefects => true;
+    private protected override bool SurvivesExceptions => true;
 
     /// <inheritdoc/>
     private protected override void Recover() => _client.StartOver();

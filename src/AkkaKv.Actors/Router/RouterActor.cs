@@ -35,9 +35,9 @@ public sealed class RouterActor : HandlerActor, IWithTimers
         Receive<MasterChanged>(_router.OnMasterChanged);
         Receive<ClusterView>(_router.OnShards);
         Receive<HostsCompared>(_router.OnHostsCompared);
-        Receive<MasterLeaves>(_router.OnMasterLeaves);
+        Receive<HandoverNotice>(_router.OnMasterLeaves);
         Receive<Ticker>(OnTick);
-        Receive<TicksWanted>(wanted => Timers.StartPeriodicTimer(wanted.Ticker, wanted.Ticker, wanted.Ticker.Interval));
+        Receive<StartTicker>(wanted => Timers.StartPeriodicTimer(wanted.Ticker, wanted.Ticker, wanted.Ticker.Interval));
         Receive<Listen>(_ => OnListen());
         Receive<DrainRouter>(_ => OnDrain(Sender));
         Receive<DescribeRouter>(_ => Sender.Tell(_router.Describe()));
@@ -47,7 +47,7 @@ public sealed class RouterActor : HandlerActor, IWithTimers
     public ITimerScheduler Timers { get; set; } = null!;
 
     /// <inheritdoc/>
-    private protected override bool OutlivesDefects => true;
+    private protected override bool SurvivesExceptions => true;
 
     /// <summary>The actor's props; see the constructor.</summary>
     public static Props Props(RouterSettings settings, TlsContext tls, bool hasShards, RotatingSecret secret) => Akka.Actor.Props.Create(() => new RouterActor(settings, tls, hasShards, secret));

@@ -18,14 +18,14 @@ internal sealed class MonitorActor : HandlerActor, IWithTimers
     public MonitorActor(Func<MasterMonitor> create, TlsContext? tls, TrafficCounters traffic, Func<long> slotMap)
     {
         var machine = Context.GetMachine();
-        var turns = new ActorTurns(Self, Timers);
+        var turns = new ActorTurnScheduler(Self, Timers);
         var monitor = create();
         _links = new MonitorLinks(Self.AsMailbox(), machine.Network, tls, traffic);
         _driver = new MonitorDriver(monitor, _links, Context.Parent.AsMailbox(Self), slotMap, turns, machine.Clock);
         Receive<LeaseMessageForwarded>(_driver.OnLeaseMessage);
         Receive<SentinelInput>(_driver.Step);
         Receive<PeerMessage>(message => _driver.Step(new PeerMessageArrived(message)));
-        Receive<ActorTurns.Work>(turns.Run);
+        Receive<ActorTurnScheduler.Work>(turns.Run);
         Receive<LinkReply>(reply => _driver.Step(MonitorLinks.Translate(reply)));
         Receive<LinkEnded>(OnLinkEnded);
         Receive<ConnectEnded>(ended => Array.ForEach(_links.OnConnectEnded(ended), _driver.Step));
@@ -35,7 +35,7 @@ internal sealed class MonitorActor : HandlerActor, IWithTimers
         Receive<DescribeMaster>(question =>
         {
             if (question == DescribeMaster.Refreshed)
-                _driver.Step(new InfoWanted());
+                _driver.Step(new InfoRefreshRequested());
             Sender.Tell(MasterReport.Of(monitor, machine.Clock.SentinelMs()));
         });
     }

@@ -36,7 +36,7 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
     private readonly SentinelEvents _events;
     private readonly SentinelClients _clients;
     private readonly SentinelPort _port;
-    private readonly SentinelDescription _description;
+    private readonly SentinelViewBuilder _description;
     private readonly SentinelPasswordFiles _passwordFiles;
     private ForeignNodes _foreign = ForeignNodes.None;
 
@@ -45,7 +45,7 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
     public SentinelActor(NodeSettings settings, TlsContext tls, TrafficCounters traffic, Action shutdown)
     {
         var machine = Context.GetMachine();
-        var turns = new ActorTurns(Self, Timers);
+        var turns = new ActorTurnScheduler(Self, Timers);
         var ownNode = Context.ActorSelection("/user/node").AsMailbox(Self);
         _settings = settings;
         _journal = SentinelStateJournal.Open(settings, machine, _log);
@@ -67,11 +67,11 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
         _passwordFiles = new SentinelPasswordFiles(_profile, _masters, _journal, turns, _log);
         _passwordFiles.Start(settings, users);
         _clients = new SentinelClients(_masters, directory, statistics, shutdown, users, machine.Clock) { Status = StatusCollector.Of(Context) };
-        _description = new SentinelDescription(settings, _profile, _shards);
+        _description = new SentinelViewBuilder(settings, _profile, _shards);
         _port = new SentinelPort(settings.Sentinel, _clients, Self.AsMailbox(), tls, traffic, machine.Network);
-        var reports = new NodeReports(_masters, _peers, _shards, ownNode);
+        var reports = new NodeReportRouter(_masters, _peers, _shards, ownNode);
 
-        Receive<ActorTurns.Work>(turns.Run);
+        Receive<ActorTurnScheduler.Work>(turns.Run);
         ReceiveFromNodes(reports, new SentinelLeases(_profile, _masters, _shards is not null, machine.Clock));
         ReceiveFromMonitors(reports, scripts);
         ReceiveFromClients();
@@ -129,7 +129,7 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
     protected override bool AroundReceive(Receive receive, object message) =>
         (message is NodeMessage or PeerMessage or LeaseMessage or SlotMessage && _foreign.Has(Sender.GetNode())) || base.AroundReceive(receive, message);
 
-    private void ReceiveFromNodes(NodeReports reports, SentinelLeases leases)
+    private void ReceiveFromNodes(NodeReportRouter reports, SentinelLeases leases)
     {
         Receive<LeaseMessage>(message => leases.OnMessage(message, ReplyTo));
         Receive<PeerMessage>(OnPeerMessage);
@@ -139,20 +139,20 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
             reports.OnAnnouncement(announcement, Sender.GetNode(), ReplyTo);
         });
         Receive<DataNodeStatus>(reports.OnStatus);
-        Receive<ShardsTold>(reports.OnShardsRecalled);
-        Receive<ShardLoadTold>(reports.OnLoad);
-        Receive<KeyspaceAtWork>(reports.OnAtWork);
-        Receive<LeaveAsked>(OnLeaveAsked);
+        Receive<ShardsUpdate>(reports.OnShardsRecalled);
+        Receive<ShardLoadReport>(reports.OnLoad);
+        Receive<KeyspaceBusyNotice>(reports.OnBusy);
+        Receive<LeavePermissionRequest>(OnLeaveAsked);
         Receive<SlotMessage>(message => _shards?.Step(message));
-        Receive<SlotMapRecalled>(recalled => _shards?.Hear(recalled));
-        Receive<SlotChangeAsked>(asked => _shards?.Hear(asked));
-        Receive<ClusterRemembered>(OnCluster);
+        Receive<SlotMapResponse>(recalled => _shards?.Hear(recalled));
+        Receive<SlotChangeRequest>(asked => _shards?.Hear(asked));
+        Receive<ClusterRecordUpdate>(OnCluster);
         Receive<Listen>(_ => OnListen());
         Receive<DescribeSentinel>(_ => Sender.Tell(
             new SentinelOverview(_clients.Describe([]), [.. _masters.Monitors.Select(MonitorActors.ActorOf)], _events.Latest, _shards?.Slots.View.Map, _description.Describe())));
     }
 
-    private void ReceiveFromMonitors(NodeReports reports, SentinelScripts scripts)
+    private void ReceiveFromMonitors(NodeReportRouter reports, SentinelScripts scripts)
     {
         Receive<PersistState>(OnPersist);
         Receive<TellPeer>(tell => _peers.Tell(tell.PeerId, tell.Message));
@@ -173,7 +173,7 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
     {
         Receive<ClientAccepted>(_port.OnAccepted);
         Receive<RequestsArrived>(_clients.OnRequests);
-        Receive<ClientGone>(gone => _clients.Remove(gone.Connection));
+        Receive<ClientDisconnected>(gone => _clients.Remove(gone.Connection));
         Receive<CommandAnswered>(_clients.OnAnswer);
     }
 
@@ -200,7 +200,7 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
         Sender.Tell(new Listening(endPoint));
     }
 
-    private void OnCluster(ClusterRemembered cluster)
+    private void OnCluster(ClusterRecordUpdate cluster)
     {
         _foreign = cluster.Foreign;
         if (_profile.ClusterId == cluster.ClusterId)
@@ -215,7 +215,7 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
         _masters.Find(message.MasterName)?.Post(message);
     }
 
-    private void OnLeaveAsked(LeaveAsked asked)
+    private void OnLeaveAsked(LeavePermissionRequest asked)
     {
         if (_shards?.Hear(asked) is { } answer)
             ReplyTo.Post(answer);

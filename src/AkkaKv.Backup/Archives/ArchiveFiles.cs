@@ -7,14 +7,14 @@ using AkkaKv.Backup.Stores;
 namespace AkkaKv.Backup.Archives;
 
 /// <summary>Accesses an archive's store with retries and checksum verification.</summary>
-internal sealed class ArchiveFiles(ToolLoop loop, IArchiveStore store, bool retriesForEver = false)
+internal sealed class ArchiveFiles(JobEventLoop loop, IArchiveStore store, bool retriesForEver = false)
 {
     /// <summary>How many small files are read or written at once.</summary>
     public const int Parallelism = 16;
 
     private const int PieceBytes = 1 << 20;
 
-    public ToolLoop Loop => loop;
+    public JobEventLoop Loop => loop;
 
     public IArchiveStore Store => store;
 
@@ -22,9 +22,9 @@ internal sealed class ArchiveFiles(ToolLoop loop, IArchiveStore store, bool retr
 
     public string PathOf(string name) => $"{store.Location}/{name}";
 
-    public BackupException Missing(string name) => new(Failure.Damaged, $"{PathOf(name)} is missing.");
+    public BackupException Missing(string name) => new(BackupFailureKind.Damaged, $"{PathOf(name)} is missing.");
 
-    public BackupException Damaged(string name, string problem) => new(Failure.Damaged, $"{PathOf(name)} is damaged: {problem}.");
+    public BackupException Damaged(string name, string problem) => new(BackupFailureKind.Damaged, $"{PathOf(name)} is damaged: {problem}.");
 
     public Task<FolderEntries> ListAsync(string folder, CancellationToken stop) => Retries.RunAsync(() => store.ListAsync(folder, stop), stop);
 

@@ -36,7 +36,7 @@ internal sealed record ArchiveListing(IReadOnlyList<RestorableRange> Ranges, IRe
                 ranges.AddRange(found.Ranges);
                 flushes.AddRange(found.Flushes);
             }
-            catch (BackupException e) when (e.Failure == Failure.Damaged)
+            catch (BackupException e) when (e.Failure == BackupFailureKind.Damaged)
             {
                 problems.Add(e.Message);
             }

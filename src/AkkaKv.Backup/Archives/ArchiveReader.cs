@@ -14,7 +14,7 @@ internal sealed class ArchiveReader(ArchiveFiles files, IReadOnlyList<BackupFold
     private readonly Dictionary<string, (PagedList<DatabaseEvent> Stored, List<DatabaseEvent> All)> _events = [];
 
     /// <summary>Opens an archive. A location without one is read as an archive without restore points.</summary>
-    public static async Task<ArchiveReader> OpenAsync(ToolLoop loop, IArchiveStore store, CancellationToken stop)
+    public static async Task<ArchiveReader> OpenAsync(JobEventLoop loop, IArchiveStore store, CancellationToken stop)
     {
         var files = new ArchiveFiles(loop, store);
         var backups = await BackupFolder.LoadAllAsync(files, stop);
@@ -43,7 +43,7 @@ internal sealed class ArchiveReader(ArchiveFiles files, IReadOnlyList<BackupFold
         if (backups.FirstOrDefault(backup => MayHideBetterPoint(backup, timeMs, before)) is { Damage: { } damage })
         {
             var advice = before is null ? "" : $" To restore the last intact point before it, use --at {UnixTime.Format(before.TimeMs)}.";
-            throw new BackupException(Failure.Damaged, damage.Message + advice);
+            throw new BackupException(BackupFailureKind.Damaged, damage.Message + advice);
         }
 
         return (before, after);
@@ -87,7 +87,7 @@ internal sealed class ArchiveReader(ArchiveFiles files, IReadOnlyList<BackupFold
         {
             for (var requested = fromOffset; fromOffset < toOffset;)
             {
-                while (requested < toOffset && ahead.Count < ArchiveFiles.Parallelism && requested - fromOffset < 2 * Segment.BytesMax)
+                while (requested < toOffset && ahead.Count < ArchiveFiles.Parallelism && requested - fromOffset < 2 * LogSegment.BytesMax)
                 {
                     var end = Math.Min(toOffset, (await ReadChainAsync(chainId, stop, chain => FindSegmentAsync(chain, requested, stop))).End());
                     ahead.Enqueue(ReadSegmentAsync(chainId, requested, end, reading.Token));
@@ -122,7 +122,7 @@ internal sealed class ArchiveReader(ArchiveFiles files, IReadOnlyList<BackupFold
             ? before is null || (startMs <= timeMs && before.TimeMs <= startMs)
             : backup.Manifest.NewestPoint() is not { } known || known.TimeMs < timeMs);
 
-    private async Task<Segment> FindSegmentAsync(StoredChain chain, long offset, CancellationToken stop) =>
+    private async Task<LogSegment> FindSegmentAsync(StoredChain chain, long offset, CancellationToken stop) =>
         await _pages.FindFirstAsync(ArchiveNames.FolderOf(chain.Id), ListKinds.Segments, chain.Log, offset, offset, stop)
         ?? throw files.Damaged(ArchiveNames.FolderOf(chain.Id), $"its log lacks offset {offset}");
 
@@ -133,6 +133,6 @@ internal sealed class ArchiveReader(ArchiveFiles files, IReadOnlyList<BackupFold
         return await backup.ReadAsync(async manifest => await read(await backup.FindChainAsync(_pages, manifest, chainId, stop) ?? throw Expired()), stop);
 
         BackupException Expired() =>
-            new(Failure.Damaged, $"{files.PathOf(ArchiveNames.FolderOf(chainId))} is no longer in the archive. If its retention period has just ended, choose a later time.");
+            new(BackupFailureKind.Damaged, $"{files.PathOf(ArchiveNames.FolderOf(chainId))} is no longer in the archive. If its retention period has just ended, choose a later time.");
     }
 }

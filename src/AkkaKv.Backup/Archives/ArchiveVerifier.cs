@@ -35,7 +35,7 @@ internal sealed class ArchiveVerifier
 
     private ArchiveVerifier(ArchiveFiles files, JobProgress progress, CancellationToken stop) => (_files, _pages, _progress, _stop) = (files, new PageReader(files, Report), progress, stop);
 
-    public static Task<VerifyReport> RunAsync(ToolLoop loop, IArchiveStore store, JobProgress progress, CancellationToken stop) =>
+    public static Task<VerifyReport> RunAsync(JobEventLoop loop, IArchiveStore store, JobProgress progress, CancellationToken stop) =>
         new ArchiveVerifier(new ArchiveFiles(loop, store), progress, stop).RunAsync();
 
     private async Task<VerifyReport> RunAsync()
@@ -81,9 +81,9 @@ internal sealed class ArchiveVerifier
 
     private async Task FindLeftoversAsync(BackupFolder backup)
     {
-        var found = await Leftovers.FindAsync(_files, backup.Name, backup.Manifest, int.MaxValue, _stop);
+        var found = await UnusedArchiveFiles.FindAsync(_files, backup.Name, backup.Manifest, int.MaxValue, _stop);
         var spare = backup.FindNewest(ArchiveNames.SparePrefix);
-        _leftovers.AddRange([.. Leftovers.Beside(backup.Name, backup.Entries, backup.Manifest.Sequence, spare), .. found.Files, .. found.Folders]);
+        _leftovers.AddRange([.. UnusedArchiveFiles.ListObsolete(backup.Name, backup.Entries, backup.Manifest.Sequence, spare), .. found.Files, .. found.Folders]);
     }
 
     private async Task<List<StoredChain>> CheckIndexAsync(BackupFolder backup)
@@ -135,7 +135,7 @@ internal sealed class ArchiveVerifier
     private async Task CheckBaseAsync(StoredChain chain)
     {
         var folder = ArchiveNames.FolderOf(chain.Id);
-        using var rdb = new TrialLoad(_files.Loop);
+        using var rdb = new RdbLoadCheck(_files.Loop);
         try
         {
             await foreach (var piece in _files.StreamAsync(folder, chain.Base, _stop))
@@ -149,7 +149,7 @@ internal sealed class ArchiveVerifier
         }
         catch (RdbFormatException e)
         {
-            throw new BackupException(Failure.Damaged, $"{_files.PathOf($"{folder}/{chain.Base.Name}")} cannot be loaded: {e.Message.TrimEnd('.')}.");
+            throw new BackupException(BackupFailureKind.Damaged, $"{_files.PathOf($"{folder}/{chain.Base.Name}")} cannot be loaded: {e.Message.TrimEnd('.')}.");
         }
     }
 
@@ -157,7 +157,7 @@ internal sealed class ArchiveVerifier
     {
         var (folder, known, offset) = (ArchiveNames.FolderOf(chain.Id), _problems.Count, chain.BaseOffset);
         var commands = new CommandBuffer();
-        var ahead = new Queue<(Segment Segment, Task<ArraySegment<byte>> Bytes)>();
+        var ahead = new Queue<(LogSegment Segment, Task<ArraySegment<byte>> Bytes)>();
         await foreach (var segment in _pages.WalkAsync(folder, ListKinds.Segments, chain.Log, _stop))
         {
             Require(segment.Offset == offset, $"{folder}/{segment.File.Name}", $"it does not continue the log at offset {offset}");
@@ -224,7 +224,7 @@ internal sealed class ArchiveVerifier
         {
             await check();
         }
-        catch (BackupException e) when (e.Failure == Failure.Damaged)
+        catch (BackupException e) when (e.Failure == BackupFailureKind.Damaged)
         {
             Report(e);
         }
@@ -234,7 +234,7 @@ internal sealed class ArchiveVerifier
 
     private void Count(StoredFile file) => (_fileCount, _bytes) = (_fileCount + 1, _bytes + file.Bytes);
 
-    private sealed class TrialLoad(ToolLoop loop) : RdbKeyReader(loop)
+    private sealed class RdbLoadCheck(JobEventLoop loop) : RdbKeyReader(loop)
     {
         protected override void OnValue(Entry entry)
         {

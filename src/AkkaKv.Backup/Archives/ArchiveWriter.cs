@@ -20,10 +20,10 @@ internal sealed class ArchiveWriter : IArchiveWriter, IDisposable
     private readonly ArchiveOptions _options;
     private readonly PageWriter _pages;
     private readonly BatchCommitter _committer;
-    private readonly Signal _due;
+    private readonly LoopSignal _due;
     private readonly CancellationTokenSource _closed = new();
     private readonly Dictionary<string, (long From, long To)> _openLogs;
-    private Batch _batch = new();
+    private ArchiveBatch _batch = new();
     private long _storingBytes;
     private RestorePoint? _lastAdded;
     private ExceptionDispatchInfo? _failure;
@@ -36,7 +36,7 @@ internal sealed class ArchiveWriter : IArchiveWriter, IDisposable
         _committer = new BatchCommitter(files, backup, _pages, options, _closed.Token);
         _openLogs = backup.Manifest.Chains.ToDictionary(chain => chain.Id, chain => (chain.BaseOffset, chain.End.Offset));
         _lastAdded = LastStored;
-        (_due, Stored) = (new Signal(files.Loop), new Signal(files.Loop));
+        (_due, Stored) = (new LoopSignal(files.Loop), new LoopSignal(files.Loop));
         Reader = new ArchiveReader(files, [backup]);
     }
 
@@ -49,7 +49,7 @@ internal sealed class ArchiveWriter : IArchiveWriter, IDisposable
     public RestorePoint? LastStored => _committer.LastStored;
 
     /// <summary>Notified after each batch, and after a lasting failure.</summary>
-    public Signal Stored { get; }
+    public LoopSignal Stored { get; }
 
     /// <summary>Retention keeps all times from this one on.</summary>
     public long? KeepFromMs
@@ -66,7 +66,7 @@ internal sealed class ArchiveWriter : IArchiveWriter, IDisposable
 
     public long StoreErrors => _files.Retries.Errors;
 
-    public static async Task<ArchiveWriter> OpenAsync(ToolLoop loop, IArchiveStore store, ArchiveOptions options, CancellationToken stop)
+    public static async Task<ArchiveWriter> OpenAsync(JobEventLoop loop, IArchiveStore store, ArchiveOptions options, CancellationToken stop)
     {
         var files = new ArchiveFiles(loop, store, retriesForEver: options.IsContinuous);
         var backup = await ManifestCommits.BeginAsync(files, options, stop);
@@ -169,7 +169,7 @@ internal sealed class ArchiveWriter : IArchiveWriter, IDisposable
             await _files.ProbeAsync(ArchiveNames.FolderOf(chain.Id), chain.Base, stop);
             return await Reader.FindChainAsync(chain.Id, stop);
         }
-        catch (BackupException e) when (e.Failure == Failure.Damaged)
+        catch (BackupException e) when (e.Failure == BackupFailureKind.Damaged)
         {
             _files.Loop.Log.Warning("{0} The shard {1} gets a new base.", e.Message, chain.Shard);
             EndChain(chain.Id);
@@ -200,7 +200,7 @@ internal sealed class ArchiveWriter : IArchiveWriter, IDisposable
     private async Task StoreBatchAsync()
     {
         var batch = _batch;
-        (_batch, _storingBytes) = (new Batch(), batch.Bytes);
+        (_batch, _storingBytes) = (new ArchiveBatch(), batch.Bytes);
         var logBytes = batch.Changes.Values.Sum(change => change.Segments.Sum(segment => (long)segment.Length));
         await _committer.StoreAsync(batch);
         (batch.IsStored, _storingBytes) = (true, 0);

@@ -43,7 +43,7 @@ internal sealed class BackupFolder(ArchiveFiles files, string name)
         {
             (Manifest, Damage) = (await ReadNewestAsync(stop), null);
         }
-        catch (BackupException e) when (e.Failure == Failure.Damaged)
+        catch (BackupException e) when (e.Failure == BackupFailureKind.Damaged)
         {
             Damage = e;
             await StoreTasks.SettleAsync(UseSpareAsync());
@@ -66,7 +66,7 @@ internal sealed class BackupFolder(ArchiveFiles files, string name)
             {
                 return await read(manifest);
             }
-            catch (BackupException e) when (e.Failure == Failure.Damaged && e.Message != lastProblem)
+            catch (BackupException e) when (e.Failure == BackupFailureKind.Damaged && e.Message != lastProblem)
             {
                 if (!await HasChangedAsync(manifest, stop))
                     throw;
@@ -96,7 +96,7 @@ internal sealed class BackupFolder(ArchiveFiles files, string name)
 
     public long? FindNewest(string prefix) => Entries.Files.Max(file => ArchiveNames.SequenceOf(file, prefix));
 
-    private BackupException TooSlow() => new(Failure.Unreachable, $"The files in {files.PathOf(name)} are replaced faster than they can be read. Try again, or stop the follower.");
+    private BackupException TooSlow() => new(BackupFailureKind.Unreachable, $"The files in {files.PathOf(name)} are replaced faster than they can be read. Try again, or stop the follower.");
 
     private async Task<Manifest> ReadNewestAsync(CancellationToken stop)
     {

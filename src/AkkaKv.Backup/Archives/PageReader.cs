@@ -77,7 +77,7 @@ internal sealed class PageReader(ArchiveFiles files, Action<BackupException>? da
             _cache[link.File] = page;
             return page;
         }
-        catch (BackupException e) when (e.Failure == Failure.Damaged && damaged is not null)
+        catch (BackupException e) when (e.Failure == BackupFailureKind.Damaged && damaged is not null)
         {
             damaged(e);
             return new PagedList<T>([], []);

@@ -4,7 +4,7 @@ using AkkaKv.Backup.Targets;
 namespace AkkaKv.Backup.Copying;
 
 /// <summary>Copies a live cluster: a recorder follows the source into a <see cref="WorkArchive"/>, and a <see cref="CopySession"/> replays its points into the target.</summary>
-internal sealed class CopyJob(ToolLoop loop, ServerAccess from, ServerAccess to, CopyOptions options, JobProgress progress)
+internal sealed class CopyJob(JobEventLoop loop, ServerAccess from, ServerAccess to, CopyOptions options, JobProgress progress)
 {
     /// <summary>How long a stop waits for the current step. Docker kills a process ten seconds after its signal.</summary>
     private const long StopGraceMs = 7_000;
@@ -14,20 +14,20 @@ internal sealed class CopyJob(ToolLoop loop, ServerAccess from, ServerAccess to,
     private const long PromotionPatienceMs = 30_000;
     private const long RetryDelayMs = 1_000;
 
-    private readonly CopySide _source = new(loop, from, progress);
-    private readonly CopySide _target = new(loop, to, progress);
+    private readonly CopyEndpoint _source = new(loop, from, progress);
+    private readonly CopyEndpoint _target = new(loop, to, progress);
     private long _cutoverAtMs = long.MaxValue;
     private SourcePause? _pause;
 
-    public static Task PromoteAsync(ToolLoop loop, ServerAccess to, CancellationToken stop) => PromoteAsync(loop, to, acceptsIncomplete: false, stop);
+    public static Task PromoteAsync(JobEventLoop loop, ServerAccess to, CancellationToken stop) => PromoteAsync(loop, to, acceptsIncomplete: false, stop);
 
-    /// <summary>Releases a standby whose source is lost. A copy that still runs ends with <see cref="Failure.InUse"/>.</summary>
-    public static async Task PromoteAsync(ToolLoop loop, ServerAccess to, bool acceptsIncomplete, CancellationToken stop)
+    /// <summary>Releases a standby whose source is lost. A copy that still runs ends with <see cref="BackupFailureKind.InUse"/>.</summary>
+    public static async Task PromoteAsync(JobEventLoop loop, ServerAccess to, bool acceptsIncomplete, CancellationToken stop)
     {
         using var target = await ClusterTarget.OpenAsync(loop, to, new TargetOptions { Job = Standby.Job, Description = "a promotion", PatienceMs = PromotionPatienceMs }, stop);
         var state = await target.InspectAsync(stop);
         if (state is { Mark: null, Keys: 0 } && !acceptsIncomplete)
-            throw new BackupException(Failure.InUse, $"{to.Address} has no keys and no marks of a copy. It has lost its data, or is no standby. Add --force to use it as it is.");
+            throw new BackupException(BackupFailureKind.InUse, $"{to.Address} has no keys and no marks of a copy. It has lost its data, or is no standby. Add --force to use it as it is.");
         var mark = state.Mark;
         if (mark is null)
         {
@@ -37,7 +37,7 @@ internal sealed class CopyJob(ToolLoop loop, ServerAccess from, ServerAccess to,
         {
             var problem = $"The target may lack keys: its {mark.Job} from {mark.Description} is in the middle of a load.";
             if (!acceptsIncomplete)
-                throw new BackupException(Failure.InUse, $"{problem} Let that finish, or add --force to use the target as it is.");
+                throw new BackupException(BackupFailureKind.InUse, $"{problem} Let that finish, or add --force to use the target as it is.");
             loop.Log.Warning("{0}", problem);
         }
 
@@ -124,7 +124,7 @@ internal sealed class CopyJob(ToolLoop loop, ServerAccess from, ServerAccess to,
                 (var report, _pause) = await new CopySession(loop, _source, _target, work, standby, options, progress).RunAsync(() => loop.NowMs >= _cutoverAtMs, stop, abort);
                 return report;
             }
-            catch (BackupException e) when (e.IsTransient || (e.Failure == Failure.Damaged && (mayRetryDamage || standby.Steps > steps)))
+            catch (BackupException e) when (e.IsTransient || (e.Failure == BackupFailureKind.Damaged && (mayRetryDamage || standby.Steps > steps)))
             {
                 // Damage that recurs before any point is applied is permanent, so it is retried only once.
                 mayRetryDamage = e.IsTransient;
@@ -145,7 +145,7 @@ internal sealed class CopyJob(ToolLoop loop, ServerAccess from, ServerAccess to,
             {
                 var hasId = source.ClusterId.Length > 0;
                 if ((hasId && source.ClusterId == target.ClusterId) || (await _source.ReadReplicationIdsAsync(stop)).Intersect(await _target.ReadReplicationIdsAsync(stop)).Any())
-                    throw new BackupException(Failure.Usage, $"{from.Address} and {to.Address} belong to the same cluster. Choose another target.");
+                    throw new BackupException(BackupFailureKind.Usage, $"{from.Address} and {to.Address} belong to the same cluster. Choose another target.");
                 return hasId ? $"cluster {source.ClusterId}" : $"{from.Address} {from.MasterName}".TrimEnd();
             }
             catch (BackupException e) when (e.IsTransient)

@@ -5,7 +5,7 @@ using AkkaKv.Slots;
 namespace AkkaKv.Backup.Copying;
 
 /// <summary>Applies the points of one work archive until a cutover succeeds.</summary>
-internal sealed class CopySession(ToolLoop loop, CopySide source, CopySide target, WorkArchive work, Standby standby, CopyOptions options, JobProgress progress)
+internal sealed class CopySession(JobEventLoop loop, CopyEndpoint source, CopyEndpoint target, WorkArchive work, Standby standby, CopyOptions options, JobProgress progress)
 {
     private const long WatchIntervalMs = 1_000;
     private const long CaughtUpLagMs = 2_000;
@@ -124,7 +124,7 @@ internal sealed class CopySession(ToolLoop loop, CopySide source, CopySide targe
         catch (Exception e) when (e is BackupException or OperationCanceledException)
         {
             throw new BackupException(
-                Failure.Different,
+                BackupFailureKind.Different,
                 $"The data were equal, but the source's pause ended while the target was released, so the source may have newer writes. Copy again with --replace. {(pause.Problem ?? e).Message}");
         }
 
@@ -137,7 +137,7 @@ internal sealed class CopySession(ToolLoop loop, CopySide source, CopySide targe
         if (_hasRepaired)
         {
             var advice = slots.IsEmpty ? "Give all of the source's masters the same functions and search indexes" : "Make sure that no client writes to the target";
-            throw new BackupException(Failure.Different, $"Source and target differ in {what}, even after a rebuild. Nothing was cut over. {advice}, and run this again.");
+            throw new BackupException(BackupFailureKind.Different, $"Source and target differ in {what}, even after a rebuild. Nothing was cut over. {advice}, and run this again.");
         }
 
         loop.Log.Warning("Source and target differ in {0}. The source takes writes again while these are rebuilt from new snapshots.", what);

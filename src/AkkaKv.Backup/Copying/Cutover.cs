@@ -6,7 +6,7 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Backup.Copying;
 
 /// <summary>The steps of a cutover that need a paused source. A transient failure means that it may be tried again.</summary>
-internal sealed class Cutover(ToolLoop loop, WorkArchive work, Standby standby, SourcePause pause, JobProgress progress)
+internal sealed class Cutover(JobEventLoop loop, WorkArchive work, Standby standby, SourcePause pause, JobProgress progress)
 {
     private const long PointWaitMaxMs = 5_000;
 
@@ -14,7 +14,7 @@ internal sealed class Cutover(ToolLoop loop, WorkArchive work, Standby standby, 
     private const int IdleLogBytesMax = 1 << 20;
 
     /// <summary>Applies the last writes, and returns digests of both sides that are still true when it returns.</summary>
-    public async Task<(SlotDigests Source, SlotDigests Target)> CompareAsync(CopySide source, CopySide target, CancellationToken abort)
+    public async Task<(SlotDigests Source, SlotDigests Target)> CompareAsync(CopyEndpoint source, CopyEndpoint target, CancellationToken abort)
     {
         var last = await TakePointAsync();
         foreach (var shard in last.Shards)
@@ -36,7 +36,7 @@ internal sealed class Cutover(ToolLoop loop, WorkArchive work, Standby standby, 
         return (digests[0], digests[1]);
     }
 
-    private static BackupException Disturbed(string reason) => new(Failure.Unreachable, reason);
+    private static BackupException Disturbed(string reason) => new(BackupFailureKind.Unreachable, reason);
 
     /// <summary>Waits for a new restore point that includes all writes of the paused masters.</summary>
     private async Task<RestorePoint> TakePointAsync()

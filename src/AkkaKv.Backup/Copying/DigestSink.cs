@@ -50,7 +50,7 @@ internal sealed class DigestSink(SlotDigests digests, SlotSet slots, long expire
 
     public void OnFunctionLibrary(ReadOnlySpan<byte> source) => Libraries.Add(HashChain.Of(source).Value);
 
-    public void OnString(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, in RdbKeyFacts facts)
+    public void OnString(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, in RdbKeyMetadata facts)
     {
         var isHyperLogLog = HyperLogLogFormat.IsValid(value) && TryReadRegisters(value);
         Begin(isHyperLogLog ? "hyperloglog"u8 : "string"u8, key, facts);
@@ -58,7 +58,7 @@ internal sealed class DigestSink(SlotDigests digests, SlotSet slots, long expire
         EndValue();
     }
 
-    public void BeginList(ReadOnlySpan<byte> key, in RdbKeyFacts facts) => Begin("list"u8, key, facts);
+    public void BeginList(ReadOnlySpan<byte> key, in RdbKeyMetadata facts) => Begin("list"u8, key, facts);
 
     public void OnElement(ReadOnlySpan<byte> element) => Add(_key.With(_parts).With(element));
 
@@ -68,7 +68,7 @@ internal sealed class DigestSink(SlotDigests digests, SlotSet slots, long expire
             Add(_key.With(_parts).With(elements.Next()));
     }
 
-    public void BeginSet(ReadOnlySpan<byte> key, long count, in RdbKeyFacts facts) => Begin("set"u8, key, facts);
+    public void BeginSet(ReadOnlySpan<byte> key, long count, in RdbKeyMetadata facts) => Begin("set"u8, key, facts);
 
     public void OnMember(ReadOnlySpan<byte> member) => Add(_key.With(member));
 
@@ -84,7 +84,7 @@ internal sealed class DigestSink(SlotDigests digests, SlotSet slots, long expire
             Add(_key.With(new Element(Intset.Get(intset, index))));
     }
 
-    public void BeginHash(ReadOnlySpan<byte> key, long count, in RdbKeyFacts facts) => Begin("hash"u8, key, facts);
+    public void BeginHash(ReadOnlySpan<byte> key, long count, in RdbKeyMetadata facts) => Begin("hash"u8, key, facts);
 
     public void OnField(ReadOnlySpan<byte> field, ReadOnlySpan<byte> value) => Add(_key.With(field).With(value));
 
@@ -102,7 +102,7 @@ internal sealed class DigestSink(SlotDigests digests, SlotSet slots, long expire
             AddField(_key.With(elements.Next()).With(elements.Next()), elements.NextInteger());
     }
 
-    public void BeginSortedSet(ReadOnlySpan<byte> key, long count, in RdbKeyFacts facts) => Begin("zset"u8, key, facts);
+    public void BeginSortedSet(ReadOnlySpan<byte> key, long count, in RdbKeyMetadata facts) => Begin("zset"u8, key, facts);
 
     public void OnScored(ReadOnlySpan<byte> member, double score) => AddScored(_key.With(member), score);
 
@@ -112,7 +112,7 @@ internal sealed class DigestSink(SlotDigests digests, SlotSet slots, long expire
             AddScored(_key.With(elements.Next()), ScoreText.TryRead(elements.Next(), out var score) ? score : double.NaN);
     }
 
-    public void BeginStream(ReadOnlySpan<byte> key, in RdbKeyFacts facts) => Begin("stream"u8, key, facts);
+    public void BeginStream(ReadOnlySpan<byte> key, in RdbKeyMetadata facts) => Begin("stream"u8, key, facts);
 
     /// <summary>The layout is described at <see cref="StreamNode"/>.</summary>
     public void OnStreamNode(RdbStreamId master, ReadOnlySpan<byte> listpack, int count)
@@ -148,13 +148,13 @@ internal sealed class DigestSink(SlotDigests digests, SlotSet slots, long expire
 
     public ModuleOperations? FindModule(string name) => ValueTypes.FindModule(name);
 
-    public void OnModuleValue(ModuleOperations type, ReadOnlySpan<byte> key, ModuleFields fields, in RdbKeyFacts facts)
+    public void OnModuleValue(ModuleOperations type, ReadOnlySpan<byte> key, ModuleFields fields, in RdbKeyMetadata facts)
     {
         Begin(type.Name, key, facts);
         if (!_counts)
             return;
         var database = (_scratch ??= new Store(1, hashSeed: 0))[0];
-        ((IModuleValueSink)new ValueLoader(database)).OnModuleValue(type, key, fields, RdbKeyFacts.Plain);
+        ((IModuleValueSink)new ValueLoader(database)).OnModuleValue(type, key, fields, RdbKeyMetadata.Plain);
         var digest = default(ValueDigest);
         type.DigestReplicated(database.Find(key), ref digest);
         database.Remove(key);
@@ -199,10 +199,10 @@ internal sealed class DigestSink(SlotDigests digests, SlotSet slots, long expire
     {
     }
 
-    private void Begin(ReadOnlySpan<byte> type, ReadOnlySpan<byte> key, in RdbKeyFacts facts)
+    private void Begin(ReadOnlySpan<byte> type, ReadOnlySpan<byte> key, in RdbKeyMetadata facts)
     {
         _slot = KeySlot.Of(key);
-        _counts = slots.Has(_slot) && !ClusterTarget.IsMark(key) && (facts.ExpireAtMs == RdbKeyFacts.None || facts.ExpireAtMs > expiredAtMs);
+        _counts = slots.Has(_slot) && !ClusterTarget.IsMark(key) && (facts.ExpireAtMs == RdbKeyMetadata.None || facts.ExpireAtMs > expiredAtMs);
         _key = HashChain.Of(type).With(_database).With(key).With(facts.ExpireAtMs);
         (_sum, _parts) = (0, 0);
     }

@@ -9,7 +9,7 @@ namespace AkkaKv.Backup.Copying;
 /// Keeps a source that has lost its data from emptying the standby, which may be the last copy. Redis has no cluster id, and a restart begins a new history with or without files, so the number of
 /// keys decides. It need not be zero: clients write again at once.
 /// </summary>
-internal sealed class EmptySourceGuard(ToolLoop loop, IArchiveReader archive, Standby standby, CopySide source, CopySide target)
+internal sealed class EmptySourceGuard(JobEventLoop loop, IArchiveReader archive, Standby standby, CopyEndpoint source, CopyEndpoint target)
 {
     private const int ShrinkFactorMax = 10;
 
@@ -32,7 +32,7 @@ internal sealed class EmptySourceGuard(ToolLoop loop, IArchiveReader archive, St
             if (offered.KeysIn(slots) * ShrinkFactorMax < held.KeysIn(slots) && !await HasImportedAsync(slots, held.KeysIn(slots), stop))
             {
                 throw new BackupException(
-                    Failure.InUse,
+                    BackupFailureKind.InUse,
                     $"The source seems to have lost its data: it has {offered.KeysIn(slots)} keys in slots where the target has {held.KeysIn(slots)}. The target is unchanged. "
                     + "Run 'akkakv copy --promote' to use the target, or add --replace --force to copy the source as it is.");
             }
@@ -71,7 +71,7 @@ internal sealed class EmptySourceGuard(ToolLoop loop, IArchiveReader archive, St
         }
         catch (RdbFormatException e)
         {
-            throw new BackupException(e.IsUnsupported ? Failure.Other : Failure.Damaged, $"{archive.NameOfBase(chainId)} cannot be loaded: {e.Problem}");
+            throw new BackupException(e.IsUnsupported ? BackupFailureKind.Other : BackupFailureKind.Damaged, $"{archive.NameOfBase(chainId)} cannot be loaded: {e.Problem}");
         }
     }
 }

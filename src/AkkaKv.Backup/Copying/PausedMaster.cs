@@ -4,7 +4,7 @@ using AkkaKv.Sentinel;
 namespace AkkaKv.Backup.Copying;
 
 /// <summary>The pause of one of the source's masters. Calls cannot be cancelled, so that no CLIENT PAUSE is in flight when the pause is ended.</summary>
-internal sealed class PausedMaster(ToolLoop loop, ShardMaster master, ServerConnection connection) : IDisposable
+internal sealed class PausedMaster(JobEventLoop loop, ShardMaster master, ServerConnection connection) : IDisposable
 {
     /// <summary>How long the source stays paused if this process dies.</summary>
     public const long LeaseMs = 10_000;
@@ -27,7 +27,7 @@ internal sealed class PausedMaster(ToolLoop loop, ShardMaster master, ServerConn
         var sentAtMs = loop.NowMs;
         await RequireAsync("CLIENT", "PAUSE", $"{LeaseMs}", "WRITE");
         await ConfirmAsync(sentAtMs + LeaseMs);
-        await FreeSentinelsAsync();
+        await UnblockSentinelsAsync();
     }
 
     /// <summary>Sets the pause's end. CLIENT PAUSE alone never shortens one.</summary>
@@ -42,7 +42,7 @@ internal sealed class PausedMaster(ToolLoop loop, ShardMaster master, ServerConn
     }
 
     /// <summary>Ends the pause over a new connection, because the old one may have failed.</summary>
-    public async Task EndAsync(CopySide source)
+    public async Task EndAsync(CopyEndpoint source)
     {
         try
         {
@@ -56,13 +56,13 @@ internal sealed class PausedMaster(ToolLoop loop, ShardMaster master, ServerConn
     }
 
     /// <summary>Disconnects blocked sentinels. A pause blocks a sentinel's PUBLISH and the PINGs behind it, so the sentinel would fail over. On a new connection it sends PING first.</summary>
-    public async Task FreeSentinelsAsync()
+    public async Task UnblockSentinelsAsync()
     {
         if (!_mayKill)
             return;
         try
         {
-            HasSentinels = HasSentinels || (await connection.RequireAsync(["PUBSUB", "NUMSUB", SentinelGreeting.Channel], CancellationToken.None)).Items is [_, { Integer: > 0 }];
+            HasSentinels = HasSentinels || (await connection.RequireAsync(["PUBSUB", "NUMSUB", RedisSentinelHello.Channel], CancellationToken.None)).Items is [_, { Integer: > 0 }];
             if (!HasSentinels)
                 return;
             var clients = await connection.RequireAsync(["CLIENT", "LIST", "TYPE", "normal"], CancellationToken.None);
@@ -84,9 +84,9 @@ internal sealed class PausedMaster(ToolLoop loop, ShardMaster master, ServerConn
 
     private async Task ConfirmAsync(long pausedUntilMs)
     {
-        var info = await CopySide.AskMasterAsync(connection, CancellationToken.None);
+        var info = await CopyEndpoint.AskMasterAsync(connection, CancellationToken.None);
         if (loop.NowMs >= _pausedUntilMs || info["master_replid"] != (_replicationId ??= info["master_replid"]))
-            throw new BackupException(Failure.Unreachable, $"The pause of {master.Address} was interrupted");
+            throw new BackupException(BackupFailureKind.Unreachable, $"The pause of {master.Address} was interrupted");
         (_pausedUntilMs, Offset) = (pausedUntilMs, (long)info.Number("master_repl_offset"));
     }
 }

@@ -4,7 +4,7 @@ namespace AkkaKv.Backup.Copying;
 /// <param name="loop">The loop.</param>
 /// <param name="source">The source.</param>
 /// <param name="readActivity">A number that changes while the attempt makes progress.</param>
-internal sealed class SourcePause(ToolLoop loop, CopySide source, Func<long> readActivity) : IDisposable
+internal sealed class SourcePause(JobEventLoop loop, CopyEndpoint source, Func<long> readActivity) : IDisposable
 {
     public const long StallMaxMs = 15_000;
 
@@ -12,7 +12,7 @@ internal sealed class SourcePause(ToolLoop loop, CopySide source, Func<long> rea
 
     private readonly List<PausedMaster> _masters = [];
     private readonly CancellationTokenSource _lost = new();
-    private readonly Signal _changed = new(loop);
+    private readonly LoopSignal _changed = new(loop);
     private Task _keeping = Task.CompletedTask;
     private Task _call = Task.CompletedTask;
     private Task? _unpausing;
@@ -70,7 +70,7 @@ internal sealed class SourcePause(ToolLoop loop, CopySide source, Func<long> rea
         {
             while (loop.NowMs < _endMs)
             {
-                await EachAsync(master => master.FreeSentinelsAsync());
+                await EachAsync(master => master.UnblockSentinelsAsync());
                 await loop.DelayAsync(RenewalIntervalMs, stop);
             }
         }
@@ -98,7 +98,7 @@ internal sealed class SourcePause(ToolLoop loop, CopySide source, Func<long> rea
                 if (activity != readActivity())
                     (activity, activeAtMs) = (readActivity(), loop.NowMs);
                 if (loop.NowMs - activeAtMs > StallMaxMs)
-                    throw new BackupException(Failure.Unreachable, $"There was no progress for {StallMaxMs / 1000} s");
+                    throw new BackupException(BackupFailureKind.Unreachable, $"There was no progress for {StallMaxMs / 1000} s");
                 await EachAsync(master => master.RenewAsync());
             }
         }

@@ -10,7 +10,7 @@ namespace AkkaKv.Backup.Copying;
 /// <param name="sourceName">The description in the marks of every copy from this source.</param>
 /// <param name="options">What the first load may remove.</param>
 /// <param name="progress">The job's progress.</param>
-internal sealed class Standby(ToolLoop loop, ClusterTarget target, string sourceName, CopyOptions options, JobProgress progress)
+internal sealed class Standby(JobEventLoop loop, ClusterTarget target, string sourceName, CopyOptions options, JobProgress progress)
 {
     public const string Job = "copy";
 
@@ -45,11 +45,11 @@ internal sealed class Standby(ToolLoop loop, ClusterTarget target, string source
         if (_state.Mark is { Job: Job } own && own.Description == sourceName)
             return own.SuspendedAt;
         if (former?.Mark is not null && _state.Mark is null)
-            throw TargetClaim.MarksAreGone(Job);
+            throw TargetOwnership.MarksAreGone(Job);
         if (!options.Replaces && _state.Mark is { } mark)
-            throw new BackupException(Failure.InUse, $"The target belongs to a {mark.Job} from {mark.Description}, but this source is {sourceName}. Add --replace to remove the target's data.");
+            throw new BackupException(BackupFailureKind.InUse, $"The target belongs to a {mark.Job} from {mark.Description}, but this source is {sourceName}. Add --replace to remove the target's data.");
         if (!options.Replaces && _state.Keys > 0)
-            throw new BackupException(Failure.InUse, $"The target has {_state.Keys} keys. Add --replace to remove them.");
+            throw new BackupException(BackupFailureKind.InUse, $"The target has {_state.Keys} keys. Add --replace to remove them.");
         return null;
     }
 

@@ -6,7 +6,7 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Backup.Copying;
 
 /// <summary>Passes changes of the source's users on. Users that only the target ever had are left alone.</summary>
-internal sealed class UserCopy(ToolLoop loop, ITarget target)
+internal sealed class UserCopy(JobEventLoop loop, ITarget target)
 {
     private readonly HashSet<string> _warnings = [];
 

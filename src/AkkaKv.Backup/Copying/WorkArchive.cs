@@ -13,14 +13,14 @@ internal sealed class WorkArchive : IAsyncDisposable
     /// <summary>The archive keeps only one of several identical points per second, and that one may be older than the applied point.</summary>
     private const long KeptBeforeMs = 2_000;
 
-    private readonly ToolLoop _loop;
+    private readonly JobEventLoop _loop;
     private readonly ArchiveWriter _writer;
     private readonly long _formerRunEndMs;
     private readonly CancellationTokenSource _closed = new();
     private Recorder? _recorder;
     private Task _recording = Task.CompletedTask;
 
-    private WorkArchive(ToolLoop loop, ArchiveWriter writer) => (_loop, _writer, _formerRunEndMs) = (loop, writer, writer.LastStored?.TimeMs ?? 0);
+    private WorkArchive(JobEventLoop loop, ArchiveWriter writer) => (_loop, _writer, _formerRunEndMs) = (loop, writer, writer.LastStored?.TimeMs ?? 0);
 
     public IArchiveReader Reader => _writer.Reader;
 
@@ -30,7 +30,7 @@ internal sealed class WorkArchive : IAsyncDisposable
     /// <summary>Names a point in the target's marks, in a way that no point of another archive matches.</summary>
     public static string NameOf(RestorePoint point) => $"{point.TimeMs}-{HashChain.Of(Encoding.UTF8.GetBytes(string.Join(' ', point.Shards))).Value:x16}";
 
-    public static async Task<WorkArchive> OpenAsync(ToolLoop loop, WorkDirectory directory, CancellationToken stop)
+    public static async Task<WorkArchive> OpenAsync(JobEventLoop loop, WorkDirectory directory, CancellationToken stop)
     {
         var options = new ArchiveOptions { IsContinuous = true, RetentionMs = 0, FlushIntervalMs = 100 };
         var writer = await ArchiveWriter.OpenAsync(loop, new DirectoryStore(loop, directory.ArchivePath, syncs: false), options, stop);
@@ -42,9 +42,9 @@ internal sealed class WorkArchive : IAsyncDisposable
     public async Task<RestorePoint> FindAsync(string name, CancellationToken stop) =>
         long.TryParse(name.Split('-')[0], out var timeMs) && (await Reader.FindPointsAsync(timeMs, stop)).Before is { } point && NameOf(point with { TimeMs = timeMs }) == name
             ? point with { TimeMs = timeMs }
-            : throw new BackupException(Failure.Damaged, "The work directory does not have the point at which the copy was stopped");
+            : throw new BackupException(BackupFailureKind.Damaged, "The work directory does not have the point at which the copy was stopped");
 
-    public void Record(CopySide source)
+    public void Record(CopyEndpoint source)
     {
         var options = new RecorderOptions { HoldMs = 0, RebaseMinBytes = RebaseMinBytes, LastPointMs = _formerRunEndMs };
         _recorder = new Recorder(_loop, source.Finder, source.Access, _writer, options, Progress);

@@ -3,20 +3,20 @@ using AkkaKv.Platform;
 namespace AkkaKv.Backup.Copying;
 
 /// <summary>A copy's lock and archive in a directory that may also have other files.</summary>
-internal sealed class WorkDirectory(ToolLoop loop, string path, IDiskFile lockFile) : IDisposable
+internal sealed class WorkDirectory(JobEventLoop loop, string path, IDiskFile lockFile) : IDisposable
 {
     private const string LockName = "akkakv-copy.lock";
 
     public string ArchivePath => ArchiveIn(path);
 
-    public static Task<WorkDirectory> LockAsync(ToolLoop loop, string path) => loop.OffloadAsync(() =>
+    public static Task<WorkDirectory> LockAsync(JobEventLoop loop, string path) => loop.OffloadAsync(() =>
     {
         var (disk, lockPath) = (loop.Machine.Disk, Path.Combine(path, LockName));
         try
         {
             // The lock file is durable before the archive exists, and so proves that the archive may be deleted.
             if (disk.Exists(ArchiveIn(path)) && !disk.FileExists(lockPath))
-                throw new BackupException(Failure.InUse, $"{ArchiveIn(path)} was not made by a copy. Remove it, or choose another --work-dir.");
+                throw new BackupException(BackupFailureKind.InUse, $"{ArchiveIn(path)} was not made by a copy. Remove it, or choose another --work-dir.");
             disk.CreateDirectory(path);
             if (!disk.FileExists(lockPath))
                 disk.Open(lockPath, FileMode.OpenOrCreate, FileAccess.ReadWrite).Dispose();
@@ -25,11 +25,11 @@ internal sealed class WorkDirectory(ToolLoop loop, string path, IDiskFile lockFi
         }
         catch (IOException e) when (disk.FileExists(lockPath))
         {
-            throw new BackupException(Failure.InUse, $"The work directory {path} cannot be locked. If another copy uses it, choose another --work-dir. {e.Message}");
+            throw new BackupException(BackupFailureKind.InUse, $"The work directory {path} cannot be locked. If another copy uses it, choose another --work-dir. {e.Message}");
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new BackupException(Failure.Usage, $"The work directory {path} cannot be written. Choose another --work-dir. {e.Message}");
+            throw new BackupException(BackupFailureKind.Usage, $"The work directory {path} cannot be written. Choose another --work-dir. {e.Message}");
         }
     });
 
@@ -43,7 +43,7 @@ internal sealed class WorkDirectory(ToolLoop loop, string path, IDiskFile lockFi
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new BackupException(Failure.Unreachable, $"{ArchivePath} cannot be deleted: {e.Message}");
+            throw new BackupException(BackupFailureKind.Unreachable, $"{ArchivePath} cannot be deleted: {e.Message}");
         }
     });
 

@@ -9,15 +9,15 @@ internal static class BackupJob
 {
     private const long LastFlushMaxMs = 5_000;
 
-    public static Task<BackupReport> CreateAsync(ToolLoop loop, ServerAccess access, IArchiveStore store, RecorderOptions recorderOptions, JobProgress progress, CancellationToken stop) =>
+    public static Task<BackupReport> CreateAsync(JobEventLoop loop, ServerAccess access, IArchiveStore store, RecorderOptions recorderOptions, JobProgress progress, CancellationToken stop) =>
         CreateAsync(loop, access, store, recorderOptions, new ArchiveOptions(), progress, stop);
 
     /// <summary>Stores one restore point, with bases of its own.</summary>
     public static async Task<BackupReport> CreateAsync(
-        ToolLoop loop, ServerAccess access, IArchiveStore store, RecorderOptions recorderOptions, ArchiveOptions archiveOptions, JobProgress progress, CancellationToken stop)
+        JobEventLoop loop, ServerAccess access, IArchiveStore store, RecorderOptions recorderOptions, ArchiveOptions archiveOptions, JobProgress progress, CancellationToken stop)
     {
         var finder = new ClusterFinder(loop, access);
-        var layout = await LayoutWatch.FindFirstAsync(loop, finder, access, Recorder.PatienceMs, stop);
+        var layout = await ClusterLayoutMonitor.FindFirstAsync(loop, finder, access, Recorder.PatienceMs, stop);
         var writer = await ArchiveWriter.OpenAsync(loop, store, archiveOptions with { IsContinuous = false, ClusterId = layout.ClusterId }, stop);
         try
         {
@@ -35,10 +35,10 @@ internal static class BackupJob
 
     /// <summary>Stores points until it is stopped.</summary>
     public static async Task FollowAsync(
-        ToolLoop loop, ServerAccess access, IArchiveStore store, RecorderOptions recorderOptions, ArchiveOptions archiveOptions, JobProgress progress, CancellationToken stop)
+        JobEventLoop loop, ServerAccess access, IArchiveStore store, RecorderOptions recorderOptions, ArchiveOptions archiveOptions, JobProgress progress, CancellationToken stop)
     {
         var finder = new ClusterFinder(loop, access);
-        var layout = await LayoutWatch.FindFirstAsync(loop, finder, access, long.MaxValue, stop);
+        var layout = await ClusterLayoutMonitor.FindFirstAsync(loop, finder, access, long.MaxValue, stop);
         var writer = await ArchiveWriter.OpenAsync(loop, store, archiveOptions with { IsContinuous = true, ClusterId = layout.ClusterId }, stop);
 
         // A chain is deleted as a whole, so data outlive the retention period by up to the life of a chain.
@@ -63,7 +63,7 @@ internal static class BackupJob
         }
     }
 
-    private static async Task FlushBrieflyAsync(ToolLoop loop, ArchiveWriter writer)
+    private static async Task FlushBrieflyAsync(JobEventLoop loop, ArchiveWriter writer)
     {
         using var patience = new CancellationTokenSource();
         var flushing = writer.FlushAsync(patience.Token);

@@ -3,7 +3,7 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Backup.Recording;
 
 /// <summary>A master's committed offset, and the slots that it owned there.</summary>
-internal sealed class Checkpoint(HostPort master, string replicationId, long offset, SlotSet slots, Round round)
+internal sealed class Checkpoint(HostPort master, string replicationId, long offset, SlotSet slots, CheckpointRound round)
 {
     public HostPort Master => master;
 
@@ -13,10 +13,10 @@ internal sealed class Checkpoint(HostPort master, string replicationId, long off
 
     public SlotSet Slots => slots;
 
-    /// <inheritdoc cref="Round.TimeMs"/>
+    /// <inheritdoc cref="CheckpointRound.TimeMs"/>
     public long TimeMs { get; } = round.TimeMs;
 
-    /// <inheritdoc cref="Round.StartedAt"/>
+    /// <inheritdoc cref="CheckpointRound.StartedAt"/>
     public long AskedAt { get; } = round.StartedAt;
 
     /// <summary>The master's clock minus ours.</summary>

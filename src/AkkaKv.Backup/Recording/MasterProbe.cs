@@ -6,7 +6,7 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Backup.Recording;
 
 /// <summary>Asks one master for checkpoints and users.</summary>
-internal sealed class MasterProbe(RecordingRun run, ServerConnection connection, LayoutWatch cluster) : IDisposable
+internal sealed class MasterProbe(RecordingRun run, ServerConnection connection, ClusterLayoutMonitor cluster) : IDisposable
 {
     private const long UsersIntervalMs = 2_000;
     private const long ReadingDelayMaxMs = 2_000;
@@ -16,7 +16,7 @@ internal sealed class MasterProbe(RecordingRun run, ServerConnection connection,
 
     public HostPort Address => connection.Address;
 
-    public async Task<Checkpoint> TakeAsync(Round round, Hold? hold, CancellationToken stop)
+    public async Task<Checkpoint> TakeAsync(CheckpointRound round, CheckpointBarrier? hold, CancellationToken stop)
     {
         if (cluster.Layout.HasCheckpoints && !_lacksCheckpoints)
         {
@@ -60,7 +60,7 @@ internal sealed class MasterProbe(RecordingRun run, ServerConnection connection,
     public static string FindField(string info, string name) =>
         info.Split("\r\n").FirstOrDefault(line => line.StartsWith($"{name}:", StringComparison.Ordinal))?[(name.Length + 1)..] ?? "";
 
-    private async Task<Checkpoint> CommitAsync(RespValue mark, long askedMs, Round round, Hold? hold, CancellationToken stop)
+    private async Task<Checkpoint> CommitAsync(RespValue mark, long askedMs, CheckpointRound round, CheckpointBarrier? hold, CancellationToken stop)
     {
         RequireTimely(round);
         var answeredMs = run.Loop.Machine.Clock.UtcNow.ToUnixTimeMilliseconds();
@@ -83,7 +83,7 @@ internal sealed class MasterProbe(RecordingRun run, ServerConnection connection,
     }
 
     /// <summary>Reads offset and slots atomically, in a transaction. It has no write, so CLIENT PAUSE WRITE does not block it.</summary>
-    private async Task<Checkpoint> ReadOffsetAsync(Round round, CancellationToken stop)
+    private async Task<Checkpoint> ReadOffsetAsync(CheckpointRound round, CancellationToken stop)
     {
         if (!cluster.Layout.IsSharded)
             return Parse((await connection.RequireAsync(["INFO", "replication"], stop)).Text, SlotSet.All, hasSplitSlot: false, round);
@@ -111,22 +111,22 @@ internal sealed class MasterProbe(RecordingRun run, ServerConnection connection,
         return Parse(info.Text, slots, own.Any(range => range.StartsWith('[')), round);
     }
 
-    private Checkpoint Parse(string info, SlotSet slots, bool hasSplitSlot, Round round)
+    private Checkpoint Parse(string info, SlotSet slots, bool hasSplitSlot, CheckpointRound round)
     {
         RequireTimely(round);
         if (!long.TryParse(FindField(info, "master_repl_offset"), CultureInfo.InvariantCulture, out var offset))
             throw Unreadable("INFO");
         if (FindField(info, "role") != "master")
-            throw new BackupException(Failure.Unreachable, $"{Address} is no longer a master");
+            throw new BackupException(BackupFailureKind.Unreachable, $"{Address} is no longer a master");
         return new Checkpoint(Address, FindField(info, "master_replid"), offset, slots, round) { HasSplitSlot = hasSplitSlot };
     }
 
     /// <summary>A checkpoint is dated when it is requested. If the master answers much later, writes and flushes from after that date would be restored with it.</summary>
-    private void RequireTimely(Round round)
+    private void RequireTimely(CheckpointRound round)
     {
         if (run.Loop.NowMs - round.StartedAt > ReadingDelayMaxMs)
-            throw new BackupException(Failure.Unreachable, $"{Address} has taken more than {ReadingDelayMaxMs / 1000} s to report its offset");
+            throw new BackupException(BackupFailureKind.Unreachable, $"{Address} has taken more than {ReadingDelayMaxMs / 1000} s to report its offset");
     }
 
-    private BackupException Unreadable(string command) => new(Failure.Other, $"{Address} has sent an unexpected reply to {command}");
+    private BackupException Unreadable(string command) => new(BackupFailureKind.Other, $"{Address} has sent an unexpected reply to {command}");
 }

@@ -9,7 +9,7 @@ using AkkaKv.Replication;
 namespace AkkaKv.Backup.Recording;
 
 /// <summary>A replica's side of PSYNC that announces no port and acknowledges only offset 0, so that no server promotes it or counts it for WAIT.</summary>
-internal sealed class ObserverLink(ToolLoop loop, ServerConnection connection)
+internal sealed class ObserverLink(JobEventLoop loop, ServerConnection connection)
 {
     private const int LineLengthMax = 1024;
     private const long SnapshotSilenceMaxMs = 60_000;
@@ -77,7 +77,7 @@ internal sealed class ObserverLink(ToolLoop loop, ServerConnection connection)
         {
             ['$', 'E', 'O', 'F', ':', .. { Length: SnapshotPayload.MarkLength } mark] => SnapshotPayload.UntilMark(Encoding.Latin1.GetBytes(mark)),
             ['$', .. var text] when TryParse(text, out var length) => SnapshotPayload.OfLength(length),
-            var line => throw new BackupException(Failure.Unreachable, $"{connection.Address} has given up its snapshot: {line}"),
+            var line => throw new BackupException(BackupFailureKind.Unreachable, $"{connection.Address} has given up its snapshot: {line}"),
         };
         while (!payload.IsComplete)
         {
@@ -115,7 +115,7 @@ internal sealed class ObserverLink(ToolLoop loop, ServerConnection connection)
         {
             var end = connection.Input.AsSpan().IndexOf((byte)'\n');
             if ((end < 0 ? connection.Input.Count : end) > LineLengthMax)
-                throw new BackupException(Failure.Unreachable, $"{connection.Address} has sent an unexpected reply to PSYNC");
+                throw new BackupException(BackupFailureKind.Unreachable, $"{connection.Address} has sent an unexpected reply to PSYNC");
             if (end < 0)
             {
                 await connection.ReceiveAsync(stop);

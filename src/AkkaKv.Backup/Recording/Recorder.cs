@@ -5,10 +5,10 @@ namespace AkkaKv.Backup.Recording;
 
 /// <summary>Records a live cluster into an archive.</summary>
 /// <remarks>
-/// Each shard has a link that brings its base and stream (<see cref="ChainFeed"/>), and a connection that asks how much of it is committed (<see cref="MasterProbe"/>). A <see cref="Round"/>
-/// asks all masters at once. Its checkpoints release the streams into the archive, and become a restore point if they cover all slots (<see cref="PointQueue"/>).
+/// Each shard has a link that brings its base and stream (<see cref="ChainRecorder"/>), and a connection that asks how much of it is committed (<see cref="MasterProbe"/>). A <see cref="CheckpointRound"/>
+/// asks all masters at once. Its checkpoints release the streams into the archive, and become a restore point if they cover all slots (<see cref="RestorePointQueue"/>).
 /// </remarks>
-internal sealed class Recorder(ToolLoop loop, ClusterFinder finder, ServerAccess access, IArchiveWriter writer, RecorderOptions options, JobProgress progress)
+internal sealed class Recorder(JobEventLoop loop, ClusterFinder finder, ServerAccess access, IArchiveWriter writer, RecorderOptions options, JobProgress progress)
 {
     /// <summary>How long a single backup waits without progress.</summary>
     public const long PatienceMs = 60_000;
@@ -30,9 +30,9 @@ internal sealed class Recorder(ToolLoop loop, ClusterFinder finder, ServerAccess
 
     private async Task<RestorePoint> RunAsync(bool isContinuous, CancellationToken stop)
     {
-        var layout = await LayoutWatch.FindFirstAsync(loop, finder, access, isContinuous ? long.MaxValue : PatienceMs, stop);
+        var layout = await ClusterLayoutMonitor.FindFirstAsync(loop, finder, access, isContinuous ? long.MaxValue : PatienceMs, stop);
         var run = new RecordingRun(loop, access, writer, options, progress, isContinuous);
-        var cluster = new LayoutWatch(run, finder, layout);
+        var cluster = new ClusterLayoutMonitor(run, finder, layout);
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(stop);
         try
         {
@@ -50,10 +50,10 @@ internal sealed class Recorder(ToolLoop loop, ClusterFinder finder, ServerAccess
         }
     }
 
-    private async Task<RestorePoint> RecordAsync(RecordingRun run, LayoutWatch cluster, CancellationToken stop)
+    private async Task<RestorePoint> RecordAsync(RecordingRun run, ClusterLayoutMonitor cluster, CancellationToken stop)
     {
-        var points = new PointQueue(run, cluster);
-        var rounds = new RoundSchedule(run, cluster, points);
+        var points = new RestorePointQueue(run, cluster);
+        var rounds = new CheckpointRoundScheduler(run, cluster, points);
         while (true)
         {
             await run.WaitForHoldAsync(stop);
@@ -95,7 +95,7 @@ internal sealed class Recorder(ToolLoop loop, ClusterFinder finder, ServerAccess
         }
     }
 
-    private void FollowLayout(RecordingRun run, LayoutWatch cluster, CancellationToken stop)
+    private void FollowLayout(RecordingRun run, ClusterLayoutMonitor cluster, CancellationToken stop)
     {
         var masters = cluster.Layout.Masters;
         foreach (var gone in _shards.FindAll(shard => !masters.Any(master => master.Shard == shard.Name)))
@@ -114,7 +114,7 @@ internal sealed class Recorder(ToolLoop loop, ClusterFinder finder, ServerAccess
         }
     }
 
-    private void WatchProgress(RecordingRun run, PointQueue points, string? obstacle)
+    private void WatchProgress(RecordingRun run, RestorePointQueue points, string? obstacle)
     {
         if (run.LastPoint is null)
             progress.TotalBytes = progress.DoneBytes + _shards.Sum(shard => shard.Feed.BytesLeft);
@@ -128,10 +128,10 @@ internal sealed class Recorder(ToolLoop loop, ClusterFinder finder, ServerAccess
             run.Warn(PointsTopic, $"none can be taken, because {obstacle}");
 
         // Long holds are far apart, so allow time for several attempts.
-        if (!run.IsContinuous && stalledMs > PatienceMs + (3L * RoundSchedule.HoldSpacing * options.HoldMs))
+        if (!run.IsContinuous && stalledMs > PatienceMs + (3L * CheckpointRoundScheduler.HoldSpacing * options.HoldMs))
         {
             var detail = run.Problem is var (topic, message) ? $" {topic}: {message}." : "";
-            throw new BackupException(Failure.Unreachable, $"The backup has made no progress for {stalledMs / 1000} s, because {obstacle ?? "the masters keep changing"}.{detail}");
+            throw new BackupException(BackupFailureKind.Unreachable, $"The backup has made no progress for {stalledMs / 1000} s, because {obstacle ?? "the masters keep changing"}.{detail}");
         }
     }
 

@@ -4,12 +4,12 @@ using AkkaKv.Backup.Servers;
 namespace AkkaKv.Backup.Recording;
 
 /// <summary>The state that the parts of a running recorder share: dependencies, background tasks and current problems.</summary>
-internal sealed class RecordingRun(ToolLoop loop, ServerAccess access, IArchiveWriter writer, RecorderOptions options, JobProgress progress, bool isContinuous)
+internal sealed class RecordingRun(JobEventLoop loop, ServerAccess access, IArchiveWriter writer, RecorderOptions options, JobProgress progress, bool isContinuous)
 {
     private readonly List<Task> _tasks = [];
     private readonly HashSet<(string Topic, string Message)> _logged = [];
 
-    public ToolLoop Loop => loop;
+    public JobEventLoop Loop => loop;
 
     public ServerAccess Access => access;
 
@@ -22,10 +22,10 @@ internal sealed class RecordingRun(ToolLoop loop, ServerAccess access, IArchiveW
     public bool IsContinuous => isContinuous;
 
     /// <summary>Wakes the recorder when a round or a log has advanced, or a task has ended.</summary>
-    public Signal Changed { get; } = new(loop);
+    public LoopSignal Changed { get; } = new(loop);
 
     /// <summary>The latest hold. Clients wait while it lasts, so long steps must wait for its end.</summary>
-    public Hold? Hold { get; set; }
+    public CheckpointBarrier? Hold { get; set; }
 
     public RestorePoint? LastPoint { get; set; }
 
@@ -56,7 +56,7 @@ internal sealed class RecordingRun(ToolLoop loop, ServerAccess access, IArchiveW
     }
 
     /// <summary>A missing permission or command before the first point is a mistake in the setup. Later it may be a change that an operator will undo.</summary>
-    public bool MayRetry(BackupException refusal) => LastPoint is not null || !(refusal.Failure is Failure.Denied or Failure.Usage || IsUnknownCommand(refusal.Message));
+    public bool MayRetry(BackupException refusal) => LastPoint is not null || !(refusal.Failure is BackupFailureKind.Denied or BackupFailureKind.Usage || IsUnknownCommand(refusal.Message));
 
     public static bool IsUnknownCommand(string error) => error.Contains("ERR unknown command", StringComparison.Ordinal);
 

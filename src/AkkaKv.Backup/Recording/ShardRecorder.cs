@@ -4,7 +4,7 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Backup.Recording;
 
 /// <summary>Takes one shard's checkpoints, and passes them to its chain and to the chain that is about to replace it.</summary>
-internal sealed class ShardRecorder(RecordingRun run, LayoutWatch cluster, string name, CancellationToken stop) : IDisposable
+internal sealed class ShardRecorder(RecordingRun run, ClusterLayoutMonitor cluster, string name, CancellationToken stop) : IDisposable
 {
     private const long RetryMs = 200;
     private const long ReplacementLagMaxMs = 500;
@@ -13,13 +13,13 @@ internal sealed class ShardRecorder(RecordingRun run, LayoutWatch cluster, strin
     private readonly string _topic = $"Master of {name}";
     private IReadOnlyList<string> _users = [];
     private MasterProbe? _probe;
-    private ChainFeed? _replacement;
+    private ChainRecorder? _replacement;
     private long _retryAt = long.MinValue;
     private bool _isBusy;
 
     public string Name => name;
 
-    public ChainFeed Feed { get; private set; } = new(run, name, stop);
+    public ChainRecorder Feed { get; private set; } = new(run, name, stop);
 
     /// <summary>The last checkpoint; null after a failure.</summary>
     public Checkpoint? Last { get; private set; }
@@ -42,7 +42,7 @@ internal sealed class ShardRecorder(RecordingRun run, LayoutWatch cluster, strin
     }
 
     /// <summary>Takes a checkpoint. The request is sent before the first await. Requires <see cref="IsAvailable"/>.</summary>
-    public async Task TakeCheckpointAsync(Round round, Hold? hold)
+    public async Task TakeCheckpointAsync(CheckpointRound round, CheckpointBarrier? hold)
     {
         _isBusy = true;
         round.Outstanding++;
@@ -58,7 +58,7 @@ internal sealed class ShardRecorder(RecordingRun run, LayoutWatch cluster, strin
     }
 
     /// <summary>Takes a new base by a second link. Points name the old chain until the new one has caught up.</summary>
-    public void BeginRebase() => _replacement = new ChainFeed(run, name, stop);
+    public void BeginRebase() => _replacement = new ChainRecorder(run, name, stop);
 
     /// <summary>Ends the shard's chains after it has left the cluster.</summary>
     public void EndChains()
@@ -76,7 +76,7 @@ internal sealed class ShardRecorder(RecordingRun run, LayoutWatch cluster, strin
         _replacement?.Dispose();
     }
 
-    private async Task<Checkpoint?> AskAsync(MasterProbe probe, Round round, Hold? hold, CancellationToken closed)
+    private async Task<Checkpoint?> AskAsync(MasterProbe probe, CheckpointRound round, CheckpointBarrier? hold, CancellationToken closed)
     {
         try
         {

@@ -15,12 +15,12 @@ internal sealed class BaseReplay : RdbKeyReader
 
     private readonly KeyWriter _writer;
     private readonly OutputBuffer _output = new();
-    private readonly KeyCommands _commands;
+    private readonly KeyCommandWriter _commands;
     private readonly CommandBuffer _parsed = new();
     private readonly Queue<(int Database, Store Store)> _largeValues = [];
 
-    public BaseReplay(ToolLoop loop, KeyWriter writer)
-        : base(loop) => (_writer, _commands) = (writer, new KeyCommands(_output));
+    public BaseReplay(JobEventLoop loop, KeyWriter writer)
+        : base(loop) => (_writer, _commands) = (writer, new KeyCommandWriter(_output));
 
     /// <summary>Keys that expire before this Unix time are left out. By default none is, because a log may renew them.</summary>
     public long DropsExpiredAtMs { get; init; }
@@ -31,7 +31,7 @@ internal sealed class BaseReplay : RdbKeyReader
     public async Task<StreamState> RunAsync(string name, IAsyncEnumerable<ReadOnlyMemory<byte>> pieces, JobProgress progress, CancellationToken stop)
     {
         var (libraries, indexes) = (LibrarySet.Empty, IndexSet.Empty);
-        await SlicedInput.ReadAsync(name, pieces, TakeAsync, End, stop);
+        await SlicedReader.ReadAsync(name, pieces, TakeAsync, End, stop);
         return new StreamState(StreamDatabase, libraries, indexes);
 
         async ValueTask TakeAsync(ReadOnlyMemory<byte> slice)
@@ -64,7 +64,7 @@ internal sealed class BaseReplay : RdbKeyReader
         base.Dispose();
     }
 
-    protected override void OnText(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, in RdbKeyFacts facts)
+    protected override void OnText(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, in RdbKeyMetadata facts)
     {
         if (Admits(key, facts.ExpireAtMs))
             _writer.WriteString(DatabaseIndex, key, value, facts.ExpireAtMs);
@@ -102,7 +102,7 @@ internal sealed class BaseReplay : RdbKeyReader
             return false;
         }
 
-        if (_writer.Target is not CheckingTarget check)
+        if (_writer.Target is not VerifyingTarget check)
             return true;
         check.CountKey(_writer.Databases[DatabaseIndex], key);
         return false;
@@ -118,8 +118,8 @@ internal sealed class BaseReplay : RdbKeyReader
             snapshot.Continue(
                 StepsPerSlice,
                 ref commands,
-                static (ref KeyCommands it, int _, Entry entry) => it.Write(entry),
-                static (ref KeyCommands it, int _, in SnapshotPart part) => it.Write(part));
+                static (ref KeyCommandWriter it, int _, Entry entry) => it.Write(entry),
+                static (ref KeyCommandWriter it, int _, in SnapshotPart part) => it.Write(part));
             PassCommands(database);
             if (_writer.Target.IsFull)
                 await _writer.Target.MakeRoomAsync(stop);

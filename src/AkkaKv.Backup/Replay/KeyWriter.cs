@@ -68,7 +68,7 @@ internal sealed class KeyWriter(ITarget target, KeySelection selection, Database
     /// <summary>Notes a key that is not replayed, so that verification still sees the source's restore marks.</summary>
     public void Skip(ReadOnlySpan<byte> key, bool exists)
     {
-        if (target is CheckingTarget check && selection.Slots.Has(KeySlot.Of(key)))
+        if (target is VerifyingTarget check && selection.Slots.Has(KeySlot.Of(key)))
             check.NoteMark(key, exists);
     }
 
@@ -89,7 +89,7 @@ internal sealed class KeyWriter(ITarget target, KeySelection selection, Database
     private void WriteWhole(int database, CommandRow row, in Arguments command)
     {
         if ((selection.HasGlob || selection.HasInputs) && StreamCommand.ReadsByPattern(row, command))
-            throw new NotSupportedException($"SORT has made {NewerKey.Quote(command[_keys[^1].Position])} from keys that it does not name. Restore without --match, into an empty server");
+            throw new NotSupportedException($"SORT has made {IncompatibleKey.Quote(command[_keys[^1].Position])} from keys that it does not name. Restore without --match, into an empty server");
         var databaseAt = StreamCommand.DatabaseArgument(row, command);
         var isAsking = row.Name == "restore-asking";
         var (payloadAt, droppedAt) = (StreamCommand.PayloadWithoutChecksum(row, command), StreamCommand.ForeignJustId(row, command));

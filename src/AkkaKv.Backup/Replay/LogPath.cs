@@ -34,7 +34,7 @@ internal sealed record LogPath(ShardPosition Start, IReadOnlyList<(string ChainI
         {
             return chain.Replaces is null ? null : await archive.FindChainAsync(chain.Replaces, stop);
         }
-        catch (BackupException e) when (e.Failure == Failure.Damaged)
+        catch (BackupException e) when (e.Failure == BackupFailureKind.Damaged)
         {
             return null;
         }

@@ -24,7 +24,7 @@ internal sealed class LogReplay(KeyWriter writer, StreamState start, JobProgress
 
     public async Task RunAsync(string name, IAsyncEnumerable<ReadOnlyMemory<byte>> log, CancellationToken stop)
     {
-        await SlicedInput.ReadAsync(name, log, slice => TakeAsync(slice, stop), Complete, stop);
+        await SlicedReader.ReadAsync(name, log, slice => TakeAsync(slice, stop), Complete, stop);
         await ClearTrimmedAsync(stop);
     }
 
@@ -47,7 +47,7 @@ internal sealed class LogReplay(KeyWriter writer, StreamState start, JobProgress
                 continue;
             }
 
-            if (StreamedSearch.IsCommand(command[0]))
+            if (ReplicatedSearchCommands.IsCommand(command[0]))
             {
                 State = State with { Indexes = State.Indexes.After(command) };
                 continue;

@@ -12,7 +12,7 @@ internal abstract class RdbKeyReader : ValueLoader, IRdbSink, IDisposable
     private readonly RdbReader _reader;
     private Store _scratch;
 
-    protected RdbKeyReader(ToolLoop loop)
+    protected RdbKeyReader(JobEventLoop loop)
         : this(new Store(1, loop.Machine.Random.NextUInt64()))
     {
     }
@@ -39,7 +39,7 @@ internal abstract class RdbKeyReader : ValueLoader, IRdbSink, IDisposable
 
     public virtual void Dispose() => _scratch.Dispose();
 
-    void IRdbValueSink.OnString(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, in RdbKeyFacts facts) => OnText(key, value, facts);
+    void IRdbValueSink.OnString(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, in RdbKeyMetadata facts) => OnText(key, value, facts);
 
     void IRdbSink.OnAux(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value)
     {
@@ -65,7 +65,7 @@ internal abstract class RdbKeyReader : ValueLoader, IRdbSink, IDisposable
     protected abstract void OnValue(Entry entry);
 
     /// <summary>A string. Unless this is overridden, it goes through the scratch store to <see cref="OnValue"/>.</summary>
-    protected virtual void OnText(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, in RdbKeyFacts facts) => OnString(key, value, facts);
+    protected virtual void OnText(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, in RdbKeyMetadata facts) => OnString(key, value, facts);
 
     /// <summary>Lets <see cref="OnValue"/> keep its entry: returns the store that holds it, which the caller disposes.</summary>
     protected Store TakeStore()
@@ -76,7 +76,7 @@ internal abstract class RdbKeyReader : ValueLoader, IRdbSink, IDisposable
         return taken;
     }
 
-    protected sealed override void OnLoaded(Entry entry, in RdbKeyFacts facts)
+    protected sealed override void OnLoaded(Entry entry, in RdbKeyMetadata facts)
     {
         OnValue(entry);
         Database.Remove(entry.Key);

@@ -5,7 +5,7 @@ using AkkaKv.Commands.Search;
 namespace AkkaKv.Backup.Replay;
 
 /// <summary>Brings a target from one restore point to another. Slots whose history continues follow the log; all others are cleared and rebuilt from base and log.</summary>
-internal sealed class Replayer(ToolLoop loop, IArchiveReader archive, ITarget target, JobProgress progress)
+internal sealed class Replayer(JobEventLoop loop, IArchiveReader archive, ITarget target, JobProgress progress)
 {
     /// <summary>The stream states at the positions that earlier calls have reached.</summary>
     private readonly Dictionary<(string ChainId, long Offset), StreamState> _states = [];
@@ -23,7 +23,7 @@ internal sealed class Replayer(ToolLoop loop, IArchiveReader archive, ITarget ta
     public bool KeepsOtherFunctions { get; init; }
 
     /// <summary>Reads everything that a point needs, and writes nothing. Returns the point's functions and search indexes.</summary>
-    public async Task<(LibrarySet Libraries, IndexSet Indexes)> CheckAsync(RestorePoint point, CheckingTarget check, CancellationToken stop)
+    public async Task<(LibrarySet Libraries, IndexSet Indexes)> CheckAsync(RestorePoint point, VerifyingTarget check, CancellationToken stop)
     {
         foreach (var shard in point.Shards)
             await BuildAsync(check, shard, _checked[shard] = new KeySelection(shard.Slots, Match), stop);
@@ -92,16 +92,16 @@ internal sealed class Replayer(ToolLoop loop, IArchiveReader archive, ITarget ta
     private async Task BuildAsync(ITarget into, ShardPosition shard, KeySelection selection, CancellationToken stop)
     {
         var chain = await archive.FindChainAsync(shard.ChainId, stop);
-        var check = into as CheckingTarget;
+        var check = into as VerifyingTarget;
         var (doneBytes, counts) = (progress.DoneBytes, check?.Counts ?? default);
         if (await TryBuildAsync(into, chain, shard, selection, stop))
             return;
-        await new InputSearch(selection).RunAsync(NameOfLog(chain.Id), archive.ReadLogAsync(chain.Id, chain.BaseOffset, shard.Offset, stop), stop);
+        await new KeyDependencyFinder(selection).RunAsync(NameOfLog(chain.Id), archive.ReadLogAsync(chain.Id, chain.BaseOffset, shard.Offset, stop), stop);
         await into.ClearAsync(selection.Slots, null, stop);
         progress.DoneBytes = doneBytes;
         check?.Counts = counts;
         if (!await TryBuildAsync(into, chain, shard, selection, stop))
-            throw new BackupException(Failure.Damaged, $"{NameOfLog(chain.Id)} is damaged: it has a SWAPDB that the archive does not list");
+            throw new BackupException(BackupFailureKind.Damaged, $"{NameOfLog(chain.Id)} is damaged: it has a SWAPDB that the archive does not list");
     }
 
     private async Task<bool> TryBuildAsync(ITarget into, Chain chain, ShardPosition shard, KeySelection selection, CancellationToken stop)

@@ -18,7 +18,7 @@ internal static class StreamCommand
     /// <summary>Redis's SFLUSH, which has no row in our command table.</summary>
     public static bool IsSlotFlush(in Arguments command) => Ascii.EqualsIgnoreCase(command[0], "SFLUSH"u8);
 
-    public static NotSupportedException Unsupported(in Arguments command) => new($"it has the command {NewerKey.Quote(command[0])}, which AkkaKv cannot replay");
+    public static NotSupportedException Unsupported(in Arguments command) => new($"it has the command {IncompatibleKey.Quote(command[0])}, which AkkaKv cannot replay");
 
     /// <summary>PFCOUNT is propagated when it has stored its result in the value.</summary>
     public static bool WritesKeys(CommandRow row) => row.Keys.Count > 0 && (row.Has(CommandFlags.Write) || row.Name == "pfcount");

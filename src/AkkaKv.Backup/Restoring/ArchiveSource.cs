@@ -4,7 +4,7 @@ using AkkaKv.Backup.Replay;
 namespace AkkaKv.Backup.Restoring;
 
 /// <summary>A restore point of an archive as the source of a restore.</summary>
-internal sealed class ArchiveSource(ToolLoop loop, IArchiveReader archive, RestorePoint point, Replayer replayer, bool acceptsHalfRestored, JobProgress progress) : IRestoreSource
+internal sealed class ArchiveSource(JobEventLoop loop, IArchiveReader archive, RestorePoint point, Replayer replayer, bool acceptsHalfRestored, JobProgress progress) : IRestoreSource
 {
     public IReadOnlyList<string> Users => point.Users;
 
@@ -28,11 +28,11 @@ internal sealed class ArchiveSource(ToolLoop loop, IArchiveReader archive, Resto
         if (!point.IsOrdered)
             warnings.Add("The shards end at slightly different moments. A write from after the restored time may be there without an earlier write to another shard.");
         progress.Begin("verifying", bytes);
-        using var check = new CheckingTarget(loop, databases);
+        using var check = new VerifyingTarget(loop, databases);
         var (libraries, indexes) = await replayer.CheckAsync(point, check, stop);
         IsHalfRestored = check.RestoreMarks.Count > 0;
         if (IsHalfRestored && !acceptsHalfRestored)
-            throw new BackupException(Failure.Damaged, "At the archive's newest point the source was in the middle of a restore, so keys may be missing. Choose a time with --at");
+            throw new BackupException(BackupFailureKind.Damaged, "At the archive's newest point the source was in the middle of a restore, so keys may be missing. Choose a time with --at");
         if (IsHalfRestored)
             warnings.Add("The source was itself in the middle of a restore at that time, so keys may be missing.");
         return new RestoreReport

@@ -11,7 +11,7 @@ namespace AkkaKv.Backup.Restoring;
 /// A file does not say which slots its server owned, so every key is restored. A move leaves only a part of a slot in the other shard's file. Therefore the file with the most keys of a slot
 /// is written last, and its values win.
 /// </remarks>
-internal sealed class FileSource(ToolLoop loop, IReadOnlyList<string> paths, ITarget target, RestoreOptions options, JobProgress progress) : IRestoreSource, IDisposable
+internal sealed class FileSource(JobEventLoop loop, IReadOnlyList<string> paths, ITarget target, RestoreOptions options, JobProgress progress) : IRestoreSource, IDisposable
 {
     private const int PieceBytes = 1024 * 1024;
 
@@ -39,7 +39,7 @@ internal sealed class FileSource(ToolLoop loop, IReadOnlyList<string> paths, ITa
         var ofEmptyFiles = IndexSet.Empty;
         for (var file = 0; file < paths.Count; file++)
         {
-            using var check = new CheckingTarget(loop, databases) { KeysBySlot = paths.Count > 1 ? counts[file] : null };
+            using var check = new VerifyingTarget(loop, databases) { KeysBySlot = paths.Count > 1 ? counts[file] : null };
             using var replay = CreateReplay(check, SlotSet.All);
             var state = await replay.RunAsync(paths[file], ReadAsync(file), progress, stop);
             _libraries = state.Libraries.Union(_libraries);
@@ -128,7 +128,7 @@ internal sealed class FileSource(ToolLoop loop, IReadOnlyList<string> paths, ITa
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or NotSupportedException)
         {
-            throw new BackupException(e is UnauthorizedAccessException ? Failure.Denied : Failure.Damaged, $"Cannot read {path}: {e.Message}");
+            throw new BackupException(e is UnauthorizedAccessException ? BackupFailureKind.Denied : BackupFailureKind.Damaged, $"Cannot read {path}: {e.Message}");
         }
     }
 }

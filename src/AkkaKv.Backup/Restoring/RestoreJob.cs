@@ -13,10 +13,10 @@ internal static class RestoreJob
     private const string JobName = "restore";
     private const string TimeLabel = " as of Unix ms ";
 
-    public static async Task<RestoreReport> FromArchiveAsync(ToolLoop loop, IArchiveStore store, ServerAccess access, RestoreOptions options, JobProgress progress, CancellationToken stop)
+    public static async Task<RestoreReport> FromArchiveAsync(JobEventLoop loop, IArchiveStore store, ServerAccess access, RestoreOptions options, JobProgress progress, CancellationToken stop)
     {
         var archive = await ArchiveReader.OpenAsync(loop, store, stop);
-        var choice = new PointChoice(archive, options.AtMs);
+        var choice = new RestorePointSelector(archive, options.AtMs);
         var point = await choice.ChooseAsync(stop);
         while (true)
         {
@@ -39,18 +39,18 @@ internal static class RestoreJob
         }
     }
 
-    public static async Task<RestoreReport> FromFilesAsync(ToolLoop loop, IReadOnlyList<string> paths, ServerAccess access, RestoreOptions options, JobProgress progress, CancellationToken stop)
+    public static async Task<RestoreReport> FromFilesAsync(JobEventLoop loop, IReadOnlyList<string> paths, ServerAccess access, RestoreOptions options, JobProgress progress, CancellationToken stop)
     {
         if (paths.Count == 0)
-            throw new BackupException(Failure.Usage, "Name an archive or at least one RDB file");
+            throw new BackupException(BackupFailureKind.Usage, "Name an archive or at least one RDB file");
         if (options.AtMs is not null)
-            throw new BackupException(Failure.Usage, "An RDB file holds only one moment. Leave out --at, or restore from an archive");
+            throw new BackupException(BackupFailureKind.Usage, "An RDB file holds only one moment. Leave out --at, or restore from an archive");
         using var cluster = await OpenAsync(loop, access, options, stop);
         using var source = new FileSource(loop, paths, Limit(cluster, options), options, progress);
         return await RunAsync(source, cluster, options, progress, stop);
     }
 
-    private static Task<ClusterTarget> OpenAsync(ToolLoop loop, ServerAccess access, RestoreOptions options, CancellationToken stop) =>
+    private static Task<ClusterTarget> OpenAsync(JobEventLoop loop, ServerAccess access, RestoreOptions options, CancellationToken stop) =>
         ClusterTarget.OpenAsync(
             loop, access, new TargetOptions { Job = JobName, Description = ScopeOf(options) + options.Description, KeepsOtherIndexes = !options.Replaces, PatienceMs = options.PatienceMs }, stop);
 
@@ -58,7 +58,7 @@ internal static class RestoreJob
 
     /// <summary>The beginning of the mark's description. It tells which keys an interrupted restore had taken over. The glob is quoted in pieces, because a long quote is cut.</summary>
     private static string ScopeOf(RestoreOptions options) =>
-        options.Match is { } glob ? $"keys that match {string.Concat(glob.Chunk(100).Select(piece => NewerKey.Quote(piece)))} from " : "all keys from ";
+        options.Match is { } glob ? $"keys that match {string.Concat(glob.Chunk(100).Select(piece => IncompatibleKey.Quote(piece)))} from " : "all keys from ";
 
     private static bool IsRepeated(TargetState state, RestoreOptions options) =>
         state.Mark is { Job: JobName } mark && mark.Description.StartsWith(ScopeOf(options), StringComparison.Ordinal);
@@ -116,7 +116,7 @@ internal static class RestoreJob
         if (options.Replaces || IsRepeated(state, options) || state is { Keys: 0, Mark: null })
             return state;
         var removed = options.Match is null ? "all its keys" : "its matching keys";
-        throw new BackupException(Failure.InUse, state.Mark is { } mark
+        throw new BackupException(BackupFailureKind.InUse, state.Mark is { } mark
             ? $"The target has an unfinished {mark.Job} ({mark.Description}). Run that again, or add --replace to remove {removed}"
             : $"The target is not empty (keys: {state.Keys}). Restore into an empty cluster, or add --replace to remove {removed}");
     }

@@ -17,7 +17,7 @@ internal sealed class UserRestore
         foreach (var line in lines)
         {
             if (line.Split(' ', StringSplitOptions.RemoveEmptyEntries) is not ["user", var name, .. var rules])
-                throw new BackupException(Failure.Damaged, "The restore point has a user that cannot be read");
+                throw new BackupException(BackupFailureKind.Damaged, "The restore point has a user that cannot be read");
             var shownName = Encoding.UTF8.GetString(Encoding.Latin1.GetBytes(name));
             var obstacle = state.ProtectedUsers.Any(user => user == name || user == shownName) ? "the target's own login is kept"
                 : !replaces && state.Users.Any(user => user == name || user == shownName) ? "exists; --replace overwrites it"
@@ -52,7 +52,7 @@ internal sealed class UserRestore
         {
             await target.BroadcastAsync(Encode(["ACL", "SAVE"]), stop);
         }
-        catch (BackupException e) when (e.Failure is Failure.Other or Failure.Denied)
+        catch (BackupException e) when (e.Failure is BackupFailureKind.Other or BackupFailureKind.Denied)
         {
             Warning = "The target could not save its users to an ACL file. Run CONFIG REWRITE there, or add them to its configuration, so that they survive a restart.";
         }

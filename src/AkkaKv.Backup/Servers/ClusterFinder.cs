@@ -4,7 +4,7 @@ using AkkaKv.Slots;
 namespace AkkaKv.Backup.Servers;
 
 /// <summary>Finds the masters of a cluster from any of its addresses. It remembers the nodes that it discovers and asks all of them at once, so that it depends neither on the first address nor on the view of a former master. Calls may overlap.</summary>
-internal sealed class ClusterFinder(ToolLoop loop, ServerAccess access)
+internal sealed class ClusterFinder(JobEventLoop loop, ServerAccess access)
 {
     /// <summary>How long other nodes may take to contradict a layout.</summary>
     private const long GraceMs = 300;
@@ -12,9 +12,9 @@ internal sealed class ClusterFinder(ToolLoop loop, ServerAccess access)
     private const long ForgetAfterMs = 600_000;
     private const long ListenIntervalMs = 60_000;
 
-    private readonly List<Contact> _contacts = [new(access.Address, new NodeProbe(loop, access, access.Address) { MayBeSentinel = true })];
-    private readonly SingleMasterChoice _single = new(access.Address);
-    private readonly ShardChoice _shards = new();
+    private readonly List<KnownNode> _contacts = [new(access.Address, new NodeProbe(loop, access, access.Address) { MayBeSentinel = true })];
+    private readonly SingleMasterSelector _single = new(access.Address);
+    private readonly ShardMasterSelector _shards = new();
     private string _masterName = access.MasterName;
     private string _clusterId = "";
     private ClusterLayout? _last;
@@ -23,7 +23,7 @@ internal sealed class ClusterFinder(ToolLoop loop, ServerAccess access)
     /// <summary>Makes one attempt. Throws a transient <see cref="BackupException"/> while there is no master.</summary>
     public async Task<ClusterLayout> FindAsync(CancellationToken stop)
     {
-        var round = new Round(new Signal(loop));
+        var round = new LookupRound(new LoopSignal(loop));
         var (deadlineMs, askAgainAtMs) = (long.MaxValue, loop.NowMs + GraceMs);
         while (true)
         {
@@ -70,7 +70,7 @@ internal sealed class ClusterFinder(ToolLoop loop, ServerAccess access)
     private static bool IsServed(ClusterLayout layout, List<NodeView> views) =>
         views.Exists(node => !node.LacksLease && layout.Masters.Any(master => master.Address == node.Address));
 
-    private async Task AskAsync(Contact contact, Round round, CancellationToken stop)
+    private async Task AskAsync(KnownNode contact, LookupRound round, CancellationToken stop)
     {
         try
         {
@@ -81,7 +81,7 @@ internal sealed class ClusterFinder(ToolLoop loop, ServerAccess access)
         catch (Exception e)
         {
             round.Views.Remove(contact);
-            round.Failures[contact] = e as BackupException ?? new BackupException(Failure.Unreachable, $"{contact.Address} has given no usable answer: {e.Message}");
+            round.Failures[contact] = e as BackupException ?? new BackupException(BackupFailureKind.Unreachable, $"{contact.Address} has given no usable answer: {e.Message}");
         }
 
         round.Pending.Remove(contact);
@@ -121,7 +121,7 @@ internal sealed class ClusterFinder(ToolLoop loop, ServerAccess access)
             return;
         var contact = _contacts.Find(known => known.Address == address);
         if (contact is null)
-            _contacts.Add(contact = new Contact(address, new NodeProbe(loop, access, address) { MayBeSentinel = isSentinel }) { IsSentinel = isSentinel });
+            _contacts.Add(contact = new KnownNode(address, new NodeProbe(loop, access, address) { MayBeSentinel = isSentinel }) { IsSentinel = isSentinel });
         contact.NamedAtMs = loop.NowMs;
     }
 
@@ -137,7 +137,7 @@ internal sealed class ClusterFinder(ToolLoop loop, ServerAccess access)
         }
 
         if (_last is null && views.Exists(node => node.IsDataNode) && views[0] is { IsSentinel: true, Masters.Count: > 1 } sentinel)
-            throw new BackupException(Failure.Usage, $"The sentinel at {sentinel.Address} watches several masters. Name one of them: {string.Join(", ", sentinel.Masters.Select(one => one.Name))}");
+            throw new BackupException(BackupFailureKind.Usage, $"The sentinel at {sentinel.Address} watches several masters. Name one of them: {string.Join(", ", sentinel.Masters.Select(one => one.Name))}");
         master = _single.Choose(views.FindAll(node => !ClusterIds.Conflict(node.ClusterId, _clusterId) && node.Masters.Count <= 1), isFinal);
         if (master is null)
             return null;
@@ -159,7 +159,7 @@ internal sealed class ClusterFinder(ToolLoop loop, ServerAccess access)
             if (!master.HoldsLease && loop.NowMs >= _listenAtMs)
             {
                 _listenAtMs = loop.NowMs + ListenIntervalMs;
-                _ = SentinelProbe.ListenAsync(loop, access, master.Address, HearSentinel, stop);
+                _ = SentinelProbe.ListenAsync(loop, access, master.Address, OnSentinelHello, stop);
             }
         }
 
@@ -167,7 +167,7 @@ internal sealed class ClusterFinder(ToolLoop loop, ServerAccess access)
         return layout;
     }
 
-    private void HearSentinel(HostPort sentinel, string masterName)
+    private void OnSentinelHello(HostPort sentinel, string masterName)
     {
         if (_masterName.Length == 0)
             _masterName = masterName;
@@ -175,7 +175,7 @@ internal sealed class ClusterFinder(ToolLoop loop, ServerAccess access)
             Add(sentinel, isSentinel: true);
     }
 
-    private BackupException Explain(Round round, List<NodeView> views)
+    private BackupException Explain(LookupRound round, List<NodeView> views)
     {
         var failures = round.Asked.Where(contact => !contact.IsSentinel).Select(round.Failures.GetValueOrDefault).OfType<BackupException>().ToList();
 
@@ -185,14 +185,14 @@ internal sealed class ClusterFinder(ToolLoop loop, ServerAccess access)
         if (views.Count == 0 && failures.Count > 0)
             return failures[0];
         if (_last is null && views is [{ IsRouter: true, HasCheckpoints: false, Peers: [] }])
-            return new BackupException(Failure.Usage, $"{access.Address} is the router of an earlier release, which does not name its masters. Give the address of a data node or a sentinel");
+            return new BackupException(BackupFailureKind.Usage, $"{access.Address} is the router of an earlier release, which does not name its masters. Give the address of a data node or a sentinel");
         var reasons = views.Where(node => !IsOurs(node)).Select(node => $"{node.Address} is not known to belong to this cluster")
             .Concat(failures.Select(failure => failure.Message))
             .DefaultIfEmpty("no node serves as one at present");
-        return new BackupException(Failure.Unreachable, $"No master was found through {access.Address}: {string.Join("; ", reasons.Take(3))}");
+        return new BackupException(BackupFailureKind.Unreachable, $"No master was found through {access.Address}: {string.Join("; ", reasons.Take(3))}");
     }
 
-    private sealed class Contact(HostPort address, NodeProbe probe)
+    private sealed class KnownNode(HostPort address, NodeProbe probe)
     {
         public HostPort Address => address;
 
@@ -206,14 +206,14 @@ internal sealed class ClusterFinder(ToolLoop loop, ServerAccess access)
         public bool IsSlow { get; set; }
     }
 
-    private sealed record Round(Signal Changed)
+    private sealed record LookupRound(LoopSignal Changed)
     {
-        public List<Contact> Asked { get; } = [];
+        public List<KnownNode> Asked { get; } = [];
 
-        public List<Contact> Pending { get; } = [];
+        public List<KnownNode> Pending { get; } = [];
 
-        public Dictionary<Contact, NodeView> Views { get; } = [];
+        public Dictionary<KnownNode, NodeView> Views { get; } = [];
 
-        public Dictionary<Contact, BackupException> Failures { get; } = [];
+        public Dictionary<KnownNode, BackupException> Failures { get; } = [];
     }
 }

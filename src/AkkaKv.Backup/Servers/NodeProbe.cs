@@ -4,7 +4,7 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Backup.Servers;
 
 /// <summary>Asks one server of any kind for its <see cref="NodeView"/>.</summary>
-internal sealed class NodeProbe(ToolLoop loop, ServerAccess access, HostPort address)
+internal sealed class NodeProbe(JobEventLoop loop, ServerAccess access, HostPort address)
 {
     private ServerAccess? _login;
 
@@ -38,13 +38,13 @@ internal sealed class NodeProbe(ToolLoop loop, ServerAccess access, HostPort add
                 var replication = await connection.RequireAsync(["INFO", "replication"], stop);
                 return await AskDataNodeAsync(connection, view with { Info = new InfoLines($"{server.Text}\r\n{replication.Text}") }, stop);
             }
-            catch (BackupException e) when (e.Failure is Failure.Denied or Failure.Other)
+            catch (BackupException e) when (e.Failure is BackupFailureKind.Denied or BackupFailureKind.Other)
             {
                 refusal ??= e;
             }
         }
 
-        throw refusal ?? new BackupException(Failure.Unreachable, $"{address} is no longer a sentinel");
+        throw refusal ?? new BackupException(BackupFailureKind.Unreachable, $"{address} is no longer a sentinel");
     }
 
     private static IEnumerable<HostPort> ListReplicationPeers(InfoLines info)
@@ -63,7 +63,7 @@ internal sealed class NodeProbe(ToolLoop loop, ServerAccess access, HostPort add
         .Select(line => (int?)InfoLines.NumberOf(line.Value[(line.Value.LastIndexOf('=') + 1)..]))
         .FirstOrDefault();
 
-    private static SlotSet ReadSlots(string text) => SlotSet.TryParse(text, out var slots) ? slots : throw new BackupException(Failure.Other, $"A server has listed invalid slots: {text}");
+    private static SlotSet ReadSlots(string text) => SlotSet.TryParse(text, out var slots) ? slots : throw new BackupException(BackupFailureKind.Other, $"A server has listed invalid slots: {text}");
 
     private static async Task<NodeView> AskAkkaKvAsync(ServerConnection connection, NodeView view, CancellationToken stop)
     {

@@ -15,10 +15,10 @@ internal static class SentinelProbe
         var all = (await connection.RequireAsync(["SENTINEL", "MASTERS"], stop)).Items
             .Select(master => new ListedMaster(Field(master, "name"), AddressOf(master), (long)InfoLines.NumberOf(Field(master, "config-epoch")), SlotSet.All)).ToList();
         if (all.Count == 0)
-            throw new BackupException(Failure.Unreachable, $"The sentinel at {view.Address} watches no master yet");
+            throw new BackupException(BackupFailureKind.Unreachable, $"The sentinel at {view.Address} watches no master yet");
         var masters = all.FindAll(master => masterName.Length == 0 || master.Name == masterName);
         if (masters.Count == 0)
-            throw new BackupException(Failure.Usage, $"The sentinel at {view.Address} does not watch {masterName}. It watches {string.Join(", ", all.Select(master => master.Name))}");
+            throw new BackupException(BackupFailureKind.Usage, $"The sentinel at {view.Address} does not watch {masterName}. It watches {string.Join(", ", all.Select(master => master.Name))}");
 
         // During a failover only this command names the promoted replica, while the epoch is the new one already.
         if ((await connection.CallAsync(["SENTINEL", "GET-MASTER-ADDR-BY-NAME", masters[0].Name], stop)).Items is [var host, var port])
@@ -28,7 +28,7 @@ internal static class SentinelProbe
     }
 
     /// <summary>Listens to a master's hello channel for a while, and reports each sentinel with its name for that master.</summary>
-    public static async Task ListenAsync(ToolLoop loop, ServerAccess access, HostPort master, Action<HostPort, string> heard, CancellationToken stop)
+    public static async Task ListenAsync(JobEventLoop loop, ServerAccess access, HostPort master, Action<HostPort, string> heard, CancellationToken stop)
     {
         const string channel = "__sentinel__:hello";
         try

@@ -9,28 +9,28 @@ internal sealed class ServerConnection : IDisposable
 {
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(3);
 
-    private readonly PulledSocket _socket;
+    private readonly OnDemandSocket _socket;
     private readonly ReplyReader _reader = new() { BulkLengthMax = int.MaxValue };
 
-    private ServerConnection(HostPort address, PulledSocket socket) => (Address, _socket) = (address, socket);
+    private ServerConnection(HostPort address, OnDemandSocket socket) => (Address, _socket) = (address, socket);
 
     public HostPort Address { get; }
 
     /// <summary>How long the server may be silent while a reader waits.</summary>
     public long SilenceMaxMs { get; set; } = 5_000;
 
-    /// <inheritdoc cref="PulledSocket.Input"/>
+    /// <inheritdoc cref="OnDemandSocket.Input"/>
     public ArraySegment<byte> Input => _socket.Input;
 
     /// <summary>Connects to one of the cluster's servers and logs in.</summary>
-    public static async Task<ServerConnection> OpenAsync(ToolLoop loop, ServerAccess access, HostPort address, CancellationToken stop)
+    public static async Task<ServerConnection> OpenAsync(JobEventLoop loop, ServerAccess access, HostPort address, CancellationToken stop)
     {
         var connecting = new TaskCompletionSource<ConnectResult>();
         loop.Machine.Network.Connect(new ConnectRequest(address.Host, address.Port, access.Tls) { Timeout = ConnectTimeout }, done => loop.Post(() => connecting.SetResult(done)));
         var result = await connecting.Task;
         if (!result.IsConnected)
-            throw new BackupException(result.Error is AuthenticationException ? Failure.Denied : Failure.Unreachable, $"Cannot connect to {address}: {result.Error.Message}");
-        var connection = new ServerConnection(address, new PulledSocket(loop, result.Socket, new TrafficCounters()));
+            throw new BackupException(result.Error is AuthenticationException ? BackupFailureKind.Denied : BackupFailureKind.Unreachable, $"Cannot connect to {address}: {result.Error.Message}");
+        var connection = new ServerConnection(address, new OnDemandSocket(loop, result.Socket, new TrafficCounters()));
         try
         {
             stop.ThrowIfCancellationRequested();
@@ -96,10 +96,10 @@ internal sealed class ServerConnection : IDisposable
     public BackupException Refusal(string command, string error) => new(
         error.Split(' ')[0] switch
         {
-            "NOAUTH" or "WRONGPASS" or "NOPERM" or "DENIED" => Failure.Denied,
-            "LOADING" or "BUSY" or "TRYAGAIN" or "MOVED" or "ASK" or "CLUSTERDOWN" or "MASTERDOWN" or "NOMASTERLINK" => Failure.Unreachable,
-            "READONLY" or "NOREPLICAS" or "MISCONF" or "UNKNOWNOUTCOME" => Failure.Unreachable,
-            _ => error.StartsWith("ERR max number of clients", StringComparison.Ordinal) ? Failure.Unreachable : Failure.Other,
+            "NOAUTH" or "WRONGPASS" or "NOPERM" or "DENIED" => BackupFailureKind.Denied,
+            "LOADING" or "BUSY" or "TRYAGAIN" or "MOVED" or "ASK" or "CLUSTERDOWN" or "MASTERDOWN" or "NOMASTERLINK" => BackupFailureKind.Unreachable,
+            "READONLY" or "NOREPLICAS" or "MISCONF" or "UNKNOWNOUTCOME" => BackupFailureKind.Unreachable,
+            _ => error.StartsWith("ERR max number of clients", StringComparison.Ordinal) ? BackupFailureKind.Unreachable : BackupFailureKind.Other,
         },
         $"{Address} has refused {command}: {error}");
 
@@ -116,6 +116,6 @@ internal sealed class ServerConnection : IDisposable
     private BackupException Broken(string problem)
     {
         Dispose();
-        return new BackupException(Failure.Unreachable, $"{Address}: {problem}");
+        return new BackupException(BackupFailureKind.Unreachable, $"{Address}: {problem}");
     }
 }

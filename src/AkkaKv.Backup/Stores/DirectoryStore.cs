@@ -7,7 +7,7 @@ namespace AkkaKv.Backup.Stores;
 /// <param name="loop">The loop.</param>
 /// <param name="path">The directory, which is created with the first file.</param>
 /// <param name="syncs">False for an archive that need not survive a loss of power.</param>
-internal sealed class DirectoryStore(ToolLoop loop, string path, bool syncs = true) : IArchiveStore
+internal sealed class DirectoryStore(JobEventLoop loop, string path, bool syncs = true) : IArchiveStore
 {
     /// <summary>Ends the name of a file that is not whole yet.</summary>
     public const string TemporarySuffix = ".tmp";
@@ -25,7 +25,7 @@ internal sealed class DirectoryStore(ToolLoop loop, string path, bool syncs = tr
         }
         catch (IOException) when (_disk.FileExists(Location))
         {
-            throw new BackupException(Failure.Usage, $"{Location} is a file. An archive is a directory or s3://bucket/prefix.");
+            throw new BackupException(BackupFailureKind.Usage, $"{Location} is a file. An archive is a directory or s3://bucket/prefix.");
         }
         catch (DirectoryNotFoundException)
         {
@@ -135,11 +135,11 @@ internal sealed class DirectoryStore(ToolLoop loop, string path, bool syncs = tr
         }
         catch (UnauthorizedAccessException)
         {
-            throw new BackupException(Failure.Denied, $"Cannot {verb} {entry}: permission denied. Check its owner and permissions.");
+            throw new BackupException(BackupFailureKind.Denied, $"Cannot {verb} {entry}: permission denied. Check its owner and permissions.");
         }
         catch (IOException e)
         {
-            throw new BackupException(Failure.Unreachable, $"Cannot {verb} {entry}: {DurableFiles.Reason(e).TrimEnd('.')}.");
+            throw new BackupException(BackupFailureKind.Unreachable, $"Cannot {verb} {entry}: {DurableFiles.Reason(e).TrimEnd('.')}.");
         }
     }
 

@@ -1,7 +1,7 @@
 namespace AkkaKv.Backup.Stores;
 
 /// <summary>Repeats calls to a store that is unreachable or full, and logs each outage once.</summary>
-internal sealed class StoreRetries(ToolLoop loop, bool isEndless)
+internal sealed class StoreRetries(JobEventLoop loop, bool isEndless)
 {
     private const long PatienceMs = 30_000;
     private const long FirstPauseMs = 50;
@@ -29,7 +29,7 @@ internal sealed class StoreRetries(ToolLoop loop, bool isEndless)
                         loop.Log.Info("The archive is available again.");
                     return result;
                 }
-                catch (BackupException e) when (e.IsTransient || (RepeatsRefusals && e.Failure == Failure.Denied))
+                catch (BackupException e) when (e.IsTransient || (RepeatsRefusals && e.Failure == BackupFailureKind.Denied))
                 {
                     Errors++;
                     if (upload is { IsLost: true } || (!isEndless && hasFailed && loop.NowMs - startMs >= PatienceMs))

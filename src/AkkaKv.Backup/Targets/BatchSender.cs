@@ -5,7 +5,7 @@ using AkkaKv.Slots;
 namespace AkkaKv.Backup.Targets;
 
 /// <summary>Applies a batch in rounds of one transaction for each shard. A command that spans shards ends the round for its slots, and is then replaced by commands that do not.</summary>
-internal sealed class BatchSender(TargetMasters masters, TargetClaim claim)
+internal sealed class BatchSender(TargetMasters masters, TargetOwnership claim)
 {
     private const int PairsPerCommandMax = 256;
 
@@ -171,7 +171,7 @@ internal sealed class BatchSender(TargetMasters masters, TargetClaim claim)
             ? "Use a target without shards, or start from a snapshot that was taken after this command."
             : "Check that the target runs this release, that no client writes to it and that its limits are those of the source, and run this again.";
         if (!Lost.Has(batch.SlotsOf(index)[0]))
-            _errors.Add((batch.SlotsOf(index)[0], new BackupException(Failure.Other, $"{shard.Connection.Address} has refused {batch.Describe(index)}: {error.TrimEnd('.')}. {advice}")));
+            _errors.Add((batch.SlotsOf(index)[0], new BackupException(BackupFailureKind.Other, $"{shard.Connection.Address} has refused {batch.Describe(index)}: {error.TrimEnd('.')}. {advice}")));
     }
 
     /// <summary>Throws the first error, except in lost slots: there it may result from the loss, and those slots are rewritten anyway.</summary>

@@ -12,11 +12,11 @@ internal sealed class ClusterTarget : ITarget, IDisposable
 {
     private const long IdleCheckIntervalMs = 1_000;
 
-    private readonly ToolLoop _loop;
+    private readonly JobEventLoop _loop;
     private readonly ServerAccess _access;
     private readonly TargetOptions _options;
     private readonly TargetMasters _masters;
-    private readonly TargetClaim _claim;
+    private readonly TargetOwnership _claim;
     private readonly BatchSender _sender;
 
     /// <summary>A batch outlives the call that has sent it, and that call's token.</summary>
@@ -26,25 +26,25 @@ internal sealed class ClusterTarget : ITarget, IDisposable
     private Task _sending = Task.CompletedTask;
     private long _nextCheckMs = long.MinValue;
 
-    private ClusterTarget(ToolLoop loop, ServerAccess access, TargetOptions options)
+    private ClusterTarget(JobEventLoop loop, ServerAccess access, TargetOptions options)
     {
         (_loop, _access, _options) = (loop, access, options);
         _masters = new TargetMasters(loop, access, options.PatienceMs);
-        _claim = new TargetClaim(loop, _masters, options);
+        _claim = new TargetOwnership(loop, _masters, options);
         _sender = new BatchSender(_masters, _claim);
     }
 
     public bool IsFull => _filling.IsFull;
 
     /// <summary>Connects to the masters, and writes nothing.</summary>
-    public static async Task<ClusterTarget> OpenAsync(ToolLoop loop, ServerAccess access, TargetOptions options, CancellationToken stop)
+    public static async Task<ClusterTarget> OpenAsync(JobEventLoop loop, ServerAccess access, TargetOptions options, CancellationToken stop)
     {
         var target = new ClusterTarget(loop, access, options);
         await target._masters.RetryAsync(() => Task.CompletedTask, stop);
         return target;
     }
 
-    public static bool IsMark(ReadOnlySpan<byte> key) => ImportMarks.IsKey(key);
+    public static bool IsMark(ReadOnlySpan<byte> key) => ImportMarkerKeys.IsKey(key);
 
     public async Task<TargetState> InspectAsync(CancellationToken stop)
     {
@@ -58,7 +58,7 @@ internal sealed class ClusterTarget : ITarget, IDisposable
     public Task BeginAsync(CancellationToken stop)
     {
         _claim.KeepsImportMode = true;
-        return _claim.RetryAsync(() => _masters.TellEmptyShardsAsync(SetImportMode("yes"), stop), stop);
+        return _claim.RetryAsync(() => _masters.SendToEmptyShardsAsync(SetImportMode("yes"), stop), stop);
     }
 
     public void Write(int database, in Arguments command) => _filling.Add(database, command);
@@ -89,13 +89,13 @@ internal sealed class ClusterTarget : ITarget, IDisposable
         await DrainAsync(stop);
 
         // Name only the command in messages: its arguments may be secrets or payloads.
-        var shownWords = StreamedSearch.IsCommand(command.View[0]) ? 1 : Math.Min(2, command.View.Count);
+        var shownWords = ReplicatedSearchCommands.IsCommand(command.View[0]) ? 1 : Math.Min(2, command.View.Count);
         var name = string.Join(' ', Enumerable.Range(0, shownWords).Select(i => Encoding.Latin1.GetString(command.View[i]).ToUpperInvariant()));
         await _claim.RetryAsync(
             async () =>
             {
                 await _masters.EachAsync(shard => _claim.RunAsync(shard, Transaction(shard), stop));
-                await _masters.TellEmptyShardsAsync(command, stop);
+                await _masters.SendToEmptyShardsAsync(command, stop);
                 await _masters.EachAsync(shard => shard.CheckRoleAsync(stop));
             },
             stop);
@@ -172,7 +172,7 @@ internal sealed class ClusterTarget : ITarget, IDisposable
         void RefuseLoss()
         {
             if (hasBegun && !_claim.Lost.IsEmpty)
-                throw new BackupException(Failure.Unreachable, $"The target has lost data just before the end of the {_options.Job}, and stays marked as incomplete. Run this again.");
+                throw new BackupException(BackupFailureKind.Unreachable, $"The target has lost data just before the end of the {_options.Job}, and stays marked as incomplete. Run this again.");
         }
     }
 

@@ -45,7 +45,7 @@ internal sealed class CommandBatch
 
     public void AddString(int database, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
-        if (ImportMarks.IsKey(key))
+        if (ImportMarkerKeys.IsKey(key))
             return;
         var bytes = (long)key.Length + value.Length;
         var (start, isPair) = (Reserve(bytes, 3), bytes <= PairBytesMax);
@@ -64,7 +64,7 @@ internal sealed class CommandBatch
     {
         _keys.Clear();
         if (CommandTable.Default.FindForCall(command) is not { } row || !row.AcceptsCount(command.Count) || !TryFindKeys(row, command))
-            throw new BackupException(Failure.Other, $"The source has the command {Show(command[0])}, which AkkaKv cannot apply to a key. It may belong to a module or a newer server.");
+            throw new BackupException(BackupFailureKind.Other, $"The source has the command {Show(command[0])}, which AkkaKv cannot apply to a key. It may belong to a module or a newer server.");
         if (_keys.Count == 1 || !TrySplit(database, row, command))
             AddWhole(database, command);
     }
@@ -174,7 +174,7 @@ internal sealed class CommandBatch
     private void AddPart(int database, RequestBuilder part)
     {
         var command = part.Build();
-        if (ImportMarks.IsKey(command[1]))
+        if (ImportMarkerKeys.IsKey(command[1]))
             return;
         _slots.Add(KeySlot.Of(command[1]));
         Encode(database, command, _slots.Count - 1);
@@ -182,7 +182,7 @@ internal sealed class CommandBatch
 
     private void AddWhole(int database, in Arguments command)
     {
-        if (ImportMarks.IsKey(command[_keys[0].Position]))
+        if (ImportMarkerKeys.IsKey(command[_keys[0].Position]))
             return;
         var firstSlot = _slots.Count;
         foreach (var (position, _) in _keys)
@@ -207,7 +207,7 @@ internal sealed class CommandBatch
     {
         var bytes = argumentBytes + ((argumentCount + 1L) * FramingBytesMax);
         if (_bytes.WrittenCount + bytes > Array.MaxLength)
-            throw new BackupException(Failure.Other, "The source has a command or transaction of more than 2 GB, which cannot be applied. Start from a snapshot that was taken after it.");
+            throw new BackupException(BackupFailureKind.Other, "The source has a command or transaction of more than 2 GB, which cannot be applied. Start from a snapshot that was taken after it.");
         _bytes.GetSpan((int)bytes);
         return _bytes.WrittenCount;
     }

@@ -36,7 +36,7 @@ internal sealed class CrossShardCommand
         if (destinations is not [var destination])
         {
             throw new BackupException(
-                Failure.Other,
+                BackupFailureKind.Other,
                 $"{batch.Describe(index)} cannot be applied, because its keys lie on several shards. Use a target without shards, or start from a snapshot that was taken after this command.");
         }
 

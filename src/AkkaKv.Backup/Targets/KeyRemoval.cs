@@ -6,7 +6,7 @@ using AkkaKv.Slots;
 namespace AkkaKv.Backup.Targets;
 
 /// <summary>Removes a target's keys, but never its marks.</summary>
-internal sealed class KeyRemoval(TargetMasters masters, TargetClaim claim, BatchSender sender)
+internal sealed class KeyRemoval(TargetMasters masters, TargetOwnership claim, BatchSender sender)
 {
     public async Task RunAsync(SlotSet slots, int? database, byte[]? glob, bool mayFlush, CancellationToken stop)
     {

@@ -6,7 +6,7 @@ using AkkaKv.Slots;
 namespace AkkaKv.Backup.Targets;
 
 /// <summary>The connections to the masters of all slots. After any failure all of them are replaced, so there is only one way to recover.</summary>
-internal sealed class TargetMasters(ToolLoop loop, ServerAccess access, long? patienceMs) : IDisposable
+internal sealed class TargetMasters(JobEventLoop loop, ServerAccess access, long? patienceMs) : IDisposable
 {
     private const long RetryDelayMaxMs = 500;
     private const long FirstWarningMs = 2_000;
@@ -73,7 +73,7 @@ internal sealed class TargetMasters(ToolLoop loop, ServerAccess access, long? pa
     }
 
     /// <summary>Sends a command to the shards without slots. A shard copies users and settings when its first import begins, so it would otherwise miss a later change.</summary>
-    public async Task TellEmptyShardsAsync(OwnedArguments command, CancellationToken stop)
+    public async Task SendToEmptyShardsAsync(OwnedArguments command, CancellationToken stop)
     {
         foreach (var master in (await _finder.FindAsync(stop)).Masters.Where(master => Shards.All(shard => shard.Name != master.Shard)))
         {
@@ -104,12 +104,12 @@ internal sealed class TargetMasters(ToolLoop loop, ServerAccess access, long? pa
     {
         var layout = await _finder.FindAsync(stop);
         if (!layout.HasCheckpoints)
-            throw new BackupException(Failure.Usage, $"{access.Address} cannot be a target: it is Redis, Valkey or an earlier release of AkkaKv. Use a target that runs this release.");
+            throw new BackupException(BackupFailureKind.Usage, $"{access.Address} cannot be a target: it is Redis, Valkey or an earlier release of AkkaKv. Use a target that runs this release.");
         var shards = new List<TargetShard>();
         Shards = shards;
         await Task.WhenAll(layout.Masters.Where(master => !master.Slots.IsEmpty).Select(async master => shards.Add(await TargetShard.OpenAsync(loop, access, master, stop))));
         if (shards.Any(shard => shard.Slots.IsEmpty) || shards.Sum(shard => shard.Slots.Count) != KeySlot.Count || !new SlotSet(shards.SelectMany(shard => shard.Slots.Ranges)).IsAll)
-            throw new BackupException(Failure.Unreachable, "Not every slot of the target has exactly one master.");
+            throw new BackupException(BackupFailureKind.Unreachable, "Not every slot of the target has exactly one master.");
         for (var index = 0; index < shards.Count; index++)
         {
             foreach (var range in shards[index].Slots.Ranges)

@@ -8,7 +8,7 @@ using AkkaKv.Slots;
 namespace AkkaKv.Backup.Targets;
 
 /// <summary>The connection to one of the target's masters. It identifies itself as a router, so a transaction may span slots and settings reach the replicas. Between calls it is in database 0 with no reply outstanding; after an exception it is unusable.</summary>
-internal sealed class TargetShard(string name, ServerConnection connection, SlotSet slots, string replicationId, MasterFacts facts) : IDisposable
+internal sealed class TargetShard(string name, ServerConnection connection, SlotSet slots, string replicationId, TargetMasterInfo facts) : IDisposable
 {
     public string Name => name;
 
@@ -18,9 +18,9 @@ internal sealed class TargetShard(string name, ServerConnection connection, Slot
 
     public string ReplicationId => replicationId;
 
-    public MasterFacts Facts { get; private set; } = facts;
+    public TargetMasterInfo Facts { get; private set; } = facts;
 
-    public static async Task<ServerConnection> ConnectAsync(ToolLoop loop, ServerAccess access, HostPort address, CancellationToken stop)
+    public static async Task<ServerConnection> ConnectAsync(JobEventLoop loop, ServerAccess access, HostPort address, CancellationToken stop)
     {
         var connection = await ServerConnection.OpenAsync(loop, access, address, stop);
         try
@@ -39,14 +39,14 @@ internal sealed class TargetShard(string name, ServerConnection connection, Slot
         }
     }
 
-    public static async Task<TargetShard> OpenAsync(ToolLoop loop, ServerAccess access, ShardMaster master, CancellationToken stop)
+    public static async Task<TargetShard> OpenAsync(JobEventLoop loop, ServerAccess access, ShardMaster master, CancellationToken stop)
     {
         var connection = await ConnectAsync(loop, access, master.Address, stop);
         try
         {
             await connection.RequireAsync(["CLIENT", "CAPA", "replay"], stop);
             var (replicationId, slots) = await ReadRoleAsync(connection, stop);
-            return new TargetShard(master.Shard, connection, slots, replicationId, await MasterFacts.ReadAsync(connection, stop));
+            return new TargetShard(master.Shard, connection, slots, replicationId, await TargetMasterInfo.ReadAsync(connection, stop));
         }
         catch
         {
@@ -55,7 +55,7 @@ internal sealed class TargetShard(string name, ServerConnection connection, Slot
         }
     }
 
-    public async Task RefreshFactsAsync(CancellationToken stop) => Facts = await MasterFacts.ReadAsync(connection, stop);
+    public async Task RefreshFactsAsync(CancellationToken stop) => Facts = await TargetMasterInfo.ReadAsync(connection, stop);
 
     /// <summary>Throws a transient exception unless the node is still the master of the same slots.</summary>
     public async Task CheckRoleAsync(CancellationToken stop)
@@ -69,7 +69,7 @@ internal sealed class TargetShard(string name, ServerConnection connection, Slot
     public async Task<IEnumerable<(string Key, string Value)>> FindMarksAsync(CancellationToken stop)
     {
         var keys = (await connection.RequireAsync(["DBSIZE"], stop)).Integer <= KeySlot.Count
-            ? (await connection.RequireAsync(["KEYS", MarkValue.KeyPattern], stop)).Items.Where(key => ImportMarks.IsKey(key.Bytes)).Select(key => key.Text)
+            ? (await connection.RequireAsync(["KEYS", MarkValue.KeyPattern], stop)).Items.Where(key => ImportMarkerKeys.IsKey(key.Bytes)).Select(key => key.Text)
             : Enumerable.Range(0, KeySlot.Count).Where(slots.Has).SelectMany(slot => (string[])[MarkValue.KeyOf("restore", slot), MarkValue.KeyOf("copy", slot)]);
         var found = new List<(string, string)>();
         foreach (var some in keys.Chunk(8192))
@@ -126,7 +126,7 @@ internal sealed class TargetShard(string name, ServerConnection connection, Slot
         return connection.Refusal(command, $"{error.TrimEnd('.')}. The target evicts nothing during an import. Raise its maxmemory, add shards or remove keys, and run this again.");
     }
 
-    public BackupException Changed(string what) => new(Failure.Unreachable, $"{connection.Address}: {what}");
+    public BackupException Changed(string what) => new(BackupFailureKind.Unreachable, $"{connection.Address}: {what}");
 
     public void Dispose() => connection.Dispose();
 
@@ -135,6 +135,6 @@ internal sealed class TargetShard(string name, ServerConnection connection, Slot
         var reply = await connection.RequireAsync(["CHECKPOINT", "MARK", "0"], stop);
         return reply.Items is [var id, _, var text, ..] && SlotSet.TryParse(text.Text, out var slots)
             ? (id.Text, slots)
-            : throw new BackupException(Failure.Other, $"{connection.Address} has not reported its slots. Use the same release of akkakv as the target does.");
+            : throw new BackupException(BackupFailureKind.Other, $"{connection.Address} has not reported its slots. Use the same release of akkakv as the target does.");
     }
 }

@@ -97,7 +97,7 @@ internal sealed class AccessControl
     /// <summary>Adds the user, or replaces the rules of the existing user with that name.</summary>
     public void Put(AclUser user)
     {
-        Files.Impose(user);
+        Files.ApplyTo(user);
         if (_users.TryGetValue(user.Name, out AclUser? known))
         {
             known.TakeRulesOf(user);
@@ -144,7 +144,7 @@ internal sealed class AccessControl
     /// <summary>Whether a user may run a request in a database, and if not, why.</summary>
     public AclDenial Check(AclUser user, CommandRow row, in Arguments request, int database)
     {
-        if (user.MayEverything)
+        if (user.HasAllPermissions)
         {
             return default;
         }

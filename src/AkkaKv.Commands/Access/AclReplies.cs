@@ -80,7 +80,7 @@ internal static class AclReplies
         AclUser user = access.Find(name)?.Clone() ?? access.Create(name);
 
         // A deleted user that is created again starts with the passwords from its file. Otherwise any rule would look like a password change.
-        access.Files.Impose(user);
+        access.Files.ApplyTo(user);
         List<string> rules = [];
         for (int i = 3; i < request.Count; i++)
         {
@@ -155,7 +155,7 @@ internal static class AclReplies
                 reply.Bulk(name);
                 if (listed == AclCategories.String && access.RepliesAsRedis8)
                 {
-                    reply.Bulk(AbsentCommands.ArrayCategory);
+                    reply.Bulk(UnimplementedCommands.ArrayCategory);
                 }
             }
 
@@ -164,7 +164,7 @@ internal static class AclReplies
 
         string asked = AclText.Of(request[2]);
         AclCategories category = AclCategoryNames.Find(asked);
-        if (category == AclCategories.None && !AbsentCommands.HasCategory(asked))
+        if (category == AclCategories.None && !UnimplementedCommands.HasCategory(asked))
         {
             reply.Error($"ERR Unknown category '{asked}'");
             return;
@@ -259,12 +259,12 @@ internal static class AclReplies
     public static void RefuseCount(in Arguments request, ReplyWriter reply) =>
         reply.Error($"ERR unknown subcommand or wrong number of arguments for '{ErrorText.Shown(request[1])}'. Try {ErrorText.Container(request)} HELP.");
 
-    private static RuleForm FormOf(AccessControl access) => access.RepliesAsRedis8 ? RuleForm.Given : RuleForm.Computed;
+    private static AclRuleFormat FormOf(AccessControl access) => access.RepliesAsRedis8 ? AclRuleFormat.Given : AclRuleFormat.Computed;
 
     /// <summary>Valkey's "databases" field is shown only if databases are restricted, because Redis has no such field.</summary>
     private static int FieldCount(AclSelector selector) => selector.Databases is null ? 3 : 4;
 
-    private static void WriteSelector(ReplyWriter reply, AclSelector selector, RuleForm form)
+    private static void WriteSelector(ReplyWriter reply, AclSelector selector, AclRuleFormat form)
     {
         reply.Bulk("commands"u8);
         reply.Bulk(AclText.Bytes(SelectorDescription.Commands(selector, form)));

@@ -9,7 +9,7 @@ internal sealed class AclSelector
     {
         Table = table;
         Commands = new AllowedCommands(table);
-        Given = new GivenRules();
+        Given = new LiteralCommandRules();
     }
 
     private AclSelector(AclSelector other)
@@ -29,7 +29,7 @@ internal sealed class AclSelector
     public AllowedCommands Commands { get; }
 
     /// <summary>The rules that made <see cref="Commands"/>.</summary>
-    public GivenRules Given { get; }
+    public LiteralCommandRules Given { get; }
 
     /// <summary>The allowed databases, sorted; null: all. The array is replaced, never changed.</summary>
     public int[]? Databases { get; set; }

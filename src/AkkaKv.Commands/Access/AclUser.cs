@@ -46,7 +46,7 @@ internal sealed class AclUser
     public List<AclSelector> Selectors { get; } = [];
 
     /// <summary>Whether the user has all permissions, so that checks can be skipped.</summary>
-    public bool MayEverything { get; private set; }
+    public bool HasAllPermissions { get; private set; }
 
     /// <summary>Whether the user is enabled and needs no password. For the default user, this logs new connections in automatically.</summary>
     public bool IsOpen => NeedsNoPassword && IsEnabled;
@@ -75,7 +75,7 @@ internal sealed class AclUser
     }
 
     /// <summary>To be called after rules have changed.</summary>
-    public void RulesChanged() => MayEverything = Root.AllowsEverything;
+    public void RulesChanged() => HasAllPermissions = Root.AllowsEverything;
 
     /// <summary>Whether the password is valid for this user. The comparison takes constant time.</summary>
     public bool Accepts(ReadOnlySpan<byte> password)

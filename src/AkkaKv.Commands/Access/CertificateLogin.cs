@@ -26,7 +26,7 @@ public static class CertificateLogin
         }
         else
         {
-            engine.Note(session, Refusal(names), nowMs);
+            engine.LogDenial(session, Refusal(names), nowMs);
         }
     }
 

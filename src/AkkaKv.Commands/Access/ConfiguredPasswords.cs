@@ -19,7 +19,7 @@ public sealed class ConfiguredPasswords(CommandEngine engine)
     private (string Subject, string Mark)? _label;
 
     /// <summary>The fingerprint of the default user's passwords as CONFIG REWRITE or ACL SAVE would write them.</summary>
-    public string SavedDefaultMark => PasswordMark.Of(engine.Access.Files.ForSaving(engine.Access.Default));
+    public string SavedDefaultMark => PasswordFingerprint.Of(engine.Access.Files.ForSaving(engine.Access.Default));
 
     /// <summary>Whether the default user has the password of <c>requirepass</c>, or is turned off.</summary>
     public bool IsRequirePassInForce => engine.Access.Default is var user && (!user.IsEnabled || (!user.NeedsNoPassword && user.Accepts(Encoding.UTF8.GetBytes(engine.Settings.RequirePass))));
@@ -44,7 +44,7 @@ public sealed class ConfiguredPasswords(CommandEngine engine)
         _marks[Setting.MasterPassword.Name] = masterPasswordMark;
         foreach (AclUser user in AclFile.Parse(engine.Access, "users", userLines, out _))
         {
-            _marks[SubjectOf(user.Name)] = user.NeedsNoPassword ? "" : PasswordMark.Of(user);
+            _marks[SubjectOf(user.Name)] = user.NeedsNoPassword ? "" : PasswordFingerprint.Of(user);
         }
     }
 

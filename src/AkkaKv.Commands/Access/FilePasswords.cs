@@ -13,7 +13,7 @@ internal sealed class FilePasswords
     public void Set(string user, SecretPair passwords) => _hashes[user] = [.. passwords.Accepted.Select(password => AclUser.Hash(Encoding.UTF8.GetBytes(password))).Distinct()];
 
     /// <summary>Gives a user the passwords of its file, if it has one.</summary>
-    public void Impose(AclUser user)
+    public void ApplyTo(AclUser user)
     {
         if (_hashes.TryGetValue(user.Name, out string[]? hashes))
         {

@@ -83,7 +83,7 @@ public sealed class PortAccess
     /// <summary>Checks a request. Returns the error reply and adds an ACL LOG entry if it is denied; otherwise null. <see cref="PortCommands.Find"/> gives the row.</summary>
     public string? Refusal(PortLogin login, CommandRow row, in Arguments request, string client, long nowMs)
     {
-        if (login.User.MayEverything)
+        if (login.User.HasAllPermissions)
         {
             return null;
         }

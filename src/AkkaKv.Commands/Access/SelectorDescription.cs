@@ -9,7 +9,7 @@ internal static class SelectorDescription
     private static readonly Version FirstLater = new(7, 1);
 
     /// <summary>All rules.</summary>
-    public static string Of(AclSelector selector, RuleForm form)
+    public static string Of(AclSelector selector, AclRuleFormat form)
     {
         string keys = selector.AllKeys ? "~*" : Keys(selector);
         string channels = selector.AllChannels ? "&*" : string.Join(' ', selector.Channels.Select(Channel).Prepend("resetchannels"));
@@ -24,12 +24,12 @@ internal static class SelectorDescription
     public static string Channels(AclSelector selector) => selector.AllChannels ? "&*" : string.Join(' ', selector.Channels.Select(Channel));
 
     /// <summary>The command rules. Rules for unimplemented commands cannot be computed, and their order matters to a server that has those commands, so they stay as given. So do rules for modules: Redis 7.0 has no categories for them.</summary>
-    public static string Commands(AclSelector selector, RuleForm form)
+    public static string Commands(AclSelector selector, AclRuleFormat form)
     {
-        if (form != RuleForm.Given && !selector.Given.GoBeyondCore)
+        if (form != AclRuleFormat.Given && !selector.Given.NamesNonCoreCommands)
         {
             string computed = Compute(selector, out bool namesLater);
-            if (form == RuleForm.Computed || !namesLater)
+            if (form == AclRuleFormat.Computed || !namesLater)
             {
                 return computed;
             }
@@ -67,7 +67,7 @@ internal static class SelectorDescription
             {
                 rules.Append(' ').Append(isAllowed ? '+' : '-').Append(name);
                 reached.Set(row, isAllowed);
-                namesLater |= IsLater(row);
+                namesLater |= IsNewerThanRedis70(row);
             }
 
             foreach (string argument in isAllowed ? [] : wanted.FirstArguments(row))
@@ -80,7 +80,7 @@ internal static class SelectorDescription
     }
 
     /// <summary>Whether a command is unknown to Redis 7.0, and so is ignored when categories are chosen. Modules have their own version numbers.</summary>
-    private static bool IsLater(CommandRow row) => row.Module is not null || Version.Parse(row.Since) >= FirstLater;
+    private static bool IsNewerThanRedis70(CommandRow row) => row.Module is not null || Version.Parse(row.Since) >= FirstLater;
 
     private static string Channel(byte[] pattern) => "&" + AclText.Of(pattern);
 
@@ -102,7 +102,7 @@ internal static class SelectorDescription
             int different = 0;
             foreach (CommandRow row in table.RowsAndSubcommands)
             {
-                if ((row.AllCategories & category) != 0 && !IsLater(row))
+                if ((row.AllCategories & category) != 0 && !IsNewerThanRedis70(row))
                 {
                     _ = left.Contains(row) == additive ? same++ : different++;
                 }

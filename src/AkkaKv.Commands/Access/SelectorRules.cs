@@ -149,7 +149,7 @@ internal static class SelectorRules
         bool isCategory = rule is [_, '@', ..];
         string name = rule[(isCategory ? 2 : 1)..];
         string? error = isCategory ? SetCategory(selector, name, rule[0] == '+') : rule[0] == '+' ? AddCommand(selector, name) : RemoveCommand(selector, name);
-        bool isAbsent = error == Unknown && (isCategory ? AbsentCommands.HasCategory(name) : AbsentCommands.Has(name));
+        bool isAbsent = error == Unknown && (isCategory ? UnimplementedCommands.HasCategory(name) : UnimplementedCommands.Has(name));
         if (error is not null && !isAbsent)
         {
             return error;

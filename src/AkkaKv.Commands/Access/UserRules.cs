@@ -32,7 +32,7 @@ internal static class UserRules
     }
 
     /// <summary>Formats a user as equivalent ACL rules, with passwords as hashes.</summary>
-    public static string Describe(AclUser user, RuleForm form = RuleForm.Computed, bool asRedis8 = false)
+    public static string Describe(AclUser user, AclRuleFormat form = AclRuleFormat.Computed, bool asRedis8 = false)
     {
         IEnumerable<string> selectors = user.Selectors.Select(selector => $"({SelectorDescription.Of(selector, form)})");
         return string.Join(

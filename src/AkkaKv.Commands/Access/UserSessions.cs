@@ -29,12 +29,12 @@ internal static class UserSessions
         }
 
         AclOrigin origin = session.Transaction is null && !context.IsInTransaction ? AclOrigin.TopLevel : AclOrigin.Transaction;
-        context.Engine.Note(session, new AclLogEntry(AclReason.Login, origin, AclText.Of(context.Args[0]), name), context.NowMs);
+        context.Engine.LogDenial(session, new AclLogEntry(AclReason.Login, origin, AclText.Of(context.Args[0]), name), context.NowMs);
         return false;
     }
 
     /// <summary>Checks a request against the connection's user, and records a denial in ACL LOG.</summary>
-    public static AclDenial FirstDenial(this CommandEngine engine, ClientSession session, CommandRow row, in Arguments request, AclOrigin origin)
+    public static AclDenial CheckAccess(this CommandEngine engine, ClientSession session, CommandRow row, in Arguments request, AclOrigin origin)
     {
         if (session.Account is not { } user)
         {
@@ -45,7 +45,7 @@ internal static class UserSessions
         if (!denial.IsAllowed)
         {
             string subject = denial.Argument == 0 ? row.FullName : AclText.Of(request[denial.Argument]);
-            engine.Note(session, new AclLogEntry(denial.Reason, origin, subject, user.Name), session.LastInteractionMs);
+            engine.LogDenial(session, new AclLogEntry(denial.Reason, origin, subject, user.Name), session.LastInteractionMs);
         }
 
         return denial;
@@ -53,7 +53,7 @@ internal static class UserSessions
 
     /// <summary>Whether the current user may read every key. SORT's BY and GET need this, because the ACL check cannot know which keys their patterns name.</summary>
     public static bool MayReadAllKeys(this CommandContext context) =>
-        context.Session.Account is null or { MayEverything: true } || context.IsFromMaster
+        context.Session.Account is null or { HasAllPermissions: true } || context.IsFromMaster
         || context.Engine.Access.MayReadAllKeys(context.Session.Account, context.Row, context.Args, context.Database.Index);
 
     /// <summary>Closes the connections of a deleted user. The connection that deleted it is closed after its reply.</summary>
@@ -84,14 +84,14 @@ internal static class UserSessions
     /// <summary>After an ACL change, closes the user's connections that subscribe to a channel that is now forbidden.</summary>
     public static void CloseRefusedListeners(this CommandEngine engine, AclUser user)
     {
-        if (user.MayEverything)
+        if (user.HasAllPermissions)
         {
             return;
         }
 
         foreach (ClientSession session in engine.Sessions.All)
         {
-            if (session.Account == user && session.Subscriptions is { Count: > 0 } subscriptions && !MayHear(user, subscriptions))
+            if (session.Account == user && session.Subscriptions is { Count: > 0 } subscriptions && !MayKeepSubscriptions(user, subscriptions))
             {
                 engine.Closing.Dismiss(session, "its user may not listen to one of its channels any more");
             }
@@ -134,13 +134,13 @@ internal static class UserSessions
     private static int NextDatabase(CommandEngine engine, ClientSession session) =>
         session.Transaction?.LastSelect is { } select && DatabaseRules.TryRead(select.Arguments.View[1], engine.Access.DatabaseCount, out int database) ? database : session.DatabaseIndex;
 
-    private static bool MayHear(AclUser user, Subscriptions subscriptions) =>
+    private static bool MayKeepSubscriptions(AclUser user, Subscriptions subscriptions) =>
         subscriptions.Channels.All(channel => AccessControl.MayUseChannel(user, channel, isPattern: false))
         && subscriptions.ShardChannels.All(channel => AccessControl.MayUseChannel(user, channel, isPattern: false))
         && subscriptions.Patterns.All(pattern => AccessControl.MayUseChannel(user, pattern, isPattern: true));
 
     /// <summary>Adds a refusal to ACL LOG.</summary>
-    public static void Note(this CommandEngine engine, ClientSession session, AclLogEntry entry, long nowMs)
+    public static void LogDenial(this CommandEngine engine, ClientSession session, AclLogEntry entry, long nowMs)
     {
         System.Text.StringBuilder client = new();
         ClientDescription.Append(client, session, nowMs);

@@ -8,28 +8,28 @@ namespace AkkaKv.Commands.Cluster;
 /// <param name="leaseMaxMs">The maximum duration of a master's lease.</param>
 public sealed class ClusterState(string shardName, ShardNode self, long leaseMaxMs = 0)
 {
-    private readonly SlotRights _rights = new(shardName, leaseMaxMs);
+    private readonly SlotServingRights _rights = new(shardName, leaseMaxMs);
 
     /// <summary>The shard that this node belongs to.</summary>
     public string ShardName { get; } = shardName;
 
     /// <summary>Whether the sentinels assign this node to a shard. <see cref="ShardName"/> is empty until they do.</summary>
-    public bool IsArranged { get; init; }
+    public bool IsAssignedBySentinels { get; init; }
 
     /// <summary>This node, as others reach it.</summary>
-    public ShardNode Self => Gathering?.Own.Node ?? self;
+    public ShardNode Self => Bootstrap?.Own.Node ?? self;
 
     /// <summary>The state of a manual cluster bootstrap, during which no node has data; null if none is in progress.</summary>
-    public Gathering? Gathering { get; init; }
+    public ClusterBootstrap? Bootstrap { get; init; }
 
     /// <summary>For a manually bootstrapped cluster, the information that new nodes need to join; null for a cluster declared in the configuration.</summary>
-    public FoundedCluster? Founded { get; set; }
+    public BootstrappedCluster? Bootstrapped { get; set; }
 
     /// <summary>The known state of all shards. It is not reported to clients until it is complete.</summary>
     public ClusterView View { get; private set; } = ClusterView.Unknown;
 
     /// <summary>The node's wait for the cluster's users and settings; null if there is no node to fetch them from.</summary>
-    public SettingsWait? SettingsWait { get; init; }
+    public ClusterSettingsWait? SettingsWait { get; init; }
 
     /// <summary>The version of the slot map that the host has on disk; null if it does not persist the map.</summary>
     public long? DurableMapVersion { get; set; }
@@ -50,7 +50,7 @@ public sealed class ClusterState(string shardName, ShardNode self, long leaseMax
     internal bool HasSlots => IsKnown && NewestMap?.SpansOf(ShardName).Count > 0;
 
     /// <summary>Whether a shard that owns slots has no master that the sentinels can reach.</summary>
-    public bool HasGap { get; private set; }
+    public bool HasUncoveredSlots { get; private set; }
 
     /// <summary>This master's outgoing slot move; null if there is none.</summary>
     public SlotMove? OwnMove { get; private set; }
@@ -62,21 +62,21 @@ public sealed class ClusterState(string shardName, ShardNode self, long leaseMax
     internal SlotImport? Import { get; private set; }
 
     /// <summary>The running measurement of each slot's load; usually null.</summary>
-    internal SlotSurvey? Survey { get; set; }
+    internal SlotLoadSurvey? Survey { get; set; }
 
     /// <summary>Whether requests for any slot are held; usually false.</summary>
     public bool HoldsAny { get; private set; }
 
-    /// <summary>Lists all nodes for a joining node, in the format of <see cref="Slots.Gathering.Tell"/>.</summary>
-    public string Tell()
+    /// <summary>Lists all nodes for a joining node, in the format of <see cref="Slots.ClusterBootstrap.ToGossip"/>.</summary>
+    public string DescribeNodes()
     {
-        if (Gathering is not null)
-            return Gathering.Tell();
-        int BusPortOf(ShardNode node) => Founded?.Voters.FirstOrDefault(voter => voter.Node.Id == node.Id)?.BusPort ?? 0;
+        if (Bootstrap is not null)
+            return Bootstrap.ToGossip();
+        int BusPortOf(ShardNode node) => Bootstrapped?.Voters.FirstOrDefault(voter => voter.Node.Id == node.Id)?.BusPort ?? 0;
         var version = View.Map?.Version ?? 1;
         return string.Join('\n', View.Shards.SelectMany(shard => shard.Nodes.Select(node => node == shard.Master
-            ? new GatheredNode(node, BusPortOf(node), version, View.Map?.RangesOf(shard.Name) ?? [], "", shard.Name)
-            : new GatheredNode(node, BusPortOf(node), version, [], shard.Master.Id, shard.Name))));
+            ? new BootstrapNode(node, BusPortOf(node), version, View.Map?.RangesOf(shard.Name) ?? [], "", shard.Name)
+            : new BootstrapNode(node, BusPortOf(node), version, [], shard.Master.Id, shard.Name))));
     }
 
     /// <summary>Replaces the cluster view.</summary>
@@ -87,31 +87,31 @@ public sealed class ClusterState(string shardName, ShardNode self, long leaseMax
         View = view;
         IsKnown = view.IsComplete;
         OwnsAll = view.Map?.RangesOf(ShardName).Sum(range => range.Count) == KeySlot.Count;
-        HasGap = IsKnown && view.Shards.Any(shard => shard.Master.IsDown && view.Map!.RangesOf(shard.Name).Count > 0);
+        HasUncoveredSlots = IsKnown && view.Shards.Any(shard => shard.Master.IsDown && view.Map!.RangesOf(shard.Name).Count > 0);
         if (view.Map is { } map)
             _rights.Learn(map, nowMs);
-        LookAtMoves();
+        UpdateHolds();
     }
 
     /// <summary>Sets this master's outgoing slot move, or clears it with null.</summary>
     public void SetOwnMove(SlotMove? move)
     {
         (OwnMove, _rights.OwnMove, IsHolding) = (move, move?.Id, false);
-        LookAtMoves();
+        UpdateHolds();
     }
 
     /// <summary>Starts or stops holding requests for the slots of <see cref="OwnMove"/>.</summary>
     public void SetHolding(bool holds)
     {
         IsHolding = holds && OwnMove is not null;
-        LookAtMoves();
+        UpdateHolds();
     }
 
     /// <summary>Sets the incoming import when it starts or completes, or clears it with null.</summary>
     internal void SetImport(SlotImport? import)
     {
         Import = import;
-        LookAtMoves();
+        UpdateHolds();
     }
 
     /// <summary>Whether requests for a slot must wait because its owner is being decided: the slot is being handed over or received, or a former master began to move it.</summary>
@@ -130,5 +130,5 @@ public sealed class ClusterState(string shardName, ShardNode self, long leaseMax
     /// <summary>Whether the slot was given to this node's shard a moment ago, and another master may still serve it.</summary>
     public bool IsAwaited(int slot, long nowMs) => _rights.IsAwaited(slot, nowMs);
 
-    private void LookAtMoves() => HoldsAny = IsHolding || Import is { IsComplete: true } || MovesLeftBehind.Any();
+    private void UpdateHolds() => HoldsAny = IsHolding || Import is { IsComplete: true } || MovesLeftBehind.Any();
 }

@@ -6,7 +6,7 @@ namespace AkkaKv.Commands.Cluster;
 
 /// <summary>
 /// Keys of slots that this shard does not own: keys of an import, leftovers of a move, and stray keys, which came with a file or are of unknown origin. No client sees them, and they neither
-/// expire nor are evicted. A master removes those that <see cref="RemovalProofs"/> allows, a few at a time, and warns of stray keys.
+/// expire nor are evicted. A master removes those that <see cref="ForeignKeyRemovalProofs"/> allows, a few at a time, and warns of stray keys.
 /// </summary>
 internal sealed class ForeignKeys(CommandEngine engine)
 {
@@ -18,11 +18,11 @@ internal sealed class ForeignKeys(CommandEngine engine)
     private int _database;
     private bool _hasAny;
     private bool _isRemoving;
-    private bool _isNews = true;
+    private bool _needsRecheck = true;
     private long _strayKeysReported;
 
     /// <summary>Tracks which foreign keys may be deleted.</summary>
-    public RemovalProofs Proofs { get; } = new();
+    public ForeignKeyRemovalProofs Proofs { get; } = new();
 
     /// <summary>Whether obsolete foreign keys are still being removed.</summary>
     public bool IsRemoving => _isRemoving;
@@ -33,16 +33,16 @@ internal sealed class ForeignKeys(CommandEngine engine)
         : [];
 
     /// <summary>False on most masters, which can then skip counting foreign keys. A replica can receive them at any time.</summary>
-    private bool MayHaveAny => _hasAny || _isNews || engine.Replication.IsReplica;
+    private bool MayHaveAny => _hasAny || _needsRecheck || engine.Replication.IsReplica;
 
     /// <summary>Schedules a recheck after a change to the slot map, the role, the removal proofs or the data set.</summary>
-    public void LookAgain() => _isNews = true;
+    public void RequestRecheck() => _needsRecheck = true;
 
     /// <summary>The keys of these slots are to be removed.</summary>
     public void Discard(IEnumerable<int> slots)
     {
         Proofs.Allow(slots);
-        LookAgain();
+        RequestRecheck();
     }
 
     /// <summary>Called on a replica when the master has changed a key. If the key exists, its slot may be returning by a move that this node has not seen yet.</summary>
@@ -97,14 +97,14 @@ internal sealed class ForeignKeys(CommandEngine engine)
     public bool RemoveSome(long nowMs)
     {
         // Without a lease the slot map may be stale, so delete nothing.
-        if (!(_isNews || _isRemoving) || engine.Cluster is not { View.Map: not null, IsMapDurable: true } cluster || !engine.ExpiresKeys(nowMs))
+        if (!(_needsRecheck || _isRemoving) || engine.Cluster is not { View.Map: not null, IsMapDurable: true } cluster || !engine.ExpiresKeys(nowMs))
         {
             return false;
         }
 
-        if (_isNews)
+        if (_needsRecheck)
         {
-            Look(cluster);
+            Recheck(cluster);
         }
 
         if (!_isRemoving)
@@ -127,15 +127,15 @@ internal sealed class ForeignKeys(CommandEngine engine)
         if (_cursor == 0)
         {
             _database = (_database + 1) % engine.Store.DatabaseCount;
-            _isNews |= _database == 0;
+            _needsRecheck |= _database == 0;
         }
 
         return true;
     }
 
-    private void Look(ClusterState cluster)
+    private void Recheck(ClusterState cluster)
     {
-        (_isNews, _isRemoving, _hasAny) = (false, false, cluster.Import is not null);
+        (_needsRecheck, _isRemoving, _hasAny) = (false, false, cluster.Import is not null);
         for (int index = 0; index < engine.Store.DatabaseCount; index++)
         {
             Database database = engine.Store[index];

@@ -15,10 +15,10 @@ internal sealed class HeldRedirections(CommandEngine engine)
     /// <summary>Whether a request that would get this error waits instead, as <see cref="Sessions.BlockedByMove"/>.</summary>
     public bool Holds(ReadOnlySpan<byte> error) => _isHolding && SlotCheck.IsRedirection(error);
 
-    /// <summary>Rechecks after a change of role or cluster view, and periodically. <see cref="WaitingSessions.ResumeReady"/> then resumes the released requests.</summary>
-    public void Look(long nowMs)
+    /// <summary>Rechecks after a change of role or cluster view, and periodically. <see cref="BlockedSessions.ResumeReady"/> then resumes the released requests.</summary>
+    public void Update(long nowMs)
     {
-        bool isUnsettled = engine.Cluster is { Gathering: null, ShardName.Length: > 0 } cluster
+        bool isUnsettled = engine.Cluster is { Bootstrap: null, ShardName.Length: > 0 } cluster
             && (!cluster.IsKnown || (engine.Replication.IsReplica && cluster.View.Find(cluster.ShardName)?.Master.Id == cluster.Self.Id));
         _unsettledSince = isUnsettled ? _unsettledSince ?? nowMs : null;
         bool wasHolding = _isHolding;

@@ -37,14 +37,14 @@ internal sealed class SlotCheck(CommandEngine engine)
         error.StartsWith("MOVED "u8) || error.StartsWith("CLUSTERDOWN "u8) || error.StartsWith("CROSSSLOT "u8) || error.StartsWith("TRYAGAIN "u8);
 
     /// <summary>The cluster error for a request; empty if this node serves it. The flags include those of its script or transaction.</summary>
-    public ReadOnlySpan<byte> FirstClosed(ClusterState cluster, ClientSession session, CommandRow row, in Arguments request, CommandFlags flags)
+    public ReadOnlySpan<byte> Check(ClusterState cluster, ClientSession session, CommandRow row, in Arguments request, CommandFlags flags)
     {
-        if ((row.Keys.Count == 0 && row != engine.ExecRow) || IsJudgedLater(session, row))
+        if ((row.Keys.Count == 0 && row != engine.ExecRow) || IsCheckedAtExec(session, row))
         {
             return default;
         }
 
-        SlotSum slots = Sum(cluster, session, row, request);
+        RequestSlots slots = Sum(cluster, session, row, request);
         bool isChanging = (flags & CommandFlags.Write) != 0;
         if (slots.First < 0)
         {
@@ -62,7 +62,7 @@ internal sealed class SlotCheck(CommandEngine engine)
             return Unassigned;
         }
 
-        if (cluster.Gathering is not null)
+        if (cluster.Bootstrap is not null)
         {
             return Down;
         }
@@ -72,7 +72,7 @@ internal sealed class SlotCheck(CommandEngine engine)
             return CrossSlot;
         }
 
-        if (cluster.HasGap && engine.Settings is { RequiresFullCoverage: true } settings && !(settings.AllowsPubSubWhenDown && row.Has(CommandFlags.PubSub)))
+        if (cluster.HasUncoveredSlots && engine.Settings is { RequiresFullCoverage: true } settings && !(settings.AllowsPubSubWhenDown && row.Has(CommandFlags.PubSub)))
         {
             if (!settings.AllowsReadsWhenDown)
             {
@@ -114,12 +114,12 @@ internal sealed class SlotCheck(CommandEngine engine)
     /// <summary>Whether a request must wait because one of its slots is being handed over. Commands that may use undeclared keys wait too, alone or in a transaction.</summary>
     public bool IsHeld(ClusterState cluster, ClientSession session, CommandRow row, in Arguments request, CommandFlags flags)
     {
-        if (!cluster.HoldsAny || !cluster.IsKnown || engine.Replication.IsReplica || IsJudgedLater(session, row))
+        if (!cluster.HoldsAny || !cluster.IsKnown || engine.Replication.IsReplica || IsCheckedAtExec(session, row))
         {
             return false;
         }
 
-        SlotSum slots = Sum(cluster, session, row, request);
+        RequestSlots slots = Sum(cluster, session, row, request);
         if (slots.IsHeld || (slots.First < 0 && (flags & UsesUnnamedKeys) != 0))
         {
             return true;
@@ -135,14 +135,14 @@ internal sealed class SlotCheck(CommandEngine engine)
     /// <param name="slot">The slot of the script's declared or previously used keys; updated to this request's slot.</param>
     /// <param name="row">The command that the script calls.</param>
     /// <param name="request">The request.</param>
-    public ReadOnlySpan<byte> FirstClosedToScript(ClusterState cluster, ClientSession caller, ScriptFlags flags, ref int slot, CommandRow row, in Arguments request)
+    public ReadOnlySpan<byte> CheckScriptCall(ClusterState cluster, ClientSession caller, ScriptFlags flags, ref int slot, CommandRow row, in Arguments request)
     {
         if (row.Keys.Count == 0)
         {
-            return IsAboutAllKeys(row) ? FirstClosedToAllKeys(cluster, caller, row) : default;
+            return UsesWholeKeyspace(row) ? CheckWholeKeyspaceCall(cluster, caller, row) : default;
         }
 
-        var slots = new SlotSum(cluster, allowsDifferent: false);
+        var slots = new RequestSlots(cluster, allowsDifferent: false);
         Add(ref slots, row, request);
         if (slots.First < 0)
         {
@@ -173,14 +173,14 @@ internal sealed class SlotCheck(CommandEngine engine)
     /// <summary>The slot of a request's keys; -1: it has none.</summary>
     public int SlotOf(ClusterState cluster, CommandRow row, in Arguments request)
     {
-        var slots = new SlotSum(cluster, allowsDifferent: true);
+        var slots = new RequestSlots(cluster, allowsDifferent: true);
         Add(ref slots, row, request);
         return slots.First;
     }
 
-    private static bool IsAboutAllKeys(CommandRow row) => row.FullName is "keys" or "scan" or "dbsize" or "randomkey" or "flushdb" or "flushall" or "swapdb";
+    private static bool UsesWholeKeyspace(CommandRow row) => row.FullName is "keys" or "scan" or "dbsize" or "randomkey" or "flushdb" or "flushall" or "swapdb";
 
-    private ReadOnlySpan<byte> FirstClosedToAllKeys(ClusterState cluster, ClientSession caller, CommandRow row)
+    private ReadOnlySpan<byte> CheckWholeKeyspaceCall(ClusterState cluster, ClientSession caller, CommandRow row)
     {
         if (caller.IsRouted && !cluster.OwnsAll)
         {
@@ -199,16 +199,16 @@ internal sealed class SlotCheck(CommandEngine engine)
     private bool IsAwaited(ClusterState cluster, int slot) => cluster.MayAwaitAny && cluster.IsAwaited(slot, engine.Server.TimestampNanoseconds / 1_000_000);
 
     /// <summary>A router resends the whole transaction if its slots have moved, so the redirection must come only at EXEC.</summary>
-    private bool IsJudgedLater(ClientSession session, CommandRow row) =>
+    private bool IsCheckedAtExec(ClientSession session, CommandRow row) =>
         session is { IsRouted: true, Transaction: not null } && row != engine.ExecRow && !row.Has(CommandFlags.NeverQueued);
 
     /// <summary>A router subscribes to a shard channel at every shard, so that no message is lost when its slot moves.</summary>
     private static bool ListensEverywhere(ClientSession session, CommandRow row) => row.Has(CommandFlags.SubscribedContext) && session.Router is not null;
 
     /// <summary>The slots of a request's keys; for EXEC, those of the whole transaction.</summary>
-    private SlotSum Sum(ClusterState cluster, ClientSession session, CommandRow row, in Arguments request)
+    private RequestSlots Sum(ClusterState cluster, ClientSession session, CommandRow row, in Arguments request)
     {
-        var slots = new SlotSum(cluster, session.IsRouted);
+        var slots = new RequestSlots(cluster, session.IsRouted);
         if (row != engine.ExecRow)
         {
             if (!ListensEverywhere(session, row))
@@ -230,7 +230,7 @@ internal sealed class SlotCheck(CommandEngine engine)
         return slots;
     }
 
-    private void Add(ref SlotSum slots, CommandRow row, in Arguments request)
+    private void Add(ref RequestSlots slots, CommandRow row, in Arguments request)
     {
         if (row.OnlyKeyAt > 0)
         {
@@ -265,7 +265,7 @@ internal sealed class SlotCheck(CommandEngine engine)
     }
 
     /// <summary>The slots of a request's keys.</summary>
-    private struct SlotSum(ClusterState cluster, bool allowsDifferent)
+    private struct RequestSlots(ClusterState cluster, bool allowsDifferent)
     {
         /// <summary>The slot of the first key; -1: there is no key.</summary>
         public int First = -1;

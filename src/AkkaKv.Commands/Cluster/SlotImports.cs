@@ -57,7 +57,7 @@ internal sealed class SlotImports(CommandEngine engine)
         }
 
         ForeignKeys foreign = engine.ForeignKeys;
-        List<int> occupied = [.. RemovalProofs.SlotsOf(move).Where(slot => foreign.CountOf(slot) > 0)];
+        List<int> occupied = [.. ForeignKeyRemovalProofs.SlotsOf(move).Where(slot => foreign.CountOf(slot) > 0)];
         if (occupied.Count > 0)
         {
             return engine.Slots.DiscardKeys(occupied) ?? "TRYAGAIN What is left here of these slots is removed first";
@@ -71,7 +71,7 @@ internal sealed class SlotImports(CommandEngine engine)
 
         cluster.SetImport(session.Import);
         foreign.Proofs.BeginImport(move);
-        foreign.LookAgain();
+        foreign.RequestRecheck();
         return null;
     }
 
@@ -140,6 +140,6 @@ internal sealed class SlotImports(CommandEngine engine)
     private void Discard(SlotImport import)
     {
         End();
-        engine.ForeignKeys.Discard(RemovalProofs.SlotsOf(import.Move));
+        engine.ForeignKeys.Discard(ForeignKeyRemovalProofs.SlotsOf(import.Move));
     }
 }

@@ -11,7 +11,7 @@ internal sealed class SlotMemory(CommandEngine engine)
 
     private const long ResultKeptMs = 1_000;
 
-    private SlotSurvey? _survey;
+    private SlotLoadSurvey? _survey;
     private (long[] Bytes, long AtMs)? _result;
 
     /// <summary>The bytes used by each slot. Null means that the request must wait as <see cref="Sessions.BlockedByMove"/> and rerun when they are known.</summary>
@@ -25,14 +25,14 @@ internal sealed class SlotMemory(CommandEngine engine)
 
         if (!isSmall && mayWait)
         {
-            _survey ??= new SlotSurvey(engine.Store);
+            _survey ??= new SlotLoadSurvey(engine.Store);
             return null;
         }
 
-        var survey = new SlotSurvey(engine.Store);
+        var survey = new SlotLoadSurvey(engine.Store);
         while (!survey.IsComplete)
         {
-            survey.LookAtSome();
+            survey.MeasureSome();
         }
 
         return survey.Bytes;
@@ -46,7 +46,7 @@ internal sealed class SlotMemory(CommandEngine engine)
             return false;
         }
 
-        survey.LookAtSome();
+        survey.MeasureSome();
         if (survey.IsComplete)
         {
             _survey = null;

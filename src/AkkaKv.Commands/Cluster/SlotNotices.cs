@@ -11,7 +11,7 @@ namespace AkkaKv.Commands.Cluster;
 public sealed class SlotNotices(ServerSettings settings)
 {
     /// <summary>The first sequence number of failover notices. Slot moves use lower numbers.</summary>
-    private const long OfFailovers = 1L << 40;
+    private const long FailoverNumberBase = 1L << 40;
 
     /// <summary>The minimum time between notices. Libraries refresh the whole topology on each one, so slots that move one by one, as with redis-cli, are reported in batches.</summary>
     private const long PauseMs = 1_000;
@@ -19,9 +19,9 @@ public sealed class SlotNotices(ServerSettings settings)
     private readonly HashSet<ClientSession> _listeners = [];
 
     /// <summary>The slot map last reported to clients; null if there is nothing to report.</summary>
-    private SlotMap? _told;
+    private SlotMap? _reported;
 
-    private long _toldAtMs;
+    private long _reportedAtMs;
 
     /// <summary>The move whose start was reported to clients.</summary>
     private SlotMove? _announced;
@@ -44,35 +44,35 @@ public sealed class SlotNotices(ServerSettings settings)
     {
         if (_listeners.Count == 0 || !cluster.IsKnown || before is not { IsComplete: true, Map: { } old } || cluster.View is not { Map: { } map } view)
         {
-            _told = null;
+            _reported = null;
             return;
         }
 
-        _told ??= old;
-        TellOfMoves(cluster, nowMs);
+        _reported ??= old;
+        NotifyOfMoves(cluster, nowMs);
         if (view.Find(cluster.ShardName) is { } own && before.Find(cluster.ShardName)?.Master.Id == cluster.Self.Id && own.Master.Id != cluster.Self.Id && map.RangesOf(own.Name) is { Count: > 0 } all)
         {
             // A failover does not change the map's version, and clients drop a notice with a repeated number.
-            TellMoved(cluster, OfFailovers + (own.Epoch * KeySlot.Count) + map.IndexOf(own.Name), [(own.Master, all)]);
+            NotifyMoved(cluster, FailoverNumberBase + (own.Epoch * KeySlot.Count) + map.IndexOf(own.Name), [(own.Master, all)]);
         }
     }
 
     /// <summary>Sends delayed notices. Called several times a second.</summary>
     internal void Cron(ClusterState? cluster, long nowMs)
     {
-        if (_told is not null && cluster is { IsKnown: true } && _told.Version != cluster.View.Map!.Version)
+        if (_reported is not null && cluster is { IsKnown: true } && _reported.Version != cluster.View.Map!.Version)
         {
-            TellOfMoves(cluster, nowMs);
+            NotifyOfMoves(cluster, nowMs);
         }
     }
 
-    private void TellOfMoves(ClusterState cluster, long nowMs)
+    private void NotifyOfMoves(ClusterState cluster, long nowMs)
     {
         SlotMap map = cluster.View.Map!;
         bool hasEnded = _announced is not null && !map.Moves.Contains(_announced);
         if (hasEnded || (_announced is null && IsDue(nowMs)))
         {
-            IReadOnlyList<SlotRange> former = _told!.RangesOf(cluster.ShardName);
+            IReadOnlyList<SlotRange> former = _reported!.RangesOf(cluster.ShardName);
             List<(ShardNode To, IReadOnlyList<SlotRange> Slots)> moved =
                 [.. cluster.View.Shards.Where(other => other.Name != cluster.ShardName).Select(other => (other.Master, Common(map.RangesOf(other.Name), former))).Where(pair => pair.Item2.Count > 0)];
             if (hasEnded && moved.Count == 0)
@@ -81,19 +81,19 @@ public sealed class SlotNotices(ServerSettings settings)
                 moved.Add((cluster.Self, _announced!.Slots));
             }
 
-            _told = map;
+            _reported = map;
             _announced = null;
             if (moved.Count > 0)
             {
-                _toldAtMs = nowMs;
-                TellMoved(cluster, NumberOf(map, moved[0].Slots), moved);
+                _reportedAtMs = nowMs;
+                NotifyMoved(cluster, NumberOf(map, moved[0].Slots), moved);
             }
         }
 
         if (_announced is null && IsDue(nowMs) && map.Moves.FirstOrDefault(move => move.From == cluster.ShardName) is { } begun)
         {
             _announced = begun;
-            Tell(reply =>
+            Notify(reply =>
             {
                 reply.Push(3);
                 reply.Bulk("SMIGRATING"u8);
@@ -106,9 +106,9 @@ public sealed class SlotNotices(ServerSettings settings)
     /// <summary>Clients drop a notice whose number they have seen, and two masters can report different moves of one version of the map.</summary>
     private static long NumberOf(SlotMap map, IReadOnlyList<SlotRange> slots) => (map.Version * KeySlot.Count) + slots[0].First;
 
-    private bool IsDue(long nowMs) => nowMs - _toldAtMs >= PauseMs;
+    private bool IsDue(long nowMs) => nowMs - _reportedAtMs >= PauseMs;
 
-    private void TellMoved(ClusterState cluster, long number, List<(ShardNode To, IReadOnlyList<SlotRange> Slots)> moved) => Tell(reply =>
+    private void NotifyMoved(ClusterState cluster, long number, List<(ShardNode To, IReadOnlyList<SlotRange> Slots)> moved) => Notify(reply =>
     {
         reply.Push(3);
         reply.Bulk("SMIGRATED"u8);
@@ -130,7 +130,7 @@ public sealed class SlotNotices(ServerSettings settings)
         return string.Create(CultureInfo.InvariantCulture, $"{host ?? node.Host}:{node.Port}");
     }
 
-    private void Tell(Action<ReplyWriter> write)
+    private void Notify(Action<ReplyWriter> write)
     {
         foreach (ClientSession listener in _listeners.Where(listener => listener.Reply.RespVersion > 2))
         {

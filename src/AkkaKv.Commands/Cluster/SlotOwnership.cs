@@ -50,7 +50,7 @@ public sealed class SlotOwnership
             return false;
         }
 
-        _engine.Cluster!.Survey = new SlotSurvey(_engine.Store);
+        _engine.Cluster!.Survey = new SlotLoadSurvey(_engine.Store);
         return true;
     }
 
@@ -81,7 +81,7 @@ public sealed class SlotOwnership
         bool isNewMap = view.Map?.Version != before.Map?.Version;
         cluster.Learn(view, monotonicMs);
         Notices.Learned(before, cluster, nowMs);
-        Redirections.Look(nowMs);
+        Redirections.Update(nowMs);
         if (!isNewMap)
         {
             _engine.Waiting.ResumeReady(nowMs);
@@ -104,7 +104,7 @@ public sealed class SlotOwnership
             foreign.Proofs.Forget();
         }
 
-        _engine.ForeignKeys.LookAgain();
+        _engine.ForeignKeys.RequestRecheck();
         Usage.ForgetLostSlots(cluster);
         EndShardSubscriptions(cluster);
         if (before.Map is { } former && former.RangesOf(cluster.ShardName).Any(range => !Enumerable.Range(range.First, range.Count).All(cluster.Owns)))
@@ -143,9 +143,9 @@ public sealed class SlotOwnership
 
     /// <summary>Tries to give up this node's shard assignment, after which its data is set aside and imports are refused. Allowed only if the shard has no slots and none are moving to it. A node without a slot map must have no keys.</summary>
     /// <param name="isWanted">Whether a replica may leave a shard that has slots, because a user asked for it or enough other nodes have the data.</param>
-    public bool TryGiveUpPlace(bool isWanted)
+    public bool TryGiveUpAssignment(bool isWanted)
     {
-        if ((isWanted && _engine.Replication.IsReplica) || !HasWhatOthersNeed())
+        if ((isWanted && _engine.Replication.IsReplica) || !HasNeededData())
         {
             _isGivenUp = true;
             return true;
@@ -157,7 +157,7 @@ public sealed class SlotOwnership
     private List<int> GetMovable() =>
         _engine.Cluster is { View.Map: { } map } cluster ? [.. Enumerable.Range(0, KeySlot.Count).Where(slot => cluster.Owns(slot) && map.MoveOf(slot) is null)] : [];
 
-    private bool HasWhatOthersNeed() => _engine.Cluster is { View.Map: { } map } cluster
+    private bool HasNeededData() => _engine.Cluster is { View.Map: { } map } cluster
         ? cluster.Import is not null || map.RangesOf(cluster.ShardName).Count > 0 || map.Moves.Any(move => move.To == cluster.ShardName)
         : Enumerable.Range(0, _engine.Store.DatabaseCount).Any(index => _engine.Store[index].Count > 0);
 
@@ -188,7 +188,7 @@ public sealed class SlotOwnership
     internal void RoleChanged()
     {
         Imports.RoleChanged();
-        _engine.ForeignKeys.LookAgain();
+        _engine.ForeignKeys.RequestRecheck();
         if (!_engine.Replication.IsReplica || _engine.Cluster is not { View.Map: { } map } cluster)
         {
             return;
@@ -196,7 +196,7 @@ public sealed class SlotOwnership
 
         // The source starts over with the next master, and this node gets those keys as a replica.
         Imports.End();
-        foreach (int slot in map.Moves.Where(move => move.To == cluster.ShardName).SelectMany(RemovalProofs.SlotsOf))
+        foreach (int slot in map.Moves.Where(move => move.To == cluster.ShardName).SelectMany(ForeignKeyRemovalProofs.SlotsOf))
         {
             _engine.ForeignKeys.Proofs.Revoke(slot);
         }

@@ -4,7 +4,7 @@ namespace AkkaKv.Commands.Execution;
 public static class AccessClock
 {
     /// <summary>The seconds until the clock wraps.</summary>
-    public const long TurnSeconds = 1 << 24;
+    public const long WrapSeconds = 1 << 24;
 
     private const uint Mask = (1u << 24) - 1;
 

@@ -119,7 +119,7 @@ internal sealed class AwaitedKeys
         foreach (ClientSession session in awaited.Queue)
         {
             KeyWait wait = ((BlockedOnKeys)session.Blocked!).Wait;
-            if (wait.HearsOfLoss || (entry.Exists && entry.Type == wait.Type))
+            if (wait.WakesOnKeyLoss || (entry.Exists && entry.Type == wait.Type))
             {
                 return true;
             }

@@ -76,7 +76,7 @@ internal sealed class CommandRunner
         _engine.Tracking.Current = session;
         if (row == _execRow || session is { Router: not null, IsSubscribed: true })
         {
-            CallWithMessagesBehind(session, row, request);
+            CallWithDeferredMessages(session, row, request);
         }
         else
         {
@@ -93,7 +93,7 @@ internal sealed class CommandRunner
     }
 
     /// <summary>Defers pub/sub messages until the reply is complete. A message inside an array would count as an element, and a router would then mismatch later replies.</summary>
-    private void CallWithMessagesBehind(ClientSession session, CommandRow row, in Arguments request)
+    private void CallWithDeferredMessages(ClientSession session, CommandRow row, in Arguments request)
     {
         _engine.PubSub.BeginReply(session);
         try
@@ -135,12 +135,12 @@ internal sealed class CommandRunner
     private bool IsStillAllowed(QueuedCommand queued)
     {
         ClientSession session = _context.Session;
-        if (session.Account is null or { MayEverything: true } || session.Kind == SessionKind.Master)
+        if (session.Account is null or { HasAllPermissions: true } || session.Kind == SessionKind.Master)
         {
             return true;
         }
 
-        AclDenial denial = _engine.FirstDenial(session, queued.Row, queued.Arguments.View, AclOrigin.Transaction);
+        AclDenial denial = _engine.CheckAccess(session, queued.Row, queued.Arguments.View, AclOrigin.Transaction);
         if (!denial.IsAllowed)
         {
             session.Reply.Error(denial.ErrorInExec());
@@ -188,10 +188,10 @@ internal sealed class CommandRunner
         _context.NowMs = nowMs;
         _context.Database = _engine.Store[awaited.DatabaseIndex];
         _engine.Tracking.EndReply();
-        for (LinkedListNode<ClientSession>? place = awaited.Queue.First, next; place is not null; place = next)
+        for (LinkedListNode<ClientSession>? node = awaited.Queue.First, next; node is not null; node = next)
         {
-            next = place.Next;
-            ClientSession session = place.Value;
+            next = node.Next;
+            ClientSession session = node.Value;
             if (session.Host.HasHungUp)
             {
                 // The client has disconnected, but a later request overtook that message. Data served to it would be lost.
@@ -212,7 +212,7 @@ internal sealed class CommandRunner
             Entry entry = _context.LookupQuiet(awaited.Key);
             bool ended = entry.Exists && entry.Type == blocked.Wait.Type
                 ? ServeFrom(blocked, awaited.Key)
-                : blocked.Wait.HearsOfLoss && blocked.Wait.Lose(_context, awaited.Key);
+                : blocked.Wait.WakesOnKeyLoss && blocked.Wait.OnKeyLost(_context, awaited.Key);
             _engine.Tracking.EndReply();
             long nanoseconds = _engine.Server.TimestampNanoseconds - started;
             _propagation.Changes += _context.Changes;
@@ -234,8 +234,8 @@ internal sealed class CommandRunner
     /// <remarks>Rerunning includes the ACL check, because permissions may have changed during the wait.</remarks>
     private bool ServeFrom(BlockedOnKeys blocked, ReadOnlySpan<byte> key)
     {
-        if (_engine.Settings.RepliesAsRedis8 && _context.Session.Account is { MayEverything: false }
-            && _engine.FirstDenial(_context.Session, blocked.Row, _context.Args, AclOrigin.TopLevel) is { IsAllowed: false } denial)
+        if (_engine.Settings.RepliesAsRedis8 && _context.Session.Account is { HasAllPermissions: false }
+            && _engine.CheckAccess(_context.Session, blocked.Row, _context.Args, AclOrigin.TopLevel) is { IsAllowed: false } denial)
         {
             _context.Reply.Error(AclText.Bytes(denial.Error(blocked.Row)));
             return true;
@@ -281,7 +281,7 @@ internal sealed class CommandRunner
         long replied = reply.Output.Length;
         _errorsSeen = reply.ErrorCount;
         context.Row = row;
-        session.HasTouchedData |= row.IsAboutData;
+        session.HasTouchedData |= row.MayRevealData;
         session.HasRunDataCommand |= row.IsDataCommand;
         session.Effects |= RepeatableCommands.EffectsOf(row, request, context.IsInTransaction);
         context.Changes = 0;

@@ -10,14 +10,14 @@ internal sealed class Dispatcher(CommandEngine engine, CommandRunner runner)
 {
     private readonly CommandEngine _engine = engine;
     private readonly CommandRunner _runner = runner;
-    private readonly Rejections _rejections = new(engine);
-    private readonly Gates _gates = new(engine);
-    private readonly StreamedSearch _streamedSearch = new(engine);
+    private readonly RequestRejections _rejections = new(engine);
+    private readonly CommandGates _gates = new(engine);
+    private readonly ReplicatedSearchCommands _streamedSearch = new(engine);
 
     /// <summary>Executes one request of <paramref name="session"/>.</summary>
     public ExecutionResult Dispatch(ClientSession session, in Arguments request, long nowMs)
     {
-        CommandRow? row = session.Commands.Find(request[0]) ?? NodeCommands.Find(session, request);
+        CommandRow? row = session.Commands.Find(request[0]) ?? NodeHandshakeCommands.Find(session, request);
         if (row is { HasSubcommands: true } && request.Count > 1)
         {
             CommandRow container = row;
@@ -32,7 +32,7 @@ internal sealed class Dispatcher(CommandEngine engine, CommandRunner runner)
         session.LastCommand = row;
         if (row is null || !row.IsServed)
         {
-            bool isStreamedSearch = session.Kind == SessionKind.Master && StreamedSearch.IsCommand(request[0]);
+            bool isStreamedSearch = session.Kind == SessionKind.Master && ReplicatedSearchCommands.IsCommand(request[0]);
             return isStreamedSearch ? _streamedSearch.Dispatch(this, session, request, nowMs) : _rejections.Unknown(session, request);
         }
 
@@ -41,7 +41,7 @@ internal sealed class Dispatcher(CommandEngine engine, CommandRunner runner)
             return _rejections.WrongArgumentCount(session, row);
         }
 
-        ReadOnlySpan<byte> closed = _gates.FirstClosed(session, row, request, nowMs);
+        ReadOnlySpan<byte> closed = _gates.Check(session, row, request, nowMs);
         if (!closed.IsEmpty)
         {
             if (session.Kind == SessionKind.Master && closed.SequenceEqual(ErrorText.NoMemory))
@@ -54,9 +54,9 @@ internal sealed class Dispatcher(CommandEngine engine, CommandRunner runner)
                 return HoldBack(session, new BlockedByMove(new OwnedArguments(request)) { DeadlineMs = long.MaxValue });
             }
 
-            if (session.IsFormer && closed.SequenceEqual(ErrorText.ReadOnly))
+            if (session.IsFromFormerTerm && closed.SequenceEqual(ErrorText.ReadOnly))
             {
-                return _engine.LateRequests.SendAway(session);
+                return _engine.SuccessorForwarder.Disconnect(session);
             }
 
             return _rejections.Reject(session, row, closed);
@@ -77,14 +77,14 @@ internal sealed class Dispatcher(CommandEngine engine, CommandRunner runner)
             return HoldBack(session, new BlockedByMove(new OwnedArguments(request)) { DeadlineMs = long.MaxValue });
         }
 
-        if (_engine.LateRequests.AreTaken && _gates.IsForSuccessor(session, row, request))
+        if (_engine.SuccessorForwarder.IsForwarding && _gates.IsForSuccessor(session, row, request))
         {
-            if (!_engine.LateRequests.Takes(session, row))
+            if (!_engine.SuccessorForwarder.CanForward(session, row))
             {
-                return _engine.LateRequests.SendAway(session);
+                return _engine.SuccessorForwarder.Disconnect(session);
             }
 
-            _engine.LateRequests.PassOn(session, request);
+            _engine.SuccessorForwarder.Forward(session, request);
             _runner.HasBlocked = false;
             return ExecutionResult.Blocked;
         }
@@ -110,7 +110,7 @@ internal sealed class Dispatcher(CommandEngine engine, CommandRunner runner)
         return true;
     }
 
-    private ExecutionResult HoldBack(ClientSession session, HeldBack request)
+    private ExecutionResult HoldBack(ClientSession session, HeldBackRequest request)
     {
         _engine.Block(session, request);
         session.PostponeReply();
@@ -122,7 +122,7 @@ internal sealed class Dispatcher(CommandEngine engine, CommandRunner runner)
     public ExecutionResult DispatchWhileBusy(ClientSession session, in Arguments request, bool isEval)
     {
         // Unknown commands get their usual error, not BUSY.
-        CommandRow? row = session.Commands.FindForCall(request) ?? NodeCommands.FindForCall(session, request);
+        CommandRow? row = session.Commands.FindForCall(request) ?? NodeHandshakeCommands.FindForCall(session, request);
         session.LastCommand = row;
         if (row is null)
         {
@@ -134,7 +134,7 @@ internal sealed class Dispatcher(CommandEngine engine, CommandRunner runner)
             return _rejections.WrongArgumentCount(session, row);
         }
 
-        ReadOnlySpan<byte> closed = _gates.FirstClosedToUser(session, row, request);
+        ReadOnlySpan<byte> closed = _gates.CheckUser(session, row, request);
         if (closed.IsEmpty && (!row.Has(CommandFlags.AllowBusy) || (row.Name == "shutdown" && !IsWithoutSaving(request))))
         {
             closed = ErrorText.BusyWith(isEval);

@@ -11,7 +11,7 @@ public sealed class ExpiryPolicy
     private const int KeysPerRound = 32;
 
     /// <summary>How many entries of the expiry index are searched for deferred keys between clock reads.</summary>
-    private const int PlacesPerRound = 1024;
+    private const int IndexEntriesPerRound = 1024;
 
     private readonly CommandEngine _engine;
     private readonly KeyBuffer _key = new();
@@ -95,10 +95,10 @@ public sealed class ExpiryPolicy
         {
             Database database = _engine.Store[_nextDatabase];
             _nextDatabase = (_nextDatabase + 1) % _engine.Store.DatabaseCount;
-            var round = new Round(this, database);
+            var round = new ExpiryRound(this, database);
             bool found = Fields.RemoveFromNextHash(database, nowMs);
             if (database.ExpiringCount > 0
-                && database.ExpireSome(nowMs, KeysPerRound, ref round, static (ref Round state, Entry entry) => state.Remove(entry)) > 0)
+                && database.ExpireSome(nowMs, KeysPerRound, ref round, static (ref ExpiryRound state, Entry entry) => state.Remove(entry)) > 0)
             {
                 found = true;
             }
@@ -158,13 +158,13 @@ public sealed class ExpiryPolicy
         _isResuming = false;
         for (int i = 0; i < _engine.Store.DatabaseCount && !_isResuming; i++)
         {
-            _isResuming = _engine.Store[i].ResumeExpiry(PlacesPerRound);
+            _isResuming = _engine.Store[i].ResumeExpiry(IndexEntriesPerRound);
         }
 
         return _isResuming;
     }
 
-    private readonly struct Round(ExpiryPolicy policy, Database database)
+    private readonly struct ExpiryRound(ExpiryPolicy policy, Database database)
     {
         public void Remove(Entry entry)
         {

@@ -12,7 +12,7 @@ internal static class FlushNotice
     private const int NameLengthMax = 100;
 
     /// <summary>To be called before the keys are removed.</summary>
-    public static void Give(CommandContext context, string command, long keys)
+    public static void Record(CommandContext context, string command, long keys)
     {
         CommandEngine engine = context.Engine;
         ClientSession by = (context.IsInScript ? engine.Scripts.Running.Caller : null) ?? context.Session;

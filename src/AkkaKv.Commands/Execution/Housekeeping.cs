@@ -13,11 +13,11 @@ public sealed class Housekeeping(CommandEngine engine)
     {
         if (!engine.Settings.PausesCron)
         {
-            DoUpkeep(nowMs);
+            DoBackgroundWork(nowMs);
         }
 
-        engine.FormerClients.Cron(nowMs);
-        engine.Slots.Redirections.Look(nowMs);
+        engine.DemotedMasterClients.Cron(nowMs);
+        engine.Slots.Redirections.Update(nowMs);
         engine.Slots.Notices.Cron(engine.Cluster, nowMs);
         engine.Tracking.EndCommand();
         engine.Waiting.EndOverdue(nowMs);
@@ -40,7 +40,7 @@ public sealed class Housekeeping(CommandEngine engine)
     public void ContinueWork(long nowMs)
     {
         _turnRequested = false;
-        engine.Upkeep.Continue(nowMs);
+        engine.BackgroundWork.Continue(nowMs);
         engine.MemoryLimit.Continue(nowMs);
         engine.Defragmentation.Continue();
     }
@@ -48,10 +48,10 @@ public sealed class Housekeeping(CommandEngine engine)
     /// <summary>Call at the end of each host turn. Does a little background work if any is pending and its time budget allows.</summary>
     public void EndTurn(long nowMs)
     {
-        engine.ClientEviction.Keep();
+        engine.ClientEviction.Enforce();
         if (!engine.Settings.PausesCron)
         {
-            engine.Upkeep.EndTurn(nowMs);
+            engine.BackgroundWork.EndTurn(nowMs);
         }
     }
 
@@ -65,9 +65,9 @@ public sealed class Housekeeping(CommandEngine engine)
         }
     }
 
-    private void DoUpkeep(long nowMs)
+    private void DoBackgroundWork(long nowMs)
     {
-        engine.Upkeep.Cron(nowMs);
+        engine.BackgroundWork.Cron(nowMs);
         engine.MemoryLimit.Continue(nowMs);
         engine.ClientEviction.Cron();
         engine.Defragmentation.Cron();

@@ -96,7 +96,7 @@ public sealed class KeyChanges(CommandEngine engine)
 
         engine.Expiry.OfReplica.Clear();
         engine.ForeignKeys.Proofs.Forget();
-        engine.ForeignKeys.LookAgain();
+        engine.ForeignKeys.RequestRecheck();
         engine.Tracking.InvalidateAll();
     }
 

@@ -70,7 +70,7 @@ public sealed class Propagation
     /// <summary>Whether a request's commands are being collected as a group, so that their changes are not in the stream yet.</summary>
     public bool IsInGroup => _grouping;
 
-    private bool HasAudience => _stream.IsTaken(_replication.IsReplica);
+    private bool HasAudience => _stream.HasConsumers(_replication.IsReplica);
 
     /// <summary>Whether a replica, the AOF or a slot move consumes the running command's writes.</summary>
     internal bool IsEnabled => HasAudience && !IsSuspended;

@@ -26,7 +26,7 @@ internal sealed class ShardSettings(CommandEngine engine)
     public bool Sets(ConfigParameter parameter) => _parameters.ContainsKey(parameter.Name);
 
     /// <summary>The error, naming this node, for a per-node parameter that is set through a router; null if it may be set.</summary>
-    public static string? Refusal(ClientSession by, string parameter) => by.IsRouted && ConfigTable.Find(parameter)?.Is(SettingTraits.OfOneNode) == true
+    public static string? Refusal(ClientSession by, string parameter) => by.IsRouted && ConfigTable.Find(parameter)?.Is(SettingTraits.PerNode) == true
         ? $"ERR '{parameter}' is a per-node setting and cannot be set through a router; set it on the node itself (the current master is {by.LocalAddress})"
         : null;
 
@@ -112,7 +112,7 @@ internal sealed class ShardSettings(CommandEngine engine)
     }
 
     /// <summary>Forwards a routed CONFIG REWRITE or ACL SAVE to the replicas, so that they save their settings too.</summary>
-    public void Kept(ClientSession by, CommandRow row)
+    public void ForwardSave(ClientSession by, CommandRow row)
     {
         if (by.IsRouted)
         {
@@ -171,7 +171,7 @@ internal sealed class ShardSettings(CommandEngine engine)
     private static bool IsForShard(ClientSession by) => MeansShard(by) || by.Kind == SessionKind.Master;
 
     /// <summary>Encodes a user as ACL SETUSER, with passwords as hashes. Rules are sent as given, because computed rules could name commands that an older release does not know.</summary>
-    private static byte[][] Encode(AclUser user) => Encode(["ACL", "SETUSER", user.Name, "reset", .. AclFile.Words(UserRules.Describe(user, RuleForm.Given))], AclText.Bytes);
+    private static byte[][] Encode(AclUser user) => Encode(["ACL", "SETUSER", user.Name, "reset", .. AclFile.Words(UserRules.Describe(user, AclRuleFormat.Given))], AclText.Bytes);
 
     private static byte[][] Encode(string[] words, Func<string, byte[]> encode) => [.. words.Select(encode)];
 

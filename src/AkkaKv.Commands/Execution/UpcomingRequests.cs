@@ -4,7 +4,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Execution;
 
-/// <summary>A stack buffer for as many requests as <see cref="LookAhead"/> takes at once.</summary>
+/// <summary>A stack buffer for as many requests as <see cref="RequestPrefetcher"/> takes at once.</summary>
 [InlineArray(KeyPrefetch.KeysMax)]
 public struct UpcomingRequests
 {

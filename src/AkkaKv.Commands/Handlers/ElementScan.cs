@@ -67,7 +67,7 @@ internal sealed class ElementScan
     public void Wrote(int items) => _written += items;
 
     /// <summary>Whether the scan continues after a step that returned this cursor.</summary>
-    public bool GoesOn(ulong cursor) => cursor != 0 && _stepsLeft-- > 0 && _written < _wanted;
+    public bool ShouldContinue(ulong cursor) => cursor != 0 && _stepsLeft-- > 0 && _written < _wanted;
 
     /// <summary>Writes the reply: the cursor and the buffered elements.</summary>
     public void End(ulong cursor)

@@ -155,8 +155,8 @@ public sealed record MasterLinkFacts
 public sealed record LeaseFacts(WriteRight Right, long RemainingMs, int Sentinels);
 
 /// <summary>The quorum of a shard, as a data node sees it.</summary>
-/// <param name="Standing">The member state that sentinels read: the epoch of the node's data, whether it still has everything it confirmed, and the quorum's members.</param>
-public sealed record QuorumFacts(string Standing)
+/// <param name="MemberState">The member state that sentinels read: the epoch of the node's data, whether it still has everything it confirmed, and the quorum's members.</param>
+public sealed record QuorumFacts(string MemberState)
 {
     /// <summary>The name under which the sentinels watch the shard.</summary>
     public string ShardName { get; init; } = "";

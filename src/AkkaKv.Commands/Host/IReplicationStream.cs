@@ -13,7 +13,7 @@ public interface IReplicationStream
     void AppendForReplicas(ReadOnlySpan<byte> bytes) => Append(bytes);
 
     /// <summary>Whether anything consumes the stream; if not, commands need not be encoded. On a replica only the append-only file does, because sub-replicas get the master's stream unchanged.</summary>
-    bool IsTaken(bool isReplica) => !isReplica;
+    bool HasConsumers(bool isReplica) => !isReplica;
 
     /// <summary>Everything that one request propagated has been appended: the offset now lies between commands.</summary>
     void EndOfCommand()

@@ -110,10 +110,10 @@ public interface IServerControl
     bool BeginMigration(Migrations.Migration migration) => false;
 
     /// <summary>Whether the host can forward requests to the new master after a handover.</summary>
-    bool PassesOn => false;
+    bool CanForwardToSuccessor => false;
 
     /// <summary>Forwards a request to the new master without blocking. Call <see cref="HostEvents.EndLateRequest"/> when done, never from inside this call.</summary>
-    void PassOn(Execution.LateRequest late)
+    void ForwardToSuccessor(Execution.SuccessorRequest late)
     {
     }
 
@@ -151,7 +151,7 @@ public interface IServerControl
     /// <summary>Assigns this node to another shard, or to none, and restarts it.</summary>
     /// <param name="shardName">The shard; empty: none.</param>
     /// <param name="nodes">The shard's nodes, the master first.</param>
-    void ChangePlace(string shardName, IReadOnlyList<Slots.ShardNode> nodes)
+    void ChangeAssignment(string shardName, IReadOnlyList<Slots.ShardNode> nodes)
     {
     }
 
@@ -159,7 +159,7 @@ public interface IServerControl
     ICheckpoints? Checkpoints => null;
 
     /// <summary>The tasks of CLUSTER MIGRATION; null: this host moves no slots.</summary>
-    ISlotTasks? SlotTasks => null;
+    ISlotMigrationTasks? SlotTasks => null;
 
     /// <summary>The moves of this node, the newest one first.</summary>
     IReadOnlyList<SlotMoveReport> GetSlotMoves() => [];

@@ -28,7 +28,7 @@ public sealed class Migration
     public int Preliminaries { get; }
 
     /// <summary>The request to send if the target cannot read hashes with expiring fields; null if there are no such hashes.</summary>
-    public ValkeyRetry? Retry { get; internal init; }
+    public ValkeyMigrationRetry? Retry { get; internal init; }
 
     /// <summary>The database of the keys.</summary>
     internal int DatabaseIndex { get; }
@@ -42,7 +42,7 @@ public sealed class Migration
 /// <summary>A second request of a migration, with the hashes whose fields expire in Valkey's form. No payload of such a hash suits both Redis and Valkey.</summary>
 /// <param name="Request">AUTH and SELECT again, then one RESTORE for each of these hashes.</param>
 /// <param name="Replies">For each of them, the index of its reply to the first request.</param>
-public sealed record ValkeyRetry(byte[] Request, IReadOnlyList<int> Replies);
+public sealed record ValkeyMigrationRetry(byte[] Request, IReadOnlyList<int> Replies);
 
 /// <summary>The target server of a MIGRATE.</summary>
 /// <param name="Host">A name or an address.</param>

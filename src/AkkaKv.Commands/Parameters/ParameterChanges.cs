@@ -16,7 +16,7 @@ internal static class ParameterChanges
     /// <param name="session">The client that sent CONFIG SET.</param>
     public static ParameterProblem? Apply(CommandEngine engine, IReadOnlyList<(string Name, string Value)> values, ClientSession session)
     {
-        values = [.. values.Where(value => !IsSettledAnyway(engine, value.Name, value.Value))];
+        values = [.. values.Where(value => !IsUnchangedFixedValue(engine, value.Name, value.Value))];
         var parameters = new List<ConfigParameter>(values.Count);
         var names = new HashSet<string>(StringComparer.OrdinalIgnoreCase);
         foreach ((string name, _) in values)
@@ -51,14 +51,14 @@ internal static class ParameterChanges
         {
             if (Change(engine, parameters[i], values[i].Value, restore[i]) is { } wrong)
             {
-                TakeBack(engine, parameters, restore, i);
+                RollBack(engine, parameters, restore, i);
                 return new ParameterProblem(values[i].Name, wrong);
             }
         }
 
         if (engine.Server.EndSettings() is { } problem)
         {
-            TakeBack(engine, parameters, restore, parameters.Count);
+            RollBack(engine, parameters, restore, parameters.Count);
             engine.Server.EndSettings();
             return new ParameterProblem(values[^1].Name, problem);
         }
@@ -78,7 +78,7 @@ internal static class ParameterChanges
     }
 
     /// <summary>Whether the request sets bind, port or tls-port to its current value. Only Redis can change these at run time, so this is accepted as a no-op.</summary>
-    private static bool IsSettledAnyway(CommandEngine engine, string name, string value) =>
+    private static bool IsUnchangedFixedValue(CommandEngine engine, string name, string value) =>
         ConfigTable.Find(name) is { Name: "bind" or "port" or "tls-port" } parameter && parameter.Show(engine.Settings) == value;
 
     private static string? Change(CommandEngine engine, ConfigParameter parameter, string value, Action restore)
@@ -97,7 +97,7 @@ internal static class ParameterChanges
         return refusal;
     }
 
-    private static void TakeBack(CommandEngine engine, List<ConfigParameter> parameters, Action[] restore, int count)
+    private static void RollBack(CommandEngine engine, List<ConfigParameter> parameters, Action[] restore, int count)
     {
         for (int i = 0; i < count; i++)
         {

@@ -42,11 +42,11 @@ public static class Setting
     public static readonly Setting<long> ProtoMaxBulkLength =
         Row("proto-max-bulk-len", Size(1 << 20), s => s.ProtoMaxBulkLength, (s, v) => s.ProtoMaxBulkLength = v, "akkakv.gateway.max-bulk-length");
     public static readonly Setting<ProtectedAction> DebugCommand =
-        Row("enable-debug-command", WhoMay, s => s.DebugCommand, (s, v) => s.DebugCommand = v, "akkakv.gateway.enable-debug-command", Fixed);
+        Row("enable-debug-command", ProtectedActionChoice, s => s.DebugCommand, (s, v) => s.DebugCommand = v, "akkakv.gateway.enable-debug-command", Fixed);
     public static readonly Setting<ProtectedAction> ProtectedConfigs =
-        Row("enable-protected-configs", WhoMay, s => s.ProtectedConfigs, (s, v) => s.ProtectedConfigs = v, "akkakv.gateway.enable-protected-configs", Fixed);
+        Row("enable-protected-configs", ProtectedActionChoice, s => s.ProtectedConfigs, (s, v) => s.ProtectedConfigs = v, "akkakv.gateway.enable-protected-configs", Fixed);
     public static readonly Setting<string> RequirePass = Row("requirepass", SecretText, s => s.RequirePass, (s, v) => s.RequirePass = v, "akkakv.gateway.password", Password);
-    public static readonly Setting<string> AclFile = Row("aclfile", AnyText, s => s.AclFile, (s, v) => s.AclFile = v, "akkakv.gateway.acl-file", Fixed | OfOneNode | EmptyIsValue);
+    public static readonly Setting<string> AclFile = Row("aclfile", AnyText, s => s.AclFile, (s, v) => s.AclFile = v, "akkakv.gateway.acl-file", Fixed | PerNode | EmptyIsValue);
     public static readonly Setting<long> AclLogMaxLength = Row("acllog-max-len", Number(0), s => s.AclLogMaxLength, (s, v) => s.AclLogMaxLength = v);
     public static readonly Setting<bool> AclAllChannelsByDefault =
         Row("acl-pubsub-default", OneOf(("allchannels", true), ("resetchannels", false)), s => s.AclAllChannelsByDefault, (s, v) => s.AclAllChannelsByDefault = v);
@@ -54,14 +54,14 @@ public static class Setting
     // TLS.
     public static readonly Setting<int> TlsPort = Row("tls-port", PortNumber, 0, "akkakv.gateway.tls-port", Fixed);
     public static readonly Setting<bool> TlsReplication = Row("tls-replication", YesNo, false, "akkakv.replication.tls");
-    public static readonly Setting<string> TlsCertFile = Row("tls-cert-file", AnyText, "", "akkakv.tls.cert-file", OfOneNode);
-    public static readonly Setting<string> TlsKeyFile = Row("tls-key-file", AnyText, "", "akkakv.tls.key-file", OfOneNode);
-    public static readonly Setting<string> TlsKeyPassword = Row("tls-key-file-pass", SecretText, "", "akkakv.tls.key-password", OfOneNode | Password | Secret);
-    public static readonly Setting<string> TlsClientCertFile = Row("tls-client-cert-file", AnyText, "", "akkakv.tls.client-cert-file", OfOneNode);
-    public static readonly Setting<string> TlsClientKeyFile = Row("tls-client-key-file", AnyText, "", "akkakv.tls.client-key-file", OfOneNode);
-    public static readonly Setting<string> TlsClientKeyPassword = Row("tls-client-key-file-pass", SecretText, "", "akkakv.tls.client-key-password", OfOneNode | Password | Secret);
-    public static readonly Setting<string> TlsCaFile = Row("tls-ca-cert-file", AnyText, "", "akkakv.tls.ca-file", OfOneNode);
-    public static readonly Setting<string> TlsCaDir = Row("tls-ca-cert-dir", AnyText, "", "akkakv.tls.ca-dir", OfOneNode);
+    public static readonly Setting<string> TlsCertFile = Row("tls-cert-file", AnyText, "", "akkakv.tls.cert-file", PerNode);
+    public static readonly Setting<string> TlsKeyFile = Row("tls-key-file", AnyText, "", "akkakv.tls.key-file", PerNode);
+    public static readonly Setting<string> TlsKeyPassword = Row("tls-key-file-pass", SecretText, "", "akkakv.tls.key-password", PerNode | Password | Secret);
+    public static readonly Setting<string> TlsClientCertFile = Row("tls-client-cert-file", AnyText, "", "akkakv.tls.client-cert-file", PerNode);
+    public static readonly Setting<string> TlsClientKeyFile = Row("tls-client-key-file", AnyText, "", "akkakv.tls.client-key-file", PerNode);
+    public static readonly Setting<string> TlsClientKeyPassword = Row("tls-client-key-file-pass", SecretText, "", "akkakv.tls.client-key-password", PerNode | Password | Secret);
+    public static readonly Setting<string> TlsCaFile = Row("tls-ca-cert-file", AnyText, "", "akkakv.tls.ca-file", PerNode);
+    public static readonly Setting<string> TlsCaDir = Row("tls-ca-cert-dir", AnyText, "", "akkakv.tls.ca-dir", PerNode);
     public static readonly Setting<string> TlsAuthClients = Row("tls-auth-clients", ClientAuth, "yes", "akkakv.tls.auth-clients");
     public static readonly Setting<string> TlsAuthClientsUser = Row("tls-auth-clients-user", Word("CN", "URI", "off"), "off", "akkakv.tls.auth-clients-user");
     public static readonly Setting<string> TlsProtocols = Row("tls-protocols", AnyText, "", "akkakv.tls.protocols");
@@ -159,9 +159,9 @@ public static class Setting
     public static readonly Setting<long> AofRewriteMinSize = Row("auto-aof-rewrite-min-size", Size(0), 64 << 20, "akkakv.persistence.auto-aof-rewrite-min-size");
     public static readonly Setting<bool> AofLoadTruncated = Row("aof-load-truncated", YesNo, true, "akkakv.persistence.aof-load-truncated");
     public static readonly Setting<bool> AofTimestamps = Row("aof-timestamp-enabled", YesNo, false, "akkakv.persistence.aof-timestamp-enabled");
-    public static readonly Setting<string> Dir = Row("dir", AnyText, "", traits: Protected | OfOneNode | AlwaysWritten);
+    public static readonly Setting<string> Dir = Row("dir", AnyText, "", traits: Protected | PerNode | AlwaysWritten);
     public static readonly Setting<string> DbFileName =
-        Row("dbfilename", FileName("dbfilename can't be a path, just a filename"), "dump.rdb", "akkakv.persistence.dbfilename", Protected | OfOneNode | EmptyIsValue);
+        Row("dbfilename", FileName("dbfilename can't be a path, just a filename"), "dump.rdb", "akkakv.persistence.dbfilename", Protected | PerNode | EmptyIsValue);
     public static readonly Setting<bool> RdbCompression = Row("rdbcompression", YesNo, true, "akkakv.persistence.rdbcompression");
     public static readonly Setting<bool> RdbChecksum = Row("rdbchecksum", YesNo, true, "akkakv.persistence.rdbchecksum", Fixed);
     public static readonly Setting<bool> StopWritesOnSaveError = Row("stop-writes-on-bgsave-error", YesNo, true, "akkakv.persistence.stop-writes-on-bgsave-error");
@@ -177,7 +177,7 @@ public static class Setting
     public static readonly Setting<bool> ReplicaServeStaleData =
         Row("replica-serve-stale-data", YesNo, s => s.ReplicaServeStaleData, (s, v) => s.ReplicaServeStaleData = v, "akkakv.replication.serve-stale-data", alias: "slave-serve-stale-data");
     public static readonly Setting<int> ReplicaPriority =
-        Row("replica-priority", Whole(0), s => s.ReplicaPriority, (s, v) => s.ReplicaPriority = v, "akkakv.replication.priority", OfOneNode, alias: "slave-priority");
+        Row("replica-priority", Whole(0), s => s.ReplicaPriority, (s, v) => s.ReplicaPriority = v, "akkakv.replication.priority", PerNode, alias: "slave-priority");
     public static readonly Setting<bool> IsNeverPromoted =
         Row("cluster-replica-no-failover", YesNo, s => s.IsNeverPromoted, (s, v) => s.IsNeverPromoted = v, alias: "cluster-slave-no-failover");
     public static readonly Setting<bool> RequiresFullCoverage = Row("cluster-require-full-coverage", YesNo, s => s.RequiresFullCoverage, (s, v) => s.RequiresFullCoverage = v);
@@ -185,18 +185,18 @@ public static class Setting
     public static readonly Setting<bool> AllowsPubSubWhenDown = Row("cluster-allow-pubsubshard-when-down", YesNo, s => s.AllowsPubSubWhenDown, (s, v) => s.AllowsPubSubWhenDown = v);
     public static readonly Setting<ClusterEndpointType> PreferredEndpoint =
         Row("cluster-preferred-endpoint-type", OneOf(("ip", ClusterEndpointType.Ip), ("hostname", ClusterEndpointType.Hostname), ("unknown-endpoint", ClusterEndpointType.Unknown)), s => s.PreferredEndpoint, (s, v) => s.PreferredEndpoint = v);
-    public static readonly Setting<string> ClusterAnnounceHostname = Row("cluster-announce-hostname", CheckedText(ClusterEndpoints.CheckHostname), "", traits: OfOneNode);
+    public static readonly Setting<string> ClusterAnnounceHostname = Row("cluster-announce-hostname", CheckedText(ClusterEndpoints.CheckHostname), "", traits: PerNode);
     public static readonly Setting<SlotMetrics> ClusterSlotStats =
         Row("cluster-slot-stats-enabled", SlotMetricsSetting.Type, s => s.SlotMetrics, (s, v) => s.SlotMetrics = v, traits: SeveralWords);
     public static readonly Setting<long> ClusterNodeTimeoutMs = Row("cluster-node-timeout", Number(0), 15_000);
     public static readonly Setting<bool> ReplicaAnnounced = Row("replica-announced", YesNo, s => s.ReplicaAnnounced, (s, v) => s.ReplicaAnnounced = v);
-    public static readonly Setting<string> ReplicaAnnounceHost = Row("replica-announce-ip", AnyText, "", "akkakv.replication.announce-host", OfOneNode, alias: "slave-announce-ip");
-    public static readonly Setting<int> ReplicaAnnouncePort = Row("replica-announce-port", PortNumber, 0, "akkakv.replication.announce-port", OfOneNode, alias: "slave-announce-port");
+    public static readonly Setting<string> ReplicaAnnounceHost = Row("replica-announce-ip", AnyText, "", "akkakv.replication.announce-host", PerNode, alias: "slave-announce-ip");
+    public static readonly Setting<int> ReplicaAnnouncePort = Row("replica-announce-port", PortNumber, 0, "akkakv.replication.announce-port", PerNode, alias: "slave-announce-port");
     public static readonly Setting<int> MinReplicasToWrite =
         Row("min-replicas-to-write", Whole(0), s => s.MinReplicasToWrite, (s, v) => s.MinReplicasToWrite = v, "akkakv.replication.min-replicas-to-write", alias: "min-slaves-to-write");
     public static readonly Setting<TimeSpan> MinReplicasMaxLag =
         Row("min-replicas-max-lag", Seconds(0), s => TimeSpan.FromSeconds(s.MinReplicasMaxLagSeconds), (s, v) => s.MinReplicasMaxLagSeconds = (int)v.TotalSeconds, "akkakv.replication.min-replicas-max-lag", alias: "min-slaves-max-lag");
-    public static readonly Setting<string> SourceAddress = Row("bind-source-addr", AnyText, "", "akkakv.replication.source-address", OfOneNode);
+    public static readonly Setting<string> SourceAddress = Row("bind-source-addr", AnyText, "", "akkakv.replication.source-address", PerNode);
     public static readonly Setting<string> MasterPassword = Row("masterauth", SecretText, "", "akkakv.replication.master-password", Password, alias: "primaryauth");
     public static readonly Setting<string> MasterUser = Row("masteruser", AnyText, "", "akkakv.replication.master-user", Password, alias: "primaryuser");
     public static readonly Setting<TimeSpan> ReplTimeout = Row("repl-timeout", Seconds(1, shortestMs: 200), TimeSpan.FromSeconds(60), "akkakv.replication.timeout");
@@ -209,14 +209,14 @@ public static class Setting
     public static readonly Setting<bool> AssumeNewestRedis = Row("repl-assume-newest-redis", YesNo, false, "akkakv.replication.assume-newest-redis");
     public static readonly Setting<bool> ImportMode = Row("import-mode", YesNo, s => s.ImportMode, (s, v) => s.ImportMode = v);
     public static readonly Setting<string> ReplicaOf =
-        Row("replicaof", MasterAddress, "", "akkakv.replication.replicaof", Fixed | OfOneNode | SeveralWords | AlwaysWritten, alias: "slaveof");
+        Row("replicaof", MasterAddress, "", "akkakv.replication.replicaof", Fixed | PerNode | SeveralWords | AlwaysWritten, alias: "slaveof");
     public static readonly Setting<string> QuorumNodes = Row("quorum-nodes", NodeList, "", "akkakv.replication.quorum.nodes");
     public static readonly Setting<TimeSpan> QuorumReplyTimeout =
         Row("quorum-reply-timeout", Milliseconds(100, 3_600_000), TimeSpan.FromSeconds(10), "akkakv.replication.quorum.reply-timeout");
 
     // Logging and monitoring.
     public static readonly Setting<string> LogLevel = Row("loglevel", LogLevels, "notice", "akkakv.log.level");
-    public static readonly Setting<string> LogFile = Row("logfile", AnyText, "", "akkakv.log.file", Fixed | OfOneNode | EmptyIsValue);
+    public static readonly Setting<string> LogFile = Row("logfile", AnyText, "", "akkakv.log.file", Fixed | PerNode | EmptyIsValue);
     public static readonly Setting<bool> SyslogEnabled = Row("syslog-enabled", YesNo, false, "akkakv.log.syslog.enabled", Fixed);
     public static readonly Setting<string> SyslogIdent = Row("syslog-ident", AnyText, "redis", "akkakv.log.syslog.ident", Fixed | EmptyIsValue);
     public static readonly Setting<string> SyslogFacility =
@@ -235,7 +235,7 @@ public static class Setting
     public static readonly Setting<bool> LatencyTracking = Row("latency-tracking", YesNo, s => s.LatencyTracking, (s, v) => s.LatencyTracking = v);
     public static readonly Setting<double[]> LatencyPercentiles =
         Row("latency-tracking-info-percentiles", Percentiles, s => s.LatencyPercentiles, (s, v) => s.LatencyPercentiles = v, traits: SeveralWords | AlwaysWritten);
-    public static readonly Setting<string> AvailabilityZone = Row("availability-zone", ZoneName, "", "akkakv.zone", OfOneNode);
+    public static readonly Setting<string> AvailabilityZone = Row("availability-zone", ZoneName, "", "akkakv.zone", PerNode);
     public static readonly Setting<bool> ClusterEnabled = Row("cluster-enabled", YesNo, false, traits: Fixed);
     public static readonly Setting<int> Hz = Row("hz", Whole(0), s => s.Hz, (s, v) => s.Hz = v, "akkakv.keyspace.hz");
 

@@ -20,7 +20,7 @@ public enum SettingTraits
     Secret = 1 << 3,
 
     /// <summary>The setting is specific to one node, such as an address, a file or a promotion priority, and cannot be set for a whole shard.</summary>
-    OfOneNode = 1 << 4,
+    PerNode = 1 << 4,
 
     /// <summary>In a redis.conf each word of its value is an argument of the line.</summary>
     SeveralWords = 1 << 5,

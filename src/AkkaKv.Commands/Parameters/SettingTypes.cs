@@ -40,7 +40,7 @@ internal static class SettingTypes
 
     public static readonly SettingType<int> PortNumber = Whole(0, 65535) with { Read = (source, path) => source.Port(path, allowZero: true) };
 
-    public static readonly SettingType<ProtectedAction> WhoMay = OneOf(("no", ProtectedAction.No), ("yes", ProtectedAction.Yes), ("local", ProtectedAction.Local));
+    public static readonly SettingType<ProtectedAction> ProtectedActionChoice = OneOf(("no", ProtectedAction.No), ("yes", ProtectedAction.Yes), ("local", ProtectedAction.Local));
 
     public static readonly SettingType<int> Permissions = new((text, ref value) => FilePermissions.Parse(text, out value), FilePermissions.Format, (source, path) =>
     {

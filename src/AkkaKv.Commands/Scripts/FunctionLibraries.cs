@@ -38,7 +38,7 @@ internal sealed class FunctionLibraries(ScriptRun host, ServerSettings settings)
     {
         get
         {
-            _lua ??= ScriptWorld.NewRuntime(host, settings.RedisVersion);
+            _lua ??= LuaRuntimeFactory.NewRuntime(host, settings.RedisVersion);
             _lua.MemoryLimit = settings.ScriptMemoryLimit;
             return _lua;
         }

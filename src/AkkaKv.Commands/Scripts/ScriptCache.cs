@@ -52,7 +52,7 @@ internal sealed class ScriptCache(IScriptHost host, ServerSettings settings)
     {
         get
         {
-            _lua ??= ScriptWorld.NewRuntime(host, settings.RedisVersion);
+            _lua ??= LuaRuntimeFactory.NewRuntime(host, settings.RedisVersion);
             _lua.MemoryLimit = settings.ScriptMemoryLimit;
             return _lua;
         }

@@ -130,7 +130,7 @@ internal sealed class ScriptRun : IScriptHost, ISessionHost
         OutputBuffer output = session.Output;
         output.Restart();
         CommandRow? row = session.Commands.FindForCall(request);
-        ReadOnlySpan<byte> refusal = row is null ? "ERR Unknown Redis command called from script"u8 : WhyNot(row, request);
+        ReadOnlySpan<byte> refusal = row is null ? "ERR Unknown Redis command called from script"u8 : CheckCall(row, request);
         if (!refusal.IsEmpty)
         {
             session.Reply.Error(refusal);
@@ -218,7 +218,7 @@ internal sealed class ScriptRun : IScriptHost, ISessionHost
     }
 
     /// <summary>Checks a command called by a script, in the order of Redis's scriptCall. Returns the error; empty if it may run.</summary>
-    private ReadOnlySpan<byte> WhyNot(CommandRow row, in Arguments request)
+    private ReadOnlySpan<byte> CheckCall(CommandRow row, in Arguments request)
     {
         if (!row.AcceptsCount(request.Count))
         {
@@ -237,7 +237,7 @@ internal sealed class ScriptRun : IScriptHost, ISessionHost
             return "ERR Can not execute the command on a stale replica"u8;
         }
 
-        if (!fromMaster && _engine.FirstDenial(Caller, row, request, AclOrigin.Script) is { IsAllowed: false } denial)
+        if (!fromMaster && _engine.CheckAccess(Caller, row, request, AclOrigin.Script) is { IsAllowed: false } denial)
         {
             return AclText.Bytes(denial.ErrorInScript());
         }
@@ -247,7 +247,7 @@ internal sealed class ScriptRun : IScriptHost, ISessionHost
             return "ERR Write commands are not allowed from read-only scripts."u8;
         }
 
-        if (_engine.Cluster is { } cluster && !fromMaster && _slots.FirstClosedToScript(cluster, Caller, _flags, ref _slot, row, request) is { IsEmpty: false } foreign)
+        if (_engine.Cluster is { } cluster && !fromMaster && _slots.CheckScriptCall(cluster, Caller, _flags, ref _slot, row, request) is { IsEmpty: false } foreign)
         {
             return foreign;
         }

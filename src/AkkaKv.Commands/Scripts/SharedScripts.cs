@@ -19,7 +19,7 @@ internal sealed class SharedScripts(CommandEngine engine)
     /// <summary>Shares a script that was loaded or called by SHA-1, if its client needs that.</summary>
     public void Used(ClientSession by, CachedScript script)
     {
-        if (!script.IsShared && IsMeant(by))
+        if (!script.IsShared && NeedsSharing(by))
         {
             Share(by, script);
         }
@@ -28,7 +28,7 @@ internal sealed class SharedScripts(CommandEngine engine)
     /// <summary>Shares a script that EVAL has seen for the first time, if its client needs that.</summary>
     public void Evaluated(ClientSession by, CachedScript script)
     {
-        if (IsMeant(by) && engine.Scripts.Cache.Count <= OfEvalMax)
+        if (NeedsSharing(by) && engine.Scripts.Cache.Count <= OfEvalMax)
         {
             Share(by, script);
         }
@@ -37,7 +37,7 @@ internal sealed class SharedScripts(CommandEngine engine)
     /// <summary>Replicates a routed SCRIPT FLUSH.</summary>
     public void Flushed(ClientSession by)
     {
-        if (by.IsRouted && engine.TellsReplicas)
+        if (by.IsRouted && engine.MaySendToReplicas)
         {
             Send("SCRIPT"u8.ToArray(), "FLUSH"u8.ToArray());
         }
@@ -58,7 +58,7 @@ internal sealed class SharedScripts(CommandEngine engine)
     /// <summary>The sources of all shared scripts, for the target of a slot move, where clients will call them next.</summary>
     public IEnumerable<byte[]> GetSources() => engine.Scripts.Cache.All.Where(script => script.IsShared).Select(script => script.Source);
 
-    private static bool IsMeant(ClientSession by) => by.IsRouted || by.Import is not null || by.Kind == SessionKind.Master;
+    private static bool NeedsSharing(ClientSession by) => by.IsRouted || by.Import is not null || by.Kind == SessionKind.Master;
 
     private void Share(ClientSession by, CachedScript script)
     {
@@ -66,7 +66,7 @@ internal sealed class SharedScripts(CommandEngine engine)
         {
             script.IsShared = true;
         }
-        else if (engine.TellsReplicas)
+        else if (engine.MaySendToReplicas)
         {
             script.IsShared = true;
             Send(script);

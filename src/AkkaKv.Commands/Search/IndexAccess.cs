@@ -14,7 +14,7 @@ internal static class IndexAccess
     /// <summary>Throws unless one selector of the session's user allows the command, database 0, and all keys with the index's prefixes.</summary>
     public static void Require(ClientSession session, CommandRow row, IndexDefinition index, KeyPermissions needed)
     {
-        if (session.Account is not { MayEverything: false } user || session.Kind == SessionKind.Master)
+        if (session.Account is not { HasAllPermissions: false } user || session.Kind == SessionKind.Master)
         {
             return;
         }

@@ -62,7 +62,7 @@ public sealed class IndexSet
         }
         catch (SearchException e)
         {
-            return WithLoss(StreamedSearch.DescribeLoss(command, e.Message));
+            return WithLoss(ReplicatedSearchCommands.DescribeLoss(command, e.Message));
         }
     }
 
@@ -108,11 +108,11 @@ public sealed class IndexSet
                 new(_indexes.Remove(index), _aliases.RemoveRange(_aliases.Where(alias => alias.Value == index).Select(alias => alias.Key)), Losses),
             "FT.ALIASADD" or "FT._ALIASADDIFNX" or "FT.ALIASUPDATE" when command.Count == 3 => WithAlias(name, Encoding.Latin1.GetString(command[2])),
             "FT.ALIASDEL" or "FT._ALIASDELIFX" => new(_indexes, _aliases.Remove(name), Losses),
-            _ => throw new SearchException(StreamedSearch.NotServed),
+            _ => throw new SearchException(ReplicatedSearchCommands.NotServed),
         };
     }
 
-    private IndexDefinition Find(string name) => _indexes.GetValueOrDefault(name) ?? throw new SearchException($"Unknown index name {NewerKey.Quote(Encoding.Latin1.GetBytes(name))}");
+    private IndexDefinition Find(string name) => _indexes.GetValueOrDefault(name) ?? throw new SearchException($"Unknown index name {IncompatibleKey.Quote(Encoding.Latin1.GetBytes(name))}");
 
     /// <summary>A server that gets the definition later than the keys has to index them all.</summary>
     private IndexSet With(IndexDefinition definition) => new(_indexes.SetItem(definition.Name, definition with { SkipsInitialScan = false }), _aliases, Losses);

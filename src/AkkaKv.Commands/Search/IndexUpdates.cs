@@ -100,7 +100,7 @@ internal sealed class IndexUpdates(CommandEngine engine)
         // Only the initial build and graph linking must keep pace with requests. Other work can wait for the cron.
         if (!entry.IsBuilt || entry.HasGraph)
         {
-            engine.Upkeep.Wake();
+            engine.BackgroundWork.Wake();
         }
     }
 

@@ -6,7 +6,7 @@ using AkkaKv.Search.Execution;
 
 namespace AkkaKv.Commands.Search;
 
-/// <summary>Runs queries. One that is not done after its first slice leaves its session waiting, and takes turns with the others as a job of <see cref="Execution.Upkeep"/>.</summary>
+/// <summary>Runs queries. One that is not done after its first slice leaves its session waiting, and takes turns with the others as a job of <see cref="Execution.BackgroundWork"/>.</summary>
 internal sealed class QueryScheduler(CommandEngine engine)
 {
     /// <summary>The maximum of queries that run interleaved. Further ones wait unstarted, so that their memory does not add up.</summary>
@@ -69,7 +69,7 @@ internal sealed class QueryScheduler(CommandEngine engine)
             DeadlineMs = long.MaxValue,
             Turn = (isFull ? _queued : _running).AddLast(context.Session),
         });
-        engine.Upkeep.Wake();
+        engine.BackgroundWork.Wake();
         engine.Housekeeping.RequestTurn();
     }
 

@@ -8,7 +8,7 @@ namespace AkkaKv.Commands.Search;
 /// <summary>Creates the steps of a query. Called when its index is complete, and again if the index is replaced meanwhile.</summary>
 /// <param name="reply">Where the reply goes; it is empty at each start.</param>
 /// <param name="nowMs">Unix milliseconds.</param>
-internal delegate IEnumerable<Step> QuerySteps(ReplyWriter reply, long nowMs);
+internal delegate IEnumerable<WorkStep> QuerySteps(ReplyWriter reply, long nowMs);
 
 /// <summary>A query in progress: it waits for its index, runs its steps, and buffers its reply until that is complete.</summary>
 /// <param name="entry">The index that it reads; null if it reads none.</param>
@@ -19,7 +19,7 @@ internal sealed class RunningQuery(CatalogEntry? entry, QuerySteps steps, ReplyW
     private const string TimeoutError = "Timeout limit was reached";
 
     private readonly ReplyWriter _reply = new(new OutputBuffer()) { RespVersion = client.RespVersion, ShortestDoubles = client.ShortestDoubles };
-    private IEnumerator<Step>? _steps;
+    private IEnumerator<WorkStep>? _steps;
 
     public CatalogEntry? Entry => entry;
 

@@ -12,34 +12,34 @@ public abstract record BlockedState
     public virtual bool CanBeUnblocked => true;
 
     /// <summary>The session's node in the list of blocked sessions.</summary>
-    internal LinkedListNode<ClientSession>? Place { get; set; }
+    internal LinkedListNode<ClientSession>? ListNode { get; set; }
 }
 
 /// <summary>A request that is held before execution, and runs when the hold ends.</summary>
-public abstract record HeldBack(OwnedArguments Request) : BlockedState
+public abstract record HeldBackRequest(OwnedArguments Request) : BlockedState
 {
     /// <inheritdoc/>
     public override bool CanBeUnblocked => false;
 }
 
 /// <summary>Held back by CLIENT PAUSE.</summary>
-public sealed record BlockedByPause(OwnedArguments Request) : HeldBack(Request);
+public sealed record BlockedByPause(OwnedArguments Request) : HeldBackRequest(Request);
 
 /// <summary>Held back because it would change a key that migrates.</summary>
-public sealed record BlockedByMigration(OwnedArguments Request) : HeldBack(Request);
+public sealed record BlockedByMigration(OwnedArguments Request) : HeldBackRequest(Request);
 
 /// <summary>Held until the owner of its keys' slots is decided.</summary>
-public sealed record BlockedByMove(OwnedArguments Request) : HeldBack(Request);
+public sealed record BlockedByMove(OwnedArguments Request) : HeldBackRequest(Request);
 
 /// <summary>Waiting for the new master's reply to a forwarded request.</summary>
-public sealed record BlockedBySuccessor(Execution.LateRequest Request) : BlockedState
+public sealed record BlockedBySuccessor(Execution.SuccessorRequest Request) : BlockedState
 {
     /// <inheritdoc/>
     public override bool CanBeUnblocked => false;
 }
 
 /// <summary>MIGRATE: until the target has answered.</summary>
-public sealed record BlockedByTarget(Migrations.Migration Migration) : BlockedState
+public sealed record BlockedOnMigrateTarget(Migrations.Migration Migration) : BlockedState
 {
     /// <inheritdoc/>
     public override bool CanBeUnblocked => false;

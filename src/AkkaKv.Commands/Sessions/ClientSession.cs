@@ -83,7 +83,7 @@ public sealed class ClientSession
     internal bool WantedMaster { get; set; }
 
     /// <summary>Whether the client connected while this server was the master, and has its requests forwarded to the new master until it is idle.</summary>
-    internal bool IsFormer { get; set; }
+    internal bool IsFromFormerTerm { get; set; }
 
     /// <summary>Whether the connection belongs to a sentinel, judging by its name.</summary>
     public bool IsSentinel =>

@@ -33,7 +33,7 @@ internal static class SessionMemory
     private static long OfWait(BlockedState? blocked) => blocked switch
     {
         null => 0,
-        HeldBack held => held.Request.Size,
+        HeldBackRequest held => held.Request.Size,
         BlockedOnKeys onKeys => onKeys.Request.Size + (onKeys.Keys.Count * AwaitedKeyBytes),
         _ => 0,
     };

@@ -20,7 +20,7 @@ internal static class BitmapRows
         new("bitfield", -2, "3.2.0", Write | DenyOom, BitFieldCommands.ReadWrite)
         {
             Categories = AclCategories.Bitmap,
-            Keys = [new KeySpec { Flags = "RW access update variable_flags", Begin = new SearchPosition(1), Find = new KeyRange(0, 1, 0) }],
+            Keys = [new KeySpec { Flags = "RW access update variable_flags", Begin = new KeyStartAtPosition(1), Find = new KeyRange(0, 1, 0) }],
             Routing = Route.ByKeys,
             Summary = "Reads, sets and increments integers of any width at any bit offset.",
             Syntax = "key.key [operation(GET=encoding_offset{encoding offset.int}|write{[OVERFLOW=wrap_sat_fail(wrap!WRAP|sat!SAT|fail!FAIL)] write_operation(SET=encoding_offset_value{encoding offset.int value.int}|INCRBY=encoding_offset_increment{encoding offset.int increment.int})})+]",

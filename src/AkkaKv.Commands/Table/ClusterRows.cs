@@ -21,21 +21,21 @@ internal static class ClusterRows
             Summary = "Manages hash slots and cluster nodes.",
             Subcommands =
             [
-                new("addslots", -3, "3.0.0", Admin | Stale | NoAsyncLoading, GatheringCommands.AddSlots)
+                new("addslots", -3, "3.0.0", Admin | Stale | NoAsyncLoading, ClusterBootstrapCommands.AddSlots)
                 {
                     Routing = Route.AnyShard,
                     Summary = "Gives hash slots to this node.",
                     Syntax = "slot.int+",
                     Complexity = "O(N)",
                 },
-                new("addslotsrange", -4, "7.0.0", Admin | Stale | NoAsyncLoading, GatheringCommands.AddSlotRanges)
+                new("addslotsrange", -4, "7.0.0", Admin | Stale | NoAsyncLoading, ClusterBootstrapCommands.AddSlotRanges)
                 {
                     Routing = Route.AnyShard,
                     Summary = "Gives ranges of hash slots to this node.",
                     Syntax = "start-slot_end-slot{start-slot.int end-slot.int}+",
                     Complexity = "O(N)",
                 },
-                new("bumpepoch", 2, "3.0.0", Admin | Stale | NoAsyncLoading, GatheringCommands.BumpEpoch)
+                new("bumpepoch", 2, "3.0.0", Admin | Stale | NoAsyncLoading, ClusterBootstrapCommands.BumpEpoch)
                 {
                     Routing = Route.AnyShard,
                     Summary = "Advances the cluster's configuration epoch.",
@@ -63,14 +63,14 @@ internal static class ClusterRows
                     Syntax = "slot.int",
                     Complexity = "O(1)",
                 },
-                new("delslots", -3, "3.0.0", Admin | Stale | NoAsyncLoading, GatheringCommands.DeleteSlots)
+                new("delslots", -3, "3.0.0", Admin | Stale | NoAsyncLoading, ClusterBootstrapCommands.DeleteSlots)
                 {
                     Routing = Route.AnyShard,
                     Summary = "Takes hash slots from this node.",
                     Syntax = "slot.int+",
                     Complexity = "O(N)",
                 },
-                new("delslotsrange", -4, "7.0.0", Admin | Stale | NoAsyncLoading, GatheringCommands.DeleteSlotRanges)
+                new("delslotsrange", -4, "7.0.0", Admin | Stale | NoAsyncLoading, ClusterBootstrapCommands.DeleteSlotRanges)
                 {
                     Routing = Route.AnyShard,
                     Summary = "Takes ranges of hash slots from this node.",
@@ -105,20 +105,20 @@ internal static class ClusterRows
                     Syntax = "slot.int [flush-type(async!ASYNC|sync!SYNC)]",
                     Complexity = "O(N) where N is the number of keys of the node",
                 },
-                new("flushslots", 2, "3.0.0", Admin | Stale | NoAsyncLoading, GatheringCommands.FlushSlots)
+                new("flushslots", 2, "3.0.0", Admin | Stale | NoAsyncLoading, ClusterBootstrapCommands.FlushSlots)
                 {
                     Routing = Route.AnyShard,
                     Summary = "Takes all hash slots from this node.",
                     Complexity = "O(1)",
                 },
-                new("forget", 3, "3.0.0", Admin | Stale | NoAsyncLoading, PlaceCommands.Forget)
+                new("forget", 3, "3.0.0", Admin | Stale | NoAsyncLoading, ShardAssignmentCommands.Forget)
                 {
                     Routing = Route.AnyShard,
                     Summary = "Removes a node from the table of nodes.",
                     Syntax = "node-id",
                     Complexity = "O(1)",
                 },
-                new("gather", 3, "9.0.0", Admin | Stale | NoAsyncLoading, GatheringCommands.Gather)
+                new("gather", 3, "9.0.0", Admin | Stale | NoAsyncLoading, ClusterBootstrapCommands.Gather)
                 {
                     Routing = Route.AnyShard,
                     Summary = "Tells this node of others, and asks it for those that it knows, while a cluster is put together.",
@@ -181,7 +181,7 @@ internal static class ClusterRows
                     Tips = "nondeterministic_output",
                     Complexity = "O(N)",
                 },
-                new("meet", -4, "3.0.0", Admin | Stale | NoAsyncLoading, PlaceCommands.Meet)
+                new("meet", -4, "3.0.0", Admin | Stale | NoAsyncLoading, ShardAssignmentCommands.Meet)
                 {
                     Routing = Route.AnyShard,
                     Summary = "Introduces another node to this one.",
@@ -229,14 +229,14 @@ internal static class ClusterRows
                     Syntax = "node-id",
                     Complexity = "O(1)",
                 },
-                new("replicate", -3, "3.0.0", Admin | Stale | NoAsyncLoading, PlaceCommands.Replicate)
+                new("replicate", -3, "3.0.0", Admin | Stale | NoAsyncLoading, ShardAssignmentCommands.Replicate)
                 {
                     Routing = Route.AnyShard,
                     Summary = "Makes this node a replica of a master, or of none.",
                     Syntax = "args(node-id|no-one{no!NO one!ONE}^9.0.0)",
                     Complexity = "O(1)",
                 },
-                new("reset", -2, "3.0.0", Admin | NoScript | Stale, PlaceCommands.Reset)
+                new("reset", -2, "3.0.0", Admin | NoScript | Stale, ShardAssignmentCommands.Reset)
                 {
                     Routing = Route.AnyShard,
                     Summary = "Makes this node forget the cluster.",
@@ -249,7 +249,7 @@ internal static class ClusterRows
                     Summary = "Writes the cluster's state to disk.",
                     Complexity = "O(1)",
                 },
-                new("set-config-epoch", 3, "3.0.0", Admin | Stale | NoAsyncLoading, GatheringCommands.SetEpoch)
+                new("set-config-epoch", 3, "3.0.0", Admin | Stale | NoAsyncLoading, ClusterBootstrapCommands.SetEpoch)
                 {
                     Routing = Route.AnyShard,
                     Summary = "Sets the configuration epoch of a new node.",

@@ -26,7 +26,7 @@ public sealed class CommandRow
         IsServed = handler is not null;
         RepeatRule = RepeatableWrites.Rules.GetValueOrDefault(name);
         IsDataCommand = (flags & (CommandFlags.Write | CommandFlags.ReadOnly | CommandFlags.MayReplicate | CommandFlags.RunsScript)) != 0;
-        IsAboutData = IsDataCommand || name == "exec";
+        MayRevealData = IsDataCommand || name == "exec";
     }
 
     /// <summary>The name in lower case, without the container's.</summary>
@@ -48,9 +48,9 @@ public sealed class CommandRow
     public CommandFlags Flags => _flags;
 
     /// <summary>Whether the reply may reveal data. On a shard with a quorum, such a reply waits until a majority has that data.</summary>
-    public bool IsAboutData { get; }
+    public bool MayRevealData { get; }
 
-    /// <summary>Like <see cref="IsAboutData"/>, but false for EXEC, whose transaction may contain only administrative commands.</summary>
+    /// <summary>Like <see cref="MayRevealData"/>, but false for EXEC, whose transaction may contain only administrative commands.</summary>
     internal bool IsDataCommand { get; }
 
     /// <summary>For a write: with which options it is safe to run twice.</summary>
@@ -199,7 +199,7 @@ public sealed class CommandRow
         FullName = Module is { HasUpperCaseNames: true } ? FullName.ToUpperInvariant() : FullName;
         _flagsOfRedis8 = Redis8Changes.Flags(FullName, _flags);
         Id = nextId++;
-        OnlyKeyAt = Keys is [{ Begin: SearchPosition first, Find: KeyRange { Last: 0 } }] && (Arity >= 0 ? Arity : -Arity) > first.Position ? first.Position : 0;
+        OnlyKeyAt = Keys is [{ Begin: KeyStartAtPosition first, Find: KeyRange { Last: 0 } }] && (Arity >= 0 ? Arity : -Arity) > first.Position ? first.Position : 0;
         foreach (CommandRow subcommand in Subcommands)
         {
             subcommand.Join(group, this, ref nextId);

@@ -132,7 +132,7 @@ internal static class ConnectionRows
                     Syntax = "enabled(on!ON|off!OFF)",
                     Complexity = "O(1)",
                 },
-                new("pause", -3, "2.9.50", Admin | NoScript | Loading | Stale, ClientWaitingCommands.Pause)
+                new("pause", -3, "2.9.50", Admin | NoScript | Loading | Stale, ClientPauseCommands.Pause)
                 {
                     Categories = AclCategories.Connection,
                     Routing = Route.ChangeAll,
@@ -187,7 +187,7 @@ internal static class ConnectionRows
                     Summary = "Describes the tracking of this connection.",
                     Complexity = "O(1)",
                 },
-                new("unblock", -3, "5.0.0", Admin | NoScript | Loading | Stale, ClientWaitingCommands.Unblock)
+                new("unblock", -3, "5.0.0", Admin | NoScript | Loading | Stale, ClientPauseCommands.Unblock)
                 {
                     Categories = AclCategories.Connection,
                     Routing = Route.LiveShards(MergeBy.OneSucceeds),
@@ -195,7 +195,7 @@ internal static class ConnectionRows
                     Syntax = "client-id.int [timeout_error(timeout!TIMEOUT|error!ERROR)]",
                     Complexity = "O(log N)",
                 },
-                new("unpause", 2, "6.2.0", Admin | NoScript | Loading | Stale, ClientWaitingCommands.Unpause)
+                new("unpause", 2, "6.2.0", Admin | NoScript | Loading | Stale, ClientPauseCommands.Unpause)
                 {
                     Categories = AclCategories.Connection,
                     Routing = Route.ChangeAll,

@@ -11,7 +11,7 @@ internal static class GenericRows
 {
     public static readonly CommandRow[] Rows =
     [
-        new("copy", -3, "6.2.0", Write | DenyOom, NamingCommands.Copy)
+        new("copy", -3, "6.2.0", Write | DenyOom, RenameAndCopyCommands.Copy)
         {
             Categories = AclCategories.Keyspace,
             Keys =
@@ -104,7 +104,7 @@ internal static class GenericRows
             Syntax = "host port.int key_or_empty_string(key.key|empty_string!) destination-db.int timeout.int [copy!COPY^3.0.0] [replace!REPLACE^3.0.0] [authentication([AUTH=password^4.0.7]|[AUTH2=username_password{username password}^6.0.0])] [KEYS=key.key1^3.0.6+]",
             Complexity = "O(N)",
         },
-        new("move", 3, "1.0.0", Write | Fast, NamingCommands.Move)
+        new("move", 3, "1.0.0", Write | Fast, RenameAndCopyCommands.Move)
         {
             Categories = AclCategories.Keyspace,
             Keys = [KeySpec.Range("RW access update", 1)],
@@ -222,7 +222,7 @@ internal static class GenericRows
             Tips = "request_policy:all_shards nondeterministic_output",
             Complexity = "O(1)",
         },
-        new("rename", 3, "1.0.0", Write, NamingCommands.Rename)
+        new("rename", 3, "1.0.0", Write, RenameAndCopyCommands.Rename)
         {
             Categories = AclCategories.Keyspace,
             Keys =
@@ -235,7 +235,7 @@ internal static class GenericRows
             Syntax = "key.key newkey.key1",
             Complexity = "O(1)",
         },
-        new("renamenx", 3, "1.0.0", Write | Fast, NamingCommands.RenameIfFree)
+        new("renamenx", 3, "1.0.0", Write | Fast, RenameAndCopyCommands.RenameIfFree)
         {
             Categories = AclCategories.Keyspace,
             Keys =
@@ -272,8 +272,8 @@ internal static class GenericRows
             Keys =
             [
                 KeySpec.Range("RO access", 1),
-                new KeySpec { Flags = "RO access", Begin = new SearchUnknown(), Find = new FindUnknown() },
-                new KeySpec { Flags = "OW update", Begin = new SearchUnknown(), Find = new FindUnknown() },
+                new KeySpec { Flags = "RO access", Begin = new KeyStartUnknown(), Find = new UnknownKeyFinder() },
+                new KeySpec { Flags = "OW update", Begin = new KeyStartUnknown(), Find = new UnknownKeyFinder() },
             ],
             Routing = Route.ByKeys,
             Summary = "Sorts a list, set or sorted set, or stores the sorted items.",
@@ -286,7 +286,7 @@ internal static class GenericRows
             Keys =
             [
                 KeySpec.Range("RO access", 1),
-                new KeySpec { Flags = "RO access", Begin = new SearchUnknown(), Find = new FindUnknown() },
+                new KeySpec { Flags = "RO access", Begin = new KeyStartUnknown(), Find = new UnknownKeyFinder() },
             ],
             Routing = Route.ByKeys,
             Summary = "Sorts a list, set or sorted set.",

@@ -20,7 +20,7 @@ internal static class HyperLogLogRows
         new("pfcount", -2, "2.8.9", ReadOnly | MayReplicate, HyperLogLogCommands.Count)
         {
             Categories = AclCategories.HyperLogLog,
-            Keys = [new KeySpec { Flags = "RW access", Begin = new SearchPosition(1), Find = new KeyRange(-1, 1, 0) }],
+            Keys = [new KeySpec { Flags = "RW access", Begin = new KeyStartAtPosition(1), Find = new KeyRange(-1, 1, 0) }],
             Routing = Route.ByKeys,
             Summary = "Estimates how many different elements were added.",
             Syntax = "key.key+",

@@ -31,7 +31,7 @@ public static class KeyExtraction
                 continue;
             }
 
-            if (spec.Begin is SearchUnknown)
+            if (spec.Begin is KeyStartUnknown)
             {
                 // A keyword search cannot find SORT's destination, because a pattern may also be spelled STORE. Keys produced by patterns are not arguments.
                 int target = row.Name == "sort" && spec.Flags.StartsWith("OW", StringComparison.Ordinal) ? SortRequest.FindTarget(request) : 0;
@@ -73,13 +73,13 @@ public static class KeyExtraction
         return true;
     }
 
-    private static int Begin(KeySearch search, in Arguments request)
+    private static int Begin(KeyStartSearch search, in Arguments request)
     {
         switch (search)
         {
-            case SearchPosition index:
+            case KeyStartAtPosition index:
                 return index.Position < request.Count ? index.Position : -1;
-            case SearchKeyword keyword:
+            case KeyStartAfterKeyword keyword:
                 byte[] word = Encoding.ASCII.GetBytes(keyword.Keyword);
                 int step = keyword.StartFrom > 0 ? 1 : -1;
                 int start = keyword.StartFrom > 0 ? keyword.StartFrom : request.Count + keyword.StartFrom;

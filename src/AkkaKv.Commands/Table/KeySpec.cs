@@ -10,35 +10,35 @@ public sealed record KeySpec
     public string Notes { get; init; } = "";
 
     /// <summary>How to find the starting argument position.</summary>
-    public required KeySearch Begin { get; init; }
+    public required KeyStartSearch Begin { get; init; }
 
     /// <summary>How to find the keys from the starting position.</summary>
     public required KeyFinder Find { get; init; }
 
     /// <summary>Keys from position <paramref name="first"/> on; see <see cref="KeyRange"/> for the others.</summary>
     public static KeySpec Range(string flags, int first, int last = 0, int step = 1, int limit = 0) =>
-        new() { Flags = flags, Begin = new SearchPosition(first), Find = new KeyRange(last, step, limit) };
+        new() { Flags = flags, Begin = new KeyStartAtPosition(first), Find = new KeyRange(last, step, limit) };
 
     /// <summary>Keys whose count is the argument at <paramref name="first"/> + <paramref name="numberIndex"/>.</summary>
     public static KeySpec Counted(string flags, int first, int numberIndex, int firstKey, int step) =>
-        new() { Flags = flags, Begin = new SearchPosition(first), Find = new KeyCount(numberIndex, firstKey, step) };
+        new() { Flags = flags, Begin = new KeyStartAtPosition(first), Find = new KeyCount(numberIndex, firstKey, step) };
 
     /// <summary>Keys that follow <paramref name="keyword"/>, which is searched for from position <paramref name="startFrom"/> (negative: from the end).</summary>
     public static KeySpec After(string flags, string keyword, int startFrom, int last = 0, int step = 1, int limit = 0) =>
-        new() { Flags = flags, Begin = new SearchKeyword(keyword, startFrom), Find = new KeyRange(last, step, limit) };
+        new() { Flags = flags, Begin = new KeyStartAfterKeyword(keyword, startFrom), Find = new KeyRange(last, step, limit) };
 }
 
 /// <summary>How to find the argument position at which a command's keys start.</summary>
-public abstract record KeySearch;
+public abstract record KeyStartSearch;
 
 /// <summary>The keys start at a fixed argument position.</summary>
-public sealed record SearchPosition(int Position) : KeySearch;
+public sealed record KeyStartAtPosition(int Position) : KeyStartSearch;
 
 /// <summary>The keys start after a keyword, searched for from a given position. A negative position counts from the end and searches backwards.</summary>
-public sealed record SearchKeyword(string Keyword, int StartFrom) : KeySearch;
+public sealed record KeyStartAfterKeyword(string Keyword, int StartFrom) : KeyStartSearch;
 
 /// <summary>Only the command's handler can tell where the keys start.</summary>
-public sealed record SearchUnknown : KeySearch;
+public sealed record KeyStartUnknown : KeyStartSearch;
 
 /// <summary>How to find a command's keys from their starting position.</summary>
 public abstract record KeyFinder;
@@ -50,4 +50,4 @@ public sealed record KeyRange(int Last, int Step, int Limit) : KeyFinder;
 public sealed record KeyCount(int NumberIndex, int FirstKey, int Step) : KeyFinder;
 
 /// <summary>Only the command's handler can find the keys.</summary>
-public sealed record FindUnknown : KeyFinder;
+public sealed record UnknownKeyFinder : KeyFinder;

@@ -12,7 +12,7 @@ internal static class ScriptingRows
         new("eval", -3, "2.6.0", NoScript | Stale | SkipMonitor | NoMandatoryKeys | MovableKeys | MayReplicate | RunsScript, EvalCommands.Eval)
         {
             Categories = AclCategories.Scripting,
-            Keys = [new KeySpec { Flags = "RW access update", Begin = new SearchPosition(2), Find = new KeyCount(0, 1, 1) }],
+            Keys = [new KeySpec { Flags = "RW access update", Begin = new KeyStartAtPosition(2), Find = new KeyCount(0, 1, 1) }],
             Routing = Route.ByKeys.And(RouterAction.DefineScript),
             Summary = "Runs a script.",
             Syntax = "script numkeys.int [key.key+] [arg+]",
@@ -20,7 +20,7 @@ internal static class ScriptingRows
         new("eval_ro", -3, "7.0.0", ReadOnly | NoScript | Stale | SkipMonitor | NoMandatoryKeys | MovableKeys | RunsScript, EvalCommands.Eval)
         {
             Categories = AclCategories.Scripting,
-            Keys = [new KeySpec { Flags = "RO access", Begin = new SearchPosition(2), Find = new KeyCount(0, 1, 1) }],
+            Keys = [new KeySpec { Flags = "RO access", Begin = new KeyStartAtPosition(2), Find = new KeyCount(0, 1, 1) }],
             Routing = Route.ByKeys.And(RouterAction.DefineScript),
             Summary = "Runs a script that only reads.",
             Syntax = "script numkeys.int [key.key+] [arg+]",
@@ -44,7 +44,7 @@ internal static class ScriptingRows
         new("fcall", -3, "7.0.0", NoScript | Stale | SkipMonitor | NoMandatoryKeys | MovableKeys | MayReplicate | RunsScript, EvalCommands.Call)
         {
             Categories = AclCategories.Scripting,
-            Keys = [new KeySpec { Flags = "RW access update", Begin = new SearchPosition(2), Find = new KeyCount(0, 1, 1) }],
+            Keys = [new KeySpec { Flags = "RW access update", Begin = new KeyStartAtPosition(2), Find = new KeyCount(0, 1, 1) }],
             Routing = Route.ByKeys,
             Summary = "Calls a function.",
             Syntax = "function numkeys.int [key.key+] [arg+]",
@@ -52,7 +52,7 @@ internal static class ScriptingRows
         new("fcall_ro", -3, "7.0.0", ReadOnly | NoScript | Stale | SkipMonitor | NoMandatoryKeys | MovableKeys | RunsScript, EvalCommands.Call)
         {
             Categories = AclCategories.Scripting,
-            Keys = [new KeySpec { Flags = "RO access", Begin = new SearchPosition(2), Find = new KeyCount(0, 1, 1) }],
+            Keys = [new KeySpec { Flags = "RO access", Begin = new KeyStartAtPosition(2), Find = new KeyCount(0, 1, 1) }],
             Routing = Route.ByKeys,
             Summary = "Calls a function that only reads.",
             Syntax = "function numkeys.int [key.key+] [arg+]",

@@ -25,7 +25,7 @@ internal static class SearchRows
             Syntax = "index query [option+]",
             Complexity = "O(N) for N matching documents",
         },
-        new("ft.aliasadd", 3, "1.0.0", Write | DenyOom, ShardDefinitions.Of(DefinitionCommands.AddAlias, ShardDefinitions.HasAlias))
+        new("ft.aliasadd", 3, "1.0.0", Write | DenyOom, ShardDefinitionCommands.Of(DefinitionCommands.AddAlias, ShardDefinitionCommands.HasAlias))
         {
             Categories = AclCategories.Search,
             Routing = Route.ChangeIndexes,
@@ -33,7 +33,7 @@ internal static class SearchRows
             Syntax = "alias index",
             Complexity = "O(1)",
         },
-        new("ft.aliasdel", 2, "1.0.0", Write, ShardDefinitions.Of(DefinitionCommands.DeleteAlias, ShardDefinitions.LacksAlias))
+        new("ft.aliasdel", 2, "1.0.0", Write, ShardDefinitionCommands.Of(DefinitionCommands.DeleteAlias, ShardDefinitionCommands.LacksAlias))
         {
             Categories = AclCategories.Search,
             Routing = Route.ChangeIndexes,
@@ -41,7 +41,7 @@ internal static class SearchRows
             Syntax = "alias",
             Complexity = "O(1)",
         },
-        new("ft.aliasupdate", 3, "1.0.0", Write | DenyOom, ShardDefinitions.Of(DefinitionCommands.UpdateAlias))
+        new("ft.aliasupdate", 3, "1.0.0", Write | DenyOom, ShardDefinitionCommands.Of(DefinitionCommands.UpdateAlias))
         {
             Categories = AclCategories.Search,
             Routing = Route.ChangeIndexes,
@@ -49,7 +49,7 @@ internal static class SearchRows
             Syntax = "alias index",
             Complexity = "O(1)",
         },
-        new("ft.alter", -5, "1.0.0", Write | DenyOom, ShardDefinitions.Of(DefinitionCommands.Alter, ShardDefinitions.HasFields))
+        new("ft.alter", -5, "1.0.0", Write | DenyOom, ShardDefinitionCommands.Of(DefinitionCommands.Alter, ShardDefinitionCommands.HasFields))
         {
             Categories = AclCategories.Search,
             Routing = Route.ChangeIndexes,
@@ -57,7 +57,7 @@ internal static class SearchRows
             Syntax = "index [skipinitialscan!SKIPINITIALSCAN] schema!SCHEMA add!ADD field+",
             Complexity = "O(N) in the background, for N keys",
         },
-        new("ft.create", -4, "1.0.0", Write | DenyOom, ShardDefinitions.Of(DefinitionCommands.Create, ShardDefinitions.HasIndex))
+        new("ft.create", -4, "1.0.0", Write | DenyOom, ShardDefinitionCommands.Of(DefinitionCommands.Create, ShardDefinitionCommands.HasIndex))
         {
             Categories = AclCategories.Search,
             Routing = Route.ChangeIndexes,
@@ -96,7 +96,7 @@ internal static class SearchRows
                 },
             ],
         },
-        new("ft.drop", -2, "1.0.0", Write, ShardDefinitions.Of(DropCommands.Drop, ShardDefinitions.LacksIndex))
+        new("ft.drop", -2, "1.0.0", Write, ShardDefinitionCommands.Of(DropCommands.Drop, ShardDefinitionCommands.LacksIndex))
         {
             Categories = AclCategories.Search | AclCategories.Dangerous,
             Routing = Route.ChangeIndexes,
@@ -105,7 +105,7 @@ internal static class SearchRows
             Complexity = "O(N) for N documents",
             Deprecated = ("2.0.0", "FT.DROPINDEX"),
         },
-        new("ft.dropindex", -2, "2.0.0", Write, ShardDefinitions.Of(DropCommands.DropIndex, ShardDefinitions.LacksIndex))
+        new("ft.dropindex", -2, "2.0.0", Write, ShardDefinitionCommands.Of(DropCommands.DropIndex, ShardDefinitionCommands.LacksIndex))
         {
             Categories = AclCategories.Search | AclCategories.Dangerous,
             Routing = Route.ChangeIndexes,
@@ -129,7 +129,7 @@ internal static class SearchRows
             Syntax = "index query [option+]",
             Complexity = "O(N) for N matching documents",
         },
-        new("ft._aliasaddifnx", 3, "2.0.0", Write | DenyOom, ShardDefinitions.Of(DefinitionCommands.UpdateAlias))
+        new("ft._aliasaddifnx", 3, "2.0.0", Write | DenyOom, ShardDefinitionCommands.Of(DefinitionCommands.UpdateAlias))
         {
             Categories = AclCategories.Search,
             Routing = Route.ChangeIndexes,
@@ -138,7 +138,7 @@ internal static class SearchRows
             Complexity = "O(1)",
             IsInternal = true,
         },
-        new("ft._aliasdelifx", 2, "2.0.0", Write, ShardDefinitions.Of(DefinitionCommands.DeleteAliasIfThere))
+        new("ft._aliasdelifx", 2, "2.0.0", Write, ShardDefinitionCommands.Of(DefinitionCommands.DeleteAliasIfThere))
         {
             Categories = AclCategories.Search,
             Routing = Route.ChangeIndexes,
@@ -147,7 +147,7 @@ internal static class SearchRows
             Complexity = "O(1)",
             IsInternal = true,
         },
-        new("ft._alterifnx", -5, "2.0.0", Write | DenyOom, ShardDefinitions.Of(DefinitionCommands.AlterIfMissing))
+        new("ft._alterifnx", -5, "2.0.0", Write | DenyOom, ShardDefinitionCommands.Of(DefinitionCommands.AlterIfMissing))
         {
             Categories = AclCategories.Search,
             Routing = Route.ChangeIndexes,
@@ -156,7 +156,7 @@ internal static class SearchRows
             Complexity = "O(N) in the background, for N keys",
             IsInternal = true,
         },
-        new("ft._createifnx", -4, "2.0.0", Write | DenyOom, ShardDefinitions.Of(DefinitionCommands.CreateIfMissing))
+        new("ft._createifnx", -4, "2.0.0", Write | DenyOom, ShardDefinitionCommands.Of(DefinitionCommands.CreateIfMissing))
         {
             Categories = AclCategories.Search,
             Routing = Route.ChangeIndexes,
@@ -165,7 +165,7 @@ internal static class SearchRows
             Complexity = "O(N) in the background, for N keys",
             IsInternal = true,
         },
-        new("ft._dropifx", -2, "2.0.0", Write, ShardDefinitions.Of(DropCommands.DropIfThere))
+        new("ft._dropifx", -2, "2.0.0", Write, ShardDefinitionCommands.Of(DropCommands.DropIfThere))
         {
             Categories = AclCategories.Search | AclCategories.Dangerous,
             Routing = Route.ChangeIndexes,
@@ -174,7 +174,7 @@ internal static class SearchRows
             Complexity = "O(1)",
             IsInternal = true,
         },
-        new("ft._dropindexifx", -2, "2.0.0", Write, ShardDefinitions.Of(DropCommands.DropIfThere))
+        new("ft._dropindexifx", -2, "2.0.0", Write, ShardDefinitionCommands.Of(DropCommands.DropIfThere))
         {
             Categories = AclCategories.Search | AclCategories.Dangerous,
             Routing = Route.ChangeIndexes,
@@ -183,7 +183,7 @@ internal static class SearchRows
             Complexity = "O(1)",
             IsInternal = true,
         },
-        new("ft._restore", 3, "8.8.0", Write | DenyOom | NoScript, ShardDefinitions.Of(IndexRestore.Run))
+        new("ft._restore", 3, "8.8.0", Write | DenyOom | NoScript, ShardDefinitionCommands.Of(IndexRestore.Run))
         {
             Categories = AclCategories.Search | AclCategories.Dangerous,
             Routing = Route.ChangeIndexes,

@@ -11,7 +11,7 @@ internal static class ServerInspectionRows
 {
     public static readonly CommandRow[] Rows =
     [
-        new("command", -1, "2.8.13", Loading | Stale, CommandCommands.All)
+        new("command", -1, "2.8.13", Loading | Stale, CommandIntrospectionCommands.All)
         {
             Categories = AclCategories.Connection,
             Routing = Route.AnyShard,
@@ -20,14 +20,14 @@ internal static class ServerInspectionRows
             Complexity = "O(N)",
             Subcommands =
             [
-                new("count", 2, "2.8.13", Loading | Stale, CommandCommands.Count)
+                new("count", 2, "2.8.13", Loading | Stale, CommandIntrospectionCommands.Count)
                 {
                     Categories = AclCategories.Connection,
                     Routing = Route.AnyShard,
                     Summary = "Counts the commands.",
                     Complexity = "O(1)",
                 },
-                new("docs", -2, "7.0.0", Loading | Stale, CommandCommands.Docs)
+                new("docs", -2, "7.0.0", Loading | Stale, CommandIntrospectionCommands.Docs)
                 {
                     Categories = AclCategories.Connection,
                     Routing = Route.AnyShard,
@@ -36,14 +36,14 @@ internal static class ServerInspectionRows
                     Syntax = "[command-name+]",
                     Complexity = "O(N)",
                 },
-                new("getkeys", -3, "2.8.13", Loading | Stale, CommandCommands.GetKeys)
+                new("getkeys", -3, "2.8.13", Loading | Stale, CommandIntrospectionCommands.GetKeys)
                 {
                     Categories = AclCategories.Connection,
                     Routing = Route.AnyShard,
                     Summary = "Finds the keys in a complete command.",
                     Complexity = "O(N)",
                 },
-                new("getkeysandflags", -3, "7.0.0", Loading | Stale, CommandCommands.GetKeysAndFlags)
+                new("getkeysandflags", -3, "7.0.0", Loading | Stale, CommandIntrospectionCommands.GetKeysAndFlags)
                 {
                     Categories = AclCategories.Connection,
                     Routing = Route.AnyShard,
@@ -57,7 +57,7 @@ internal static class ServerInspectionRows
                     Summary = "Explains the subcommands.",
                     Complexity = "O(1)",
                 },
-                new("info", -2, "2.8.13", Loading | Stale, CommandCommands.Info)
+                new("info", -2, "2.8.13", Loading | Stale, CommandIntrospectionCommands.Info)
                 {
                     Categories = AclCategories.Connection,
                     Routing = Route.AnyShard,
@@ -66,7 +66,7 @@ internal static class ServerInspectionRows
                     Syntax = "[command-name+]",
                     Complexity = "O(N)",
                 },
-                new("list", -2, "7.0.0", Loading | Stale, CommandCommands.List)
+                new("list", -2, "7.0.0", Loading | Stale, CommandIntrospectionCommands.List)
                 {
                     Categories = AclCategories.Connection,
                     Routing = Route.AnyShard,

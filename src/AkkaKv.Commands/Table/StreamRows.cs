@@ -30,7 +30,7 @@ internal static class StreamRows
         new("xadd", -5, "5.0.0", Write | DenyOom | Fast, StreamWriteCommands.Add)
         {
             Categories = AclCategories.Stream,
-            Keys = [new KeySpec { Flags = "RW update", Begin = new SearchPosition(1), Find = new KeyRange(0, 1, 0) }],
+            Keys = [new KeySpec { Flags = "RW update", Begin = new KeyStartAtPosition(1), Find = new KeyRange(0, 1, 0) }],
             Routing = Route.ByKeys,
             Summary = "Appends an entry to a stream.",
             Tips = "nondeterministic_output",

@@ -83,7 +83,7 @@ internal static class StringRows
         new("getex", -2, "6.2.0", Write | Fast, GetAndChangeCommands.GetAndExpire)
         {
             Categories = AclCategories.String,
-            Keys = [new KeySpec { Flags = "RW access update", Begin = new SearchPosition(1), Find = new KeyRange(0, 1, 0) }],
+            Keys = [new KeySpec { Flags = "RW access update", Begin = new KeyStartAtPosition(1), Find = new KeyRange(0, 1, 0) }],
             Routing = Route.ByKeys,
             Summary = "Returns the string at a key and changes its expiry.",
             Syntax = "key.key [expiration(EX=seconds.int|PX=milliseconds.int|EXAT=unix-time-seconds.time|PXAT=unix-time-milliseconds.time|persist!PERSIST)]",
@@ -163,7 +163,7 @@ internal static class StringRows
             Syntax = "key.key+",
             Complexity = "O(N)",
         },
-        new("mset", -3, "1.0.1", Write | DenyOom, ManyKeysCommands.MultiSet)
+        new("mset", -3, "1.0.1", Write | DenyOom, MultiSetCommands.MultiSet)
         {
             Categories = AclCategories.String,
             Keys = [KeySpec.Range("OW update", 1, last: -1, step: 2)],
@@ -173,7 +173,7 @@ internal static class StringRows
             Syntax = "key_value{key.key value}+",
             Complexity = "O(N)",
         },
-        new("msetex", -4, "8.4.0", Write | DenyOom | MovableKeys, ManyKeysCommands.MultiSetWithExpiry)
+        new("msetex", -4, "8.4.0", Write | DenyOom | MovableKeys, MultiSetCommands.MultiSetWithExpiry)
         {
             Categories = AclCategories.String,
             Keys = [KeySpec.Counted("OW update", 1, numberIndex: 0, firstKey: 1, step: 2)],
@@ -183,7 +183,7 @@ internal static class StringRows
             Syntax = "numkeys.int data{key.key value}+ [condition(nx!NX|xx!XX)] [expiration(EX=seconds.int|PX=milliseconds.int|EXAT=unix-time-seconds.time|PXAT=unix-time-milliseconds.time|keepttl!KEEPTTL)]",
             Complexity = "O(N)",
         },
-        new("msetnx", -3, "1.0.1", Write | DenyOom, ManyKeysCommands.MultiSetIfAbsent)
+        new("msetnx", -3, "1.0.1", Write | DenyOom, MultiSetCommands.MultiSetIfAbsent)
         {
             Categories = AclCategories.String,
             Keys = [KeySpec.Range("OW insert", 1, last: -1, step: 2)],
@@ -205,7 +205,7 @@ internal static class StringRows
         new("set", -3, "1.0.0", Write | DenyOom, SetCommands.Set)
         {
             Categories = AclCategories.String,
-            Keys = [new KeySpec { Flags = "RW access update variable_flags", Begin = new SearchPosition(1), Find = new KeyRange(0, 1, 0) }],
+            Keys = [new KeySpec { Flags = "RW access update variable_flags", Begin = new KeyStartAtPosition(1), Find = new KeyRange(0, 1, 0) }],
             Routing = Route.ByKeys,
             Summary = "Sets the string at a key, with conditions and expiry.",
             Syntax = "key.key value [condition(nx!NX|xx!XX|IFEQ=ifeq-value^8.4.0|IFNE=ifne-value^8.4.0|IFDEQ=ifdeq-digest^8.4.0|IFDNE=ifdne-digest^8.4.0)^2.6.12] [get!GET^6.2.0] [expiration(EX=seconds.int^2.6.12|PX=milliseconds.int^2.6.12|EXAT=unix-time-seconds.time^6.2.0|PXAT=unix-time-milliseconds.time^6.2.0|keepttl!KEEPTTL^6.0.0)]",

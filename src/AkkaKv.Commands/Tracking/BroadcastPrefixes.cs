@@ -6,7 +6,7 @@ namespace AkkaKv.Commands.Tracking;
 /// <summary>The key prefixes of CLIENT TRACKING BCAST, with their subscribers and the keys changed since the last invalidation message.</summary>
 internal sealed class BroadcastPrefixes
 {
-    private readonly Dictionary<byte[], Audience> _audiences = new(ByteKeyComparer.Instance);
+    private readonly Dictionary<byte[], PrefixSubscribers> _audiences = new(ByteKeyComparer.Instance);
 
     /// <summary>Number of prefixes.</summary>
     public int Count => _audiences.Count;
@@ -17,9 +17,9 @@ internal sealed class BroadcastPrefixes
     /// <summary>Subscribes a connection to a prefix.</summary>
     public void Add(ClientSession session, byte[] prefix)
     {
-        if (!_audiences.TryGetValue(prefix, out Audience? audience))
+        if (!_audiences.TryGetValue(prefix, out PrefixSubscribers? audience))
         {
-            _audiences.Add(prefix, audience = new Audience());
+            _audiences.Add(prefix, audience = new PrefixSubscribers());
         }
 
         audience.Sessions.Add(session);
@@ -28,7 +28,7 @@ internal sealed class BroadcastPrefixes
     /// <summary>Unsubscribes a connection from a prefix.</summary>
     public void Remove(ClientSession session, byte[] prefix)
     {
-        if (_audiences.TryGetValue(prefix, out Audience? audience) && audience.Sessions.Remove(session) && audience.Sessions.Count == 0)
+        if (_audiences.TryGetValue(prefix, out PrefixSubscribers? audience) && audience.Sessions.Remove(session) && audience.Sessions.Count == 0)
         {
             _audiences.Remove(prefix);
         }
@@ -37,7 +37,7 @@ internal sealed class BroadcastPrefixes
     /// <summary>Records a changed key. The session is null for expiry and eviction.</summary>
     public void Changed(ClientSession? by, ReadOnlySpan<byte> key)
     {
-        foreach ((byte[] prefix, Audience audience) in _audiences)
+        foreach ((byte[] prefix, PrefixSubscribers audience) in _audiences)
         {
             if (key.StartsWith(prefix))
             {
@@ -51,7 +51,7 @@ internal sealed class BroadcastPrefixes
     public void Flush(Action<ClientSession, IReadOnlyList<byte[]>> tell)
     {
         HasChanges = false;
-        foreach (Audience audience in _audiences.Values)
+        foreach (PrefixSubscribers audience in _audiences.Values)
         {
             if (audience.Changes.Count == 0)
             {
@@ -73,7 +73,7 @@ internal sealed class BroadcastPrefixes
         }
     }
 
-    private sealed class Audience
+    private sealed class PrefixSubscribers
     {
         public HashSet<ClientSession> Sessions { get; } = [];
 

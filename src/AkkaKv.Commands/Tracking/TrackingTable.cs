@@ -128,7 +128,7 @@ public sealed class TrackingTable
         {
             if (_sessions.Find(id) is { Tracking: { IsBroadcast: false } tracking } session && !(tracking.IsNoLoop && session == by))
             {
-                Tell(session, name);
+                SendInvalidation(session, name);
             }
         }
     }
@@ -148,7 +148,7 @@ public sealed class TrackingTable
         {
             if (session.Tracking is not null)
             {
-                Tell(session, null);
+                SendInvalidation(session, null);
             }
         }
     }
@@ -210,7 +210,7 @@ public sealed class TrackingTable
         _surplus.Clear();
     }
 
-    private void Tell(ClientSession session, byte[]? key)
+    private void SendInvalidation(ClientSession session, byte[]? key)
     {
         if (Current is { } current && (session == current || session.Tracking?.RedirectTo == current.Id))
         {

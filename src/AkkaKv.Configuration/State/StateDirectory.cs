@@ -16,7 +16,7 @@ internal sealed class StateDirectory : IDisposable
     private const string ChoosingName = ".choosing";
 
     /// <summary>How long to wait for a lock: another process may hold it briefly just to check whether the directory is in use.</summary>
-    private static readonly TimeSpan LookTimeMax = TimeSpan.FromMilliseconds(300);
+    private static readonly TimeSpan LockWaitMax = TimeSpan.FromMilliseconds(300);
 
     private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(10);
 
@@ -46,7 +46,7 @@ internal sealed class StateDirectory : IDisposable
             return opened;
         try
         {
-            opened._clusterFileLock = Lock(machine, $"{clusterFile}.lock", LookTimeMax);
+            opened._clusterFileLock = Lock(machine, $"{clusterFile}.lock", LockWaitMax);
             DurableFiles.SyncFoundDirectory(machine.Disk, Path.GetDirectoryName(Path.GetFullPath(clusterFile))!);
             return opened;
         }
@@ -68,13 +68,13 @@ internal sealed class StateDirectory : IDisposable
                 return Synced(machine.Disk, settings, TakeUnlessShared(machine, settings));
             if (settings.IsNamed)
                 return Synced(machine.Disk, settings, Take(machine, settings.StateDirectory));
-            if (StateChoice.Of(machine.Disk, settings).HasOtherPort(settings))
+            if (StateDirectoryChoice.Of(machine.Disk, settings).HasOtherPort(settings))
                 Pause(machine, OwnerTimeMax);
             using IDiskFile choosing = Lock(machine, Path.Combine(settings.DataDir, ChoosingName), ChoosingTimeMax);
-            if (StateChoice.Of(machine.Disk, settings).Folder != settings.StateFolder)
+            if (StateDirectoryChoice.Of(machine.Disk, settings).Folder != settings.StateFolder)
                 return null;
             IDiskFile held = Take(machine, settings.StateDirectory);
-            NodeHome.Note(machine.Disk, settings.StateDirectory, settings.Name);
+            NodeDirectoryInfo.RecordAddress(machine.Disk, settings.StateDirectory, settings.Name);
             return Synced(machine.Disk, settings, held);
         }
         catch (UnauthorizedAccessException)
@@ -136,7 +136,7 @@ internal sealed class StateDirectory : IDisposable
     {
         try
         {
-            return Lock(machine, Path.Combine(settings.DataDir, HiddenLockName), LookTimeMax);
+            return Lock(machine, Path.Combine(settings.DataDir, HiddenLockName), LockWaitMax);
         }
         catch (IOException e) when (IsHeld(e) && !settings.Get(Setting.AppendOnly))
         {
@@ -147,7 +147,7 @@ internal sealed class StateDirectory : IDisposable
     private static IDiskFile Take(Machine machine, string path)
     {
         DurableFiles.CreateDirectory(machine.Disk, path);
-        return Lock(machine, Path.Combine(path, LockName), LookTimeMax);
+        return Lock(machine, Path.Combine(path, LockName), LockWaitMax);
     }
 
     /// <summary>Takes an operating system lock on the open file, which is released however the process ends.</summary>

@@ -43,8 +43,8 @@ internal sealed unsafe class ExpiryIndex(NativeHeap heap) : IDisposable
             throw new InvalidOperationException("A database cannot have more than 4294967295 keys with an expiry.");
         EnsureRoom();
         entry.ExpireAtMs = expireAtMs;
-        var place = (uint)Count++;
-        SiftUp(place, new Node { ExpireAtMs = expireAtMs, Entry = entry });
+        var position = (uint)Count++;
+        SiftUp(position, new Node { ExpireAtMs = expireAtMs, Entry = entry });
     }
 
     /// <summary>Changes the expiry of an entry that has one.</summary>
@@ -54,7 +54,7 @@ internal sealed unsafe class ExpiryIndex(NativeHeap heap) : IDisposable
         AssertHas(entry);
         EndDeferral(entry);
         entry.ExpireAtMs = expireAtMs;
-        Place(entry.ExpiryPlace, new Node { ExpireAtMs = expireAtMs, Entry = entry });
+        Sift(entry.ExpiryPosition, new Node { ExpireAtMs = expireAtMs, Entry = entry });
     }
 
     /// <summary>Removes an entry and takes its expiry away.</summary>
@@ -62,11 +62,11 @@ internal sealed unsafe class ExpiryIndex(NativeHeap heap) : IDisposable
     {
         AssertHas(entry);
         EndDeferral(entry);
-        var place = entry.ExpiryPlace;
+        var position = entry.ExpiryPosition;
         entry.ExpireAtMs = Database.NoExpiry;
         var last = (uint)--Count;
-        if (place != last)
-            Place(place, *At(last));
+        if (position != last)
+            Sift(position, *At(last));
         GiveBackRoom();
     }
 
@@ -74,18 +74,18 @@ internal sealed unsafe class ExpiryIndex(NativeHeap heap) : IDisposable
     public void Defer(EntryBlock entry)
     {
         AssertHas(entry);
-        if (At(entry.ExpiryPlace)->ExpireAtMs == long.MaxValue)
+        if (At(entry.ExpiryPosition)->ExpireAtMs == long.MaxValue)
             return;
         _deferredCount++;
-        SiftDown(entry.ExpiryPlace, new Node { ExpireAtMs = long.MaxValue, Entry = entry });
+        SiftDown(entry.ExpiryPosition, new Node { ExpireAtMs = long.MaxValue, Entry = entry });
     }
 
-    /// <summary>Looks at the next <paramref name="places"/> entries and orders the deferred ones by their own time again. Returns false if none was deferred.</summary>
-    public bool ResumeSome(int places)
+    /// <summary>Looks at the next <paramref name="positions"/> entries and orders the deferred ones by their own time again. Returns false if none was deferred.</summary>
+    public bool ResumeSome(int positions)
     {
         if (_deferredCount == 0)
             return false;
-        for (var i = 0; i < places && _deferredCount > 0; i++)
+        for (var i = 0; i < positions && _deferredCount > 0; i++)
         {
             if (_resumeAt >= Count)
                 _resumeAt = 0;
@@ -101,16 +101,16 @@ internal sealed unsafe class ExpiryIndex(NativeHeap heap) : IDisposable
     public void Replace(EntryBlock entry, EntryBlock successor)
     {
         AssertHas(entry);
-        var place = entry.ExpiryPlace;
+        var position = entry.ExpiryPosition;
         successor.ExpireAtMs = entry.ExpireAtMs;
-        successor.ExpiryPlace = place;
-        At(place)->Entry = successor;
+        successor.ExpiryPosition = position;
+        At(position)->Entry = successor;
     }
 
     /// <summary>Updates the address of the entry at a heap position after its block has moved.</summary>
-    public void Moved(uint place, EntryBlock entry)
+    public void Moved(uint position, EntryBlock entry)
     {
-        At(place)->Entry = entry;
+        At(position)->Entry = entry;
         AssertHas(entry);
     }
 
@@ -123,7 +123,7 @@ internal sealed unsafe class ExpiryIndex(NativeHeap heap) : IDisposable
             expired[found++] = At(0)->Entry;
         for (var visited = 0; visited < found; visited++)
         {
-            var child = ((ulong)expired[visited].ExpiryPlace * Children) + 1;
+            var child = ((ulong)expired[visited].ExpiryPosition * Children) + 1;
             for (var i = 0; i < Children && child < (ulong)Count && found < expired.Length; i++, child++)
             {
                 var node = At((uint)child);
@@ -148,45 +148,45 @@ internal sealed unsafe class ExpiryIndex(NativeHeap heap) : IDisposable
         FreeFirstPage();
     }
 
-    private Node* At(uint place)
+    private Node* At(uint position)
     {
-        Debug.Assert(place >> PageShift < _pages.Count);
-        return (Node*)_pages[(int)(place >> PageShift)] + (place & (EntriesPerPage - 1));
+        Debug.Assert(position >> PageShift < _pages.Count);
+        return (Node*)_pages[(int)(position >> PageShift)] + (position & (EntriesPerPage - 1));
     }
 
     private void EndDeferral(EntryBlock entry)
     {
-        if (_deferredCount > 0 && At(entry.ExpiryPlace)->ExpireAtMs != entry.ExpireAtMs)
+        if (_deferredCount > 0 && At(entry.ExpiryPosition)->ExpireAtMs != entry.ExpireAtMs)
             _deferredCount--;
     }
 
-    private void Place(uint place, Node node)
+    private void Sift(uint position, Node node)
     {
-        if (place > 0 && node.ExpireAtMs < At((place - 1) / Children)->ExpireAtMs)
-            SiftUp(place, node);
+        if (position > 0 && node.ExpireAtMs < At((position - 1) / Children)->ExpireAtMs)
+            SiftUp(position, node);
         else
-            SiftDown(place, node);
+            SiftDown(position, node);
     }
 
-    private void SiftUp(uint place, Node node)
+    private void SiftUp(uint position, Node node)
     {
-        while (place > 0)
+        while (position > 0)
         {
-            var parent = (place - 1) / Children;
+            var parent = (position - 1) / Children;
             if (At(parent)->ExpireAtMs <= node.ExpireAtMs)
                 break;
-            Put(place, *At(parent));
-            place = parent;
+            Put(position, *At(parent));
+            position = parent;
         }
 
-        Put(place, node);
+        Put(position, node);
     }
 
-    private void SiftDown(uint place, Node node)
+    private void SiftDown(uint position, Node node)
     {
         while (true)
         {
-            var child = ((ulong)place * Children) + 1;
+            var child = ((ulong)position * Children) + 1;
             if (child >= (ulong)Count)
                 break;
             var end = Math.Min(child + Children, (ulong)Count);
@@ -199,18 +199,18 @@ internal sealed unsafe class ExpiryIndex(NativeHeap heap) : IDisposable
 
             if (At(earliest)->ExpireAtMs >= node.ExpireAtMs)
                 break;
-            Put(place, *At(earliest));
-            place = earliest;
+            Put(position, *At(earliest));
+            position = earliest;
         }
 
-        Put(place, node);
+        Put(position, node);
     }
 
-    private void Put(uint place, Node node)
+    private void Put(uint position, Node node)
     {
-        *At(place) = node;
+        *At(position) = node;
         var entry = node.Entry;
-        entry.ExpiryPlace = place;
+        entry.ExpiryPosition = position;
     }
 
     /// <summary>Takes the memory for one more entry, so that the next <see cref="Add"/> cannot fail.</summary>
@@ -261,7 +261,7 @@ internal sealed unsafe class ExpiryIndex(NativeHeap heap) : IDisposable
 
     [Conditional("DEBUG")]
     private void AssertHas(EntryBlock entry) =>
-        Debug.Assert(entry.ExpiryPlace < Count && At(entry.ExpiryPlace)->Entry.Address == entry.Address, "The entry is not at its recorded position.");
+        Debug.Assert(entry.ExpiryPosition < Count && At(entry.ExpiryPosition)->Entry.Address == entry.Address, "The entry is not at its recorded position.");
 
     [StructLayout(LayoutKind.Sequential)]
     private struct Node

@@ -47,7 +47,7 @@ internal unsafe struct LargeBlock
     {
         Debug.Assert(capacity > 0);
         var size = SizeOf(capacity, source);
-        var block = source.Stock is { } stock ? (LargeBlock*)stock.Take(size) : null;
+        var block = source.BlockCache is { } stock ? (LargeBlock*)stock.Take(size) : null;
         isFresh = block == null;
         if (isFresh)
             block = (LargeBlock*)source.Allocate(size);
@@ -67,7 +67,7 @@ internal unsafe struct LargeBlock
         if (IsShared(block) && Interlocked.Decrement(ref block->_others) >= 0)
             return;
         var size = SizeOf(block->Capacity, source);
-        if (source.Stock is not { } stock)
+        if (source.BlockCache is not { } stock)
             source.Free((byte*)block);
         else if (!stock.TryPut((byte*)block, size))
             stock.Discard((byte*)block, size);
@@ -87,6 +87,6 @@ internal unsafe struct LargeBlock
     private static nuint SizeOf(long capacity, MemorySource source)
     {
         var size = (nuint)capacity + HeaderSize;
-        return source.Stock is null ? size : LargeBlockStock.RoundUp(size);
+        return source.BlockCache is null ? size : LargeBlockCache.RoundUp(size);
     }
 }

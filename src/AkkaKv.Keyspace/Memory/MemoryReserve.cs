@@ -9,7 +9,7 @@ internal sealed unsafe class MemoryReserve(MemorySource source) : IDisposable
     private bool _isStarted;
 
     /// <summary>Tries to refill the reserve, and returns whether a chunk is still missing.</summary>
-    public bool IsBroken
+    public bool IsDepleted
     {
         get
         {

@@ -28,7 +28,7 @@ internal abstract unsafe class MemorySource
     public abstract void Free(byte* block);
 
     /// <summary>The cache of freed large blocks; null if there is none.</summary>
-    public virtual LargeBlockStock? Stock => null;
+    public virtual LargeBlockCache? BlockCache => null;
 
     /// <summary>Returns cached free blocks to the operating system.</summary>
     public abstract void Trim();

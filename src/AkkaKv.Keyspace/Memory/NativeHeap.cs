@@ -11,7 +11,7 @@ internal sealed unsafe class NativeHeap : IDisposable
     private const long FreedElsewhereFrom = 16 * 1024 * 1024;
 
     private readonly PagePool _pages;
-    private readonly PartialPages _partialPages = new();
+    private readonly PartiallyFilledPages _partialPages = new();
     private readonly nint[] _currentPages = new nint[SizeClasses.Count];
     private readonly long[] _pageCounts = new long[SizeClasses.Count];
     private readonly long[] _usedBlocks = new long[SizeClasses.Count];
@@ -79,7 +79,7 @@ internal sealed unsafe class NativeHeap : IDisposable
     /// <summary>Bytes of free pages that are kept for reuse.</summary>
     public long IdleBytes => _pages.IdlePages * PagePool.PageSize;
 
-    /// <summary>Notes a change in the number of values that wait in the <see cref="Values.Reclaimer"/>.</summary>
+    /// <summary>Notes a change in the number of values that wait in the <see cref="Values.ValueReclaimer"/>.</summary>
     public void CountReclaims(long change)
     {
         _reclaimCount += change;

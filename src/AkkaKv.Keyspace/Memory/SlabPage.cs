@@ -29,7 +29,7 @@ internal unsafe struct SlabPage
     /// <summary>Whether no block is in use.</summary>
     public readonly bool IsEmpty => _used == 0;
 
-    /// <summary>How full the page was when it entered its band: 0 to <see cref="PartialPages.Bands"/> - 1.</summary>
+    /// <summary>How full the page was when it entered its band: 0 to <see cref="PartiallyFilledPages.Bands"/> - 1.</summary>
     public byte Band { get; private set; }
 
     /// <summary>Whether the page has become empty enough to move to a lower fullness band.</summary>
@@ -74,8 +74,8 @@ internal unsafe struct SlabPage
     /// <summary>Sets the fullness band from the number of blocks in use.</summary>
     public void EnterBand()
     {
-        Band = (byte)(_used * PartialPages.Bands / (_capacity + 1));
-        _bandFloor = (ushort)(((Band * (_capacity + 1)) + PartialPages.Bands - 1) / PartialPages.Bands);
+        Band = (byte)(_used * PartiallyFilledPages.Bands / (_capacity + 1));
+        _bandFloor = (ushort)(((Band * (_capacity + 1)) + PartiallyFilledPages.Bands - 1) / PartiallyFilledPages.Bands);
     }
 
     /// <summary>Puts a block back.</summary>

@@ -23,7 +23,7 @@ internal sealed unsafe partial class SystemMemory : MemorySource
 
     private SystemMemory()
     {
-        Stock = new LargeBlockStock(this);
+        BlockCache = new LargeBlockCache(this);
         if (!OperatingSystem.IsLinux())
             return;
         try
@@ -95,12 +95,12 @@ internal sealed unsafe partial class SystemMemory : MemorySource
     public override void Free(byte* block) => NativeMemory.Free(block);
 
     /// <inheritdoc/>
-    public override LargeBlockStock Stock { get; }
+    public override LargeBlockCache BlockCache { get; }
 
     /// <inheritdoc/>
     public override void Trim()
     {
-        Stock.ReleaseAll();
+        BlockCache.ReleaseAll();
         if (!OperatingSystem.IsLinux())
             return;
         try

@@ -11,7 +11,7 @@ internal sealed class DatabaseSnapshot : IDisposable
     private readonly byte _bit;
     private readonly bool _inParts;
     private readonly NativeHeap _heap;
-    private readonly KeptEntries _kept;
+    private readonly SavedEntryCopies _kept;
     private readonly Queue<ValueWalk> _walks = new();
     private ValueWalk? _walk;
     private ulong _cursor;
@@ -30,7 +30,7 @@ internal sealed class DatabaseSnapshot : IDisposable
         ExpiringCount = contents.Expiry.Count;
         _inParts = inParts;
         _heap = new NativeHeap(new HeapContext(contents.Heap.Context.Source), contents.IsGuarded);
-        _kept = new KeptEntries(_heap);
+        _kept = new SavedEntryCopies(_heap);
         contents.Retain();
         _bit = contents.Marks.Add(this);
     }

@@ -8,7 +8,7 @@ namespace AkkaKv.Keyspace.Snapshots;
 /// <param name="bit">The snapshot's bit in the marks.</param>
 /// <param name="begin">Begins the walk of an element, as it is now.</param>
 internal sealed class ElementWalks<TWalk>(NativeHeap heap, byte bit, Func<EntryBlock, TWalk> begin)
-    where TWalk : PendingWalk
+    where TWalk : PendingEntriesWalk
 {
     private readonly Dictionary<nint, TWalk> _begun = [];
     private readonly Queue<TWalk> _waiting = new();

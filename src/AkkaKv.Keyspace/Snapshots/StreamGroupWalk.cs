@@ -5,13 +5,13 @@ using AkkaKv.Keyspace.Values.Streams;
 namespace AkkaKv.Keyspace.Snapshots;
 
 /// <summary>Snapshot iteration over one consumer group, in RDB order: its pending entries, each consumer with its pending entries, then the nacked entries.</summary>
-internal sealed unsafe class StreamGroupWalk : PendingWalk
+internal sealed unsafe class StreamGroupWalk : PendingEntriesWalk
 {
     private readonly GroupState* _state;
     private readonly GroupState _start;
     private readonly NativeHeap _owner;
     private readonly ElementWalks<StreamConsumerWalk> _consumers;
-    private readonly PendingWalk _nacked;
+    private readonly PendingEntriesWalk _nacked;
     private StreamConsumerWalk? _consumer;
     private bool _isBegun;
     private bool _isAtConsumers;
@@ -28,7 +28,7 @@ internal sealed unsafe class StreamGroupWalk : PendingWalk
         _state = GroupState.Of(element);
         _start = *_state;
         _owner = owner;
-        _nacked = new PendingWalk(element, &_state->Nacked, heap);
+        _nacked = new PendingEntriesWalk(element, &_state->Nacked, heap);
         _consumers = new ElementWalks<StreamConsumerWalk>(owner, bit, consumer => new StreamConsumerWalk(consumer, heap));
     }
 
@@ -113,7 +113,7 @@ internal sealed unsafe class StreamGroupWalk : PendingWalk
 }
 
 /// <summary>Snapshot iteration over one consumer's pending entries.</summary>
-internal sealed unsafe class StreamConsumerWalk(EntryBlock element, NativeHeap heap) : PendingWalk(element, &ConsumerState.Of(element)->Pending, heap)
+internal sealed unsafe class StreamConsumerWalk(EntryBlock element, NativeHeap heap) : PendingEntriesWalk(element, &ConsumerState.Of(element)->Pending, heap)
 {
     /// <summary>The consumer's last-seen time at the snapshot's start, Unix milliseconds.</summary>
     public long SeenAtMs { get; } = ConsumerState.Of(element)->SeenAtMs;

@@ -28,16 +28,16 @@ internal sealed unsafe class StreamWalk : ValueWalk
     {
         var root = (StreamRoot*)entry.ValueAddress;
         _nodes = new (StreamId, nint)[root->Nodes.Count];
-        var place = new IdTree(&root->Nodes, null).First;
-        for (var i = 0; i < _nodes.Length; i++, place = place.Next)
-            _nodes[i] = (place.Id, (nint)place.Value);
+        var position = new IdTree(&root->Nodes, null).First;
+        for (var i = 0; i < _nodes.Length; i++, position = position.Next)
+            _nodes[i] = (position.Id, (nint)position.Value);
         (Count, StreamBytes) = (_nodes.Length, root->Bytes);
         var view = new StreamView(entry, contents.Hasher);
         (StreamRdbType, _idempotency) = (view.RdbType, view.Idempotency);
         _producers = new ProducerWalk(contents, bit, heap);
 
         _start = EntryBlock.Create(heap, default, sizeof(StreamRoot), sizeof(StreamRoot), expirySpace: false);
-        _start.SetNature(DataType.Stream, ValueLayout.Structured);
+        _start.SetTypeAndLayout(DataType.Stream, ValueLayout.Structured);
         var state = *root;
         (state.Nodes, state.Groups, state.SnapshotLink) = (default, new TableRoot { Count = root->Groups.Count }, 0);
         state.Producers = null;

@@ -8,14 +8,14 @@ namespace AkkaKv.Keyspace.Snapshots;
 /// <summary>Snapshot iteration over the elements of a large hash, set or sorted set, in the order of its table.</summary>
 internal sealed unsafe class TableWalk : ValueWalk
 {
-    private readonly KeptEntries _changed;
+    private readonly SavedEntryCopies _changed;
     private ulong _cursor;
     private bool _isWalked;
 
     public TableWalk(DatabaseContents contents, EntryBlock entry, byte bit, NativeHeap heap)
         : base(contents, entry, bit, heap)
     {
-        _changed = new KeptEntries(heap);
+        _changed = new SavedEntryCopies(heap);
         Count = ValueTypes.StructureOf(entry).TableOf(entry)->Count;
         if (entry.HasExpiringFields)
             NextFieldExpiryMs = new HashView(entry, contents.Hasher).NextFieldExpiryMs;

@@ -18,7 +18,7 @@ internal abstract class ValueWalk
         Bit = bit;
         Heap = heap;
         Block = entry;
-        _head = KeptEntries.CopyKey(entry, heap);
+        _head = SavedEntryCopies.CopyKey(entry, heap);
     }
 
     /// <summary>Where the key's block is; it may move, and outlive its key.</summary>

@@ -9,7 +9,7 @@ namespace AkkaKv.Keyspace.Snapshots;
 /// <summary>Tracks which snapshots are walking which large values of one heap. The root of such a value holds a link number by which writers find the walks; it is 0 if there are none, as is usual.</summary>
 internal sealed unsafe class ValueWalks
 {
-    private readonly Dictionary<uint, Walked> _walked = [];
+    private readonly Dictionary<uint, WalkedValue> _walked = [];
     private uint _lastLink;
 
     /// <summary>Registers a walk over a value.</summary>
@@ -19,7 +19,7 @@ internal sealed unsafe class ValueWalks
         if (*link == 0)
         {
             *link = NextLink();
-            _walked.Add(*link, new Walked());
+            _walked.Add(*link, new WalkedValue());
         }
 
         _walked[*link].Walks.Add(walk);
@@ -89,7 +89,7 @@ internal sealed unsafe class ValueWalks
     }
 
     /// <summary>Ends a walk, and frees the values that only this walk still needed.</summary>
-    public void End(ValueWalk walk, Reclaimer reclaimer)
+    public void End(ValueWalk walk, ValueReclaimer reclaimer)
     {
         var link = LinkOf(walk.Block);
         var walked = _walked[*link];
@@ -106,7 +106,7 @@ internal sealed unsafe class ValueWalks
 
     private static uint* LinkOf(EntryBlock entry) => ValueTypes.PartsOf(entry.Type).SnapshotLinkOf(entry);
 
-    private bool TryFind(EntryBlock entry, [NotNullWhen(true)] out Walked? walked)
+    private bool TryFind(EntryBlock entry, [NotNullWhen(true)] out WalkedValue? walked)
     {
         walked = null;
         if (!ValueTypes.HasParts(entry.Type))
@@ -123,7 +123,7 @@ internal sealed unsafe class ValueWalks
         return _lastLink;
     }
 
-    private sealed class Walked
+    private sealed class WalkedValue
     {
         public List<ValueWalk> Walks { get; } = [];
 

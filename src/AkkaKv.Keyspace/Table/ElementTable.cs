@@ -32,7 +32,7 @@ internal readonly unsafe struct ElementTable(TableRoot* root, NativeHeap? heap, 
         var old = slot.Entry;
         if (slot.Exists)
             table.BeforeChange(old);
-        if (slot.Exists && ValuePlace.IsWorthKeeping(old, value.Length))
+        if (slot.Exists && ValueLocation.IsWorthKeeping(old, value.Length))
         {
             value.CopyTo(old.ValueRoom(value.Length));
             old.SetValueLength(value.Length);

@@ -39,7 +39,7 @@ internal readonly unsafe struct HashTable(TableRoot* root, NativeHeap heap, KeyH
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public Slot Find(ReadOnlySpan<byte> key, ulong hash)
     {
-        return Chain.Find(FirstBucket(hash), key, Bucket.TagOf(hash));
+        return BucketChain.Find(FirstBucket(hash), key, Bucket.TagOf(hash));
     }
 
     /// <summary>Prefetches the bucket in which an entry with this hash would be.</summary>
@@ -66,7 +66,7 @@ internal readonly unsafe struct HashTable(TableRoot* root, NativeHeap heap, KeyH
     }
 
     /// <summary>Finds an entry that is in the table.</summary>
-    public Slot Find(EntryBlock entry, ulong hash) => Chain.Find(FirstBucket(hash), entry, Bucket.TagOf(hash));
+    public Slot Find(EntryBlock entry, ulong hash) => BucketChain.Find(FirstBucket(hash), entry, Bucket.TagOf(hash));
 
     /// <summary>Call before an element of a large value is changed, replaced or removed: snapshots that walk the value may need it.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
@@ -82,7 +82,7 @@ internal readonly unsafe struct HashTable(TableRoot* root, NativeHeap heap, KeyH
         Debug.Assert(!Find(entry.Key, hash).Exists);
         if (root->Main.IsNull)
             root->Main = BucketArray.Create(heap, 1);
-        var slot = Chain.Add(BucketOf(hash), Bucket.TagOf(hash), entry.Address, heap);
+        var slot = BucketChain.Add(BucketOf(hash), Bucket.TagOf(hash), entry.Address, heap);
         root->Count++;
         return Resize.AfterInsert() ? Find(entry, hash) : slot;
     }
@@ -90,7 +90,7 @@ internal readonly unsafe struct HashTable(TableRoot* root, NativeHeap heap, KeyH
     /// <summary>Removes the entry in a slot that <see cref="Find"/> gave for this hash; does not free it.</summary>
     public void Remove(ulong hash, Slot slot)
     {
-        Chain.Remove(BucketOf(hash), slot, heap);
+        BucketChain.Remove(BucketOf(hash), slot, heap);
         if (--root->Count == 0)
         {
             Free();
@@ -216,7 +216,7 @@ internal readonly unsafe struct HashTable(TableRoot* root, NativeHeap heap, KeyH
                 }
             }
 
-            Chain.Reset(first, heap);
+            BucketChain.Reset(first, heap);
             root->Main.ReleaseSegmentEndingAt(index, heap);
             return;
         }

@@ -73,10 +73,10 @@ internal static unsafe class TableIteration
 
             for (var i = 0; i < DrawnTogether; i++)
             {
-                var count = Chain.Count(buckets[i]);
+                var count = BucketChain.Count(buckets[i]);
                 var number = (int)Math.BigMul(numbers[i], (ulong)Math.Max(count, chainLimit), out _);
                 if (number < count)
-                    return Chain.ElementAt(buckets[i], number);
+                    return BucketChain.ElementAt(buckets[i], number);
             }
         }
 
@@ -90,15 +90,15 @@ internal static unsafe class TableIteration
             var bucket = main.Find(hash);
             if (hash < table.Root->MovedBuckets)
                 bucket = null;
-            var count = Chain.Count(bucket);
+            var count = BucketChain.Count(bucket);
             if (count == 0 && !target.IsNull)
             {
                 bucket = target.Find(index & target.Mask);
-                count = Chain.Count(bucket);
+                count = BucketChain.Count(bucket);
             }
 
             if (count > 0)
-                return Chain.ElementAt(bucket, (int)(random % (uint)count));
+                return BucketChain.ElementAt(bucket, (int)(random % (uint)count));
         }
     }
 
@@ -154,7 +154,7 @@ internal static unsafe class TableIteration
             low->PrefetchEntries();
         if (high != null && high != low)
             high->PrefetchEntries();
-        Chain.PrefetchSecondBucket(low);
+        BucketChain.PrefetchSecondBucket(low);
         cursor = Next(cursor, mask);
         table.PrefetchBucket(cursor);
         table.PrefetchBucket(cursor + mask + 1);

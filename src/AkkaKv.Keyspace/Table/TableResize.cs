@@ -145,8 +145,8 @@ internal readonly unsafe struct TableResize(TableRoot* root, NativeHeap heap, Ke
     {
         for (var index = root->MovedBuckets; index < root->MovedBuckets + BucketsPerStep; index++)
         {
-            Chain.PrefetchEntries(root->Main.Find(index & root->Main.Mask));
-            Chain.PrefetchSecondBucket(root->Main.Find((index + BucketsPerStep) & root->Main.Mask));
+            BucketChain.PrefetchEntries(root->Main.Find(index & root->Main.Mask));
+            BucketChain.PrefetchSecondBucket(root->Main.Find((index + BucketsPerStep) & root->Main.Mask));
         }
     }
 
@@ -166,7 +166,7 @@ internal readonly unsafe struct TableResize(TableRoot* root, NativeHeap heap, Ke
 
                     // When shrinking, the new bucket index is just fewer bits of the old one, so only growing must rehash the keys.
                     var hash = grows ? hasher!.Hash(new EntryBlock(address).Key) : root->MovedBuckets;
-                    Chain.Add(root->Target.Get(hash & root->Target.Mask, heap), bucket->TagAt(slot), address, heap);
+                    BucketChain.Add(root->Target.Get(hash & root->Target.Mask, heap), bucket->TagAt(slot), address, heap);
                     moved++;
                 }
             }
@@ -177,7 +177,7 @@ internal readonly unsafe struct TableResize(TableRoot* root, NativeHeap heap, Ke
             return false;
         }
 
-        Chain.Reset(first, heap);
+        BucketChain.Reset(first, heap);
         return true;
     }
 
@@ -186,10 +186,10 @@ internal readonly unsafe struct TableResize(TableRoot* root, NativeHeap heap, Ke
     {
         for (var number = 0; number < count; number++)
         {
-            var key = Chain.ElementAt(first, number).Entry.Key;
+            var key = BucketChain.ElementAt(first, number).Entry.Key;
             var hash = hasher!.Hash(key);
             var bucket = root->Target.Find(hash & root->Target.Mask);
-            Chain.Remove(bucket, Chain.Find(bucket, key, Bucket.TagOf(hash)), heap);
+            BucketChain.Remove(bucket, BucketChain.Find(bucket, key, Bucket.TagOf(hash)), heap);
         }
     }
 
@@ -212,12 +212,12 @@ internal readonly unsafe struct TableResize(TableRoot* root, NativeHeap heap, Ke
         catch (OutOfMemoryException)
         {
             // The target still has every entry; the next removal tries again.
-            Chain.Reset(root->Main.Find(low), heap);
+            BucketChain.Reset(root->Main.Find(low), heap);
             return;
         }
 
-        Chain.Reset(root->Target.Find(low), heap);
-        Chain.Reset(root->Target.Find(high), heap);
+        BucketChain.Reset(root->Target.Find(low), heap);
+        BucketChain.Reset(root->Target.Find(high), heap);
         root->Target.ReleaseSegmentStartingAt(low, heap);
         root->Target.ReleaseSegmentStartingAt(high, heap);
         root->MovedBuckets = low;
@@ -230,7 +230,7 @@ internal readonly unsafe struct TableResize(TableRoot* root, NativeHeap heap, Ke
             for (var occupied = bucket->Occupied; occupied != 0; occupied &= occupied - 1)
             {
                 var slot = BitOperations.TrailingZeroCount(occupied);
-                Chain.Add(root->Main.Get(index, heap), bucket->TagAt(slot), bucket->AddressAt(slot), heap);
+                BucketChain.Add(root->Main.Get(index, heap), bucket->TagAt(slot), bucket->AddressAt(slot), heap);
             }
         }
     }

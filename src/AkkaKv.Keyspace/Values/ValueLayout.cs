@@ -12,7 +12,7 @@ internal enum ValueLayout : byte
     /// <summary>The root of a structure of many blocks; see <see cref="Types.IStructureOperations"/>.</summary>
     Structured = 2,
 
-    /// <summary>A hash with expiring fields, as a listpack of fields, values and expiries; see <see cref="Hashes.ExpiringPack"/>.</summary>
+    /// <summary>A hash with expiring fields, as a listpack of fields, values and expiries; see <see cref="Hashes.ExpiringListpack"/>.</summary>
     ExpiringPacked = 4,
 
     /// <summary>The root of a large hash with expiring fields; see <see cref="Hashes.ExpiringHashRoot"/>.</summary>

@@ -15,7 +15,7 @@ internal readonly unsafe struct AnyNode : INodeFilter
 }
 
 /// <summary>
-/// Finds the nodes nearest to a query, which has the form of a node. Results are <see cref="Candidate"/>s, the nearest first, and are valid until the thread's next search.
+/// Finds the nodes nearest to a query, which has the form of a node. Results are <see cref="GraphCandidate"/>s, the nearest first, and are valid until the thread's next search.
 /// A search writes nothing to the graph.
 /// </summary>
 internal sealed unsafe class GraphSearch
@@ -63,7 +63,7 @@ internal sealed unsafe class GraphSearch
         HasUsedUpEffort = false;
         for (var id = 0; id < graph->Count; id++)
         {
-            var candidate = Candidate.Of(graph->Distance(query, graph->Nodes[id]), id);
+            var candidate = GraphCandidate.Of(graph->Distance(query, graph->Nodes[id]), id);
             if (IsNearEnough(candidate, count) && filter.Accepts(graph->Nodes[id]))
                 Keep(candidate, count);
         }
@@ -76,7 +76,7 @@ internal sealed unsafe class GraphSearch
     {
         var node = graph->Entry;
         for (int above = node->Level; above > layer; above--)
-            node = graph->Nodes[Candidate.IdOf(InLayer(graph, query, node, above, 1, default(AnyNode), long.MaxValue)[0])];
+            node = graph->Nodes[GraphCandidate.IdOf(InLayer(graph, query, node, above, 1, default(AnyNode), long.MaxValue)[0])];
         return node;
     }
 
@@ -101,7 +101,7 @@ internal sealed unsafe class GraphSearch
                 var node = nodes[fresh[index]];
                 if (index + 1 < freshCount)
                     NodePrefetch.Rest(nodes[fresh[index + 1]], vectorBytes);
-                var candidate = Candidate.Of(graph->Distance(query, node), fresh[index]);
+                var candidate = GraphCandidate.Of(graph->Distance(query, node), fresh[index]);
                 if (!IsNearEnough(candidate, ef))
                     continue;
                 NodePrefetch.Links(node);
@@ -118,7 +118,7 @@ internal sealed unsafe class GraphSearch
 
             // Without a branch, because whether a neighbour was visited is unpredictable.
             freshCount = 0;
-            foreach (var id in nodes[Candidate.IdOf(open.Pop())]->Links(layer).Ids)
+            foreach (var id in nodes[GraphCandidate.IdOf(open.Pop())]->Links(layer).Ids)
             {
                 fresh[freshCount] = id;
                 freshCount += stamps[id] != stamp ? 1 : 0;

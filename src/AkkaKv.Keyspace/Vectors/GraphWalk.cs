@@ -42,7 +42,7 @@ internal sealed unsafe class GraphWalk
     /// <summary>How many comparisons make one step of background work.</summary>
     public static int ComparisonsPerStep(VectorFormat format) => Math.Max(1, BytesPerStep / (format.Bytes + BytesPerVisit));
 
-    /// <summary>A <see cref="Candidate"/> with a label in place of the id. The order is arbitrary, but near ones tend to come first.</summary>
+    /// <summary>A <see cref="GraphCandidate"/> with a label in place of the id. The order is arbitrary, but near ones tend to come first.</summary>
     public long FoundAt(int index) => ~_found.Items[^(index + 1)];
 
     /// <summary>Starts a search for the <paramref name="ef"/> nearest nodes of a layer.</summary>
@@ -53,8 +53,8 @@ internal sealed unsafe class GraphWalk
     /// <param name="effort">The most nodes whose links are followed.</param>
     public void Begin(GraphNode* start, int layer, int ef, float radius = float.NegativeInfinity, long effort = long.MaxValue)
     {
-        (_layer, _ef, _radius, _effort) = (layer, ef, Candidate.Of(radius, int.MaxValue), effort);
-        (_isDescending, _upperLayer, _nearest) = (true, GraphRoot.LevelMax, Candidate.Of(float.PositiveInfinity, start == null ? int.MaxValue : start->Id));
+        (_layer, _ef, _radius, _effort) = (layer, ef, GraphCandidate.Of(radius, int.MaxValue), effort);
+        (_isDescending, _upperLayer, _nearest) = (true, GraphRoot.LevelMax, GraphCandidate.Of(float.PositiveInfinity, start == null ? int.MaxValue : start->Id));
         Clear();
     }
 
@@ -79,7 +79,7 @@ internal sealed unsafe class GraphWalk
             if (!Descend(graph, query, ref budget))
                 return false;
             _isDescending = false;
-            _visited.Add(fresh[freshCount++] = Candidate.IdOf(_nearest));
+            _visited.Add(fresh[freshCount++] = GraphCandidate.IdOf(_nearest));
         }
 
         var (open, visited, vectorBytes) = (_open, _visited, graph->Format.Bytes);
@@ -94,13 +94,13 @@ internal sealed unsafe class GraphWalk
                 if (index + 1 < freshCount)
                     NodePrefetch.Rest(nodes[fresh[index + 1]], vectorBytes);
                 var distance = graph->Distance(query, node);
-                var candidate = Candidate.Of(distance, fresh[index]);
+                var candidate = GraphCandidate.Of(distance, fresh[index]);
                 if (!IsNearEnough(candidate))
                     continue;
                 NodePrefetch.Links(node);
                 open.Push(candidate);
                 if (labels.LabelOf(graph, node, distance) is >= 0 and var label && candidate > _radius)
-                    Keep(Candidate.Of(distance, label));
+                    Keep(GraphCandidate.Of(distance, label));
             }
 
             Comparisons += freshCount;
@@ -113,7 +113,7 @@ internal sealed unsafe class GraphWalk
             freshCount = 0;
             budget--;
             _effort--;
-            var next = Candidate.IdOf(open.Pop());
+            var next = GraphCandidate.IdOf(open.Pop());
             if (next >= graph->Count)
                 continue;
 
@@ -130,18 +130,18 @@ internal sealed unsafe class GraphWalk
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private bool Descend(GraphRoot* graph, GraphNode* query, ref int budget)
     {
-        var node = Candidate.IdOf(_nearest) < graph->Count ? graph->Nodes[Candidate.IdOf(_nearest)] : graph->Entry;
-        _nearest = Candidate.Of(graph->Distance(query, node), node->Id);
+        var node = GraphCandidate.IdOf(_nearest) < graph->Count ? graph->Nodes[GraphCandidate.IdOf(_nearest)] : graph->Entry;
+        _nearest = GraphCandidate.Of(graph->Distance(query, node), node->Id);
         for (_upperLayer = Math.Min(_upperLayer, node->Level); _upperLayer > _layer;)
         {
             var ids = node->Links(_upperLayer).Ids;
             foreach (var id in ids)
                 NodePrefetch.Start(graph->Nodes[id], graph->Format.Bytes);
             foreach (var id in ids)
-                _nearest = Math.Min(_nearest, Candidate.Of(graph->Distance(query, graph->Nodes[id]), id));
-            if (Candidate.IdOf(_nearest) == node->Id)
+                _nearest = Math.Min(_nearest, GraphCandidate.Of(graph->Distance(query, graph->Nodes[id]), id));
+            if (GraphCandidate.IdOf(_nearest) == node->Id)
                 _upperLayer--;
-            node = graph->Nodes[Candidate.IdOf(_nearest)];
+            node = graph->Nodes[GraphCandidate.IdOf(_nearest)];
             if ((budget -= ids.Length) <= 0)
                 return false;
         }

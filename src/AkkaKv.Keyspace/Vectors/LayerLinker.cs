@@ -11,7 +11,7 @@ internal readonly unsafe struct LayerLinker(GraphRoot* graph, int layer)
     /// <summary>A node with fewer links than this also accepts neighbours that the diversity heuristic rejects.</summary>
     private int LinksMin => Math.Max(graph->RoomIn(layer) / 4, 2);
 
-    /// <summary>Links a node to some of the <see cref="Candidate"/>s, which are sorted by their distance from it.</summary>
+    /// <summary>Links a node to some of the <see cref="GraphCandidate"/>s, which are sorted by their distance from it.</summary>
     public void Link(GraphNode* node, ReadOnlySpan<long> candidates, int linksMax)
     {
         LinkInNewDirections(node, candidates, linksMax);
@@ -54,7 +54,7 @@ internal readonly unsafe struct LayerLinker(GraphRoot* graph, int layer)
         Detach(node, orphans);
         Span<long> candidates = stackalloc long[orphans.Length];
         foreach (var id in orphans)
-            Link(graph->Nodes[id], candidates[..RankStrangers(graph->Nodes[id], orphans, candidates)], int.MaxValue);
+            Link(graph->Nodes[id], candidates[..RankUnlinked(graph->Nodes[id], orphans, candidates)], int.MaxValue);
 
         foreach (var id in orphans)
         {
@@ -77,15 +77,15 @@ internal readonly unsafe struct LayerLinker(GraphRoot* graph, int layer)
         return count;
     }
 
-    /// <summary>Writes the given nodes that this node is not linked to as sorted <see cref="Candidate"/>s, and returns their number.</summary>
+    /// <summary>Writes the given nodes that this node is not linked to as sorted <see cref="GraphCandidate"/>s, and returns their number.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    public int RankStrangers(GraphNode* node, ReadOnlySpan<int> others, Span<long> candidates)
+    public int RankUnlinked(GraphNode* node, ReadOnlySpan<int> others, Span<long> candidates)
     {
         var count = 0;
         foreach (var other in others)
         {
             if (other != node->Id && !node->Links(layer).Ids.Contains(other))
-                candidates[count++] = Candidate.Of(graph->Distance(node, graph->Nodes[other]), other);
+                candidates[count++] = GraphCandidate.Of(graph->Distance(node, graph->Nodes[other]), other);
         }
 
         candidates[..count].Sort();
@@ -95,15 +95,15 @@ internal readonly unsafe struct LayerLinker(GraphRoot* graph, int layer)
     /// <summary>Whether a node has so few links that a search for more is worth its time.</summary>
     public bool NeedsRepair(GraphNode* node) => node->Links(layer).Count < LinksMin && graph->Entry->Level >= layer;
 
-    private bool IsStranger(GraphNode* node, long candidate) => Candidate.IdOf(candidate) != node->Id && !node->Links(layer).Ids.Contains(Candidate.IdOf(candidate));
+    private bool IsStranger(GraphNode* node, long candidate) => GraphCandidate.IdOf(candidate) != node->Id && !node->Links(layer).Ids.Contains(GraphCandidate.IdOf(candidate));
 
     /// <summary>The paper's heuristic (algorithm 4): a link is of no use if a nearer neighbour is nearer to the candidate, or is a copy of it.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private bool LeadsElsewhere(GraphNode* node, long candidate)
     {
         var links = node->Links(layer);
-        var target = graph->Nodes[Candidate.IdOf(candidate)];
-        var distance = Candidate.DistanceOf(candidate);
+        var target = graph->Nodes[GraphCandidate.IdOf(candidate)];
+        var distance = GraphCandidate.DistanceOf(candidate);
         for (var index = 0; index < links.Count; index++)
         {
             if (links.Distances[index] > distance)
@@ -119,8 +119,8 @@ internal readonly unsafe struct LayerLinker(GraphRoot* graph, int layer)
     /// <summary>A full target gives up a link only if its ends stay connected in another way, so that linking never splits the graph.</summary>
     private void TryLink(GraphNode* node, long candidate)
     {
-        var target = graph->Nodes[Candidate.IdOf(candidate)];
-        var distance = Candidate.DistanceOf(candidate);
+        var target = graph->Nodes[GraphCandidate.IdOf(candidate)];
+        var distance = GraphCandidate.DistanceOf(candidate);
         if (target->Links(layer).Free > 0 || TryDropDetour(target, distance) || TryTakeOverLink(node, target))
             GraphRoot.Connect(node, target, layer, distance);
     }
@@ -135,14 +135,14 @@ internal readonly unsafe struct LayerLinker(GraphRoot* graph, int layer)
         for (var index = 0; index < links.Count; index++)
         {
             if (links.Distances[index] > beyond)
-                longer[count++] = Candidate.Of(links.Distances[index], links.Ids[index]);
+                longer[count++] = GraphCandidate.Of(links.Distances[index], links.Ids[index]);
         }
 
         longer[..count].Sort();
         while (count-- > 0)
         {
-            var other = graph->Nodes[Candidate.IdOf(longer[count])];
-            if (other->Links(layer).Count > LinksMin && HaveCommonNeighbour(links, other->Links(layer), Candidate.DistanceOf(longer[count])))
+            var other = graph->Nodes[GraphCandidate.IdOf(longer[count])];
+            if (other->Links(layer).Count > LinksMin && HaveCommonNeighbour(links, other->Links(layer), GraphCandidate.DistanceOf(longer[count])))
             {
                 GraphRoot.Disconnect(node, other, layer);
                 return true;
@@ -161,8 +161,8 @@ internal readonly unsafe struct LayerLinker(GraphRoot* graph, int layer)
         var links = target->Links(layer);
         var longest = long.MinValue;
         for (var index = 0; index < links.Count; index++)
-            longest = Math.Max(longest, Candidate.Of(links.Distances[index], links.Ids[index]));
-        var other = graph->Nodes[Candidate.IdOf(longest)];
+            longest = Math.Max(longest, GraphCandidate.Of(links.Distances[index], links.Ids[index]));
+        var other = graph->Nodes[GraphCandidate.IdOf(longest)];
         GraphRoot.Disconnect(target, other, layer);
         if (IsStranger(node, longest))
             GraphRoot.Connect(node, other, layer, graph->Distance(node, other));

@@ -233,7 +233,7 @@ internal sealed unsafe class EpollIo : SocketIo
 
     private static nint SendMany(int descriptor, OutputBuffer output)
     {
-        var runs = stackalloc LinuxCalls.Run[RunsMax];
+        var runs = stackalloc LinuxCalls.IoVector[RunsMax];
         var count = 0;
         var left = SentAtOnceMax;
         foreach (var segment in output)
@@ -242,7 +242,7 @@ internal sealed unsafe class EpollIo : SocketIo
             left -= length;
 
             // The arrays of an output buffer never move.
-            runs[count++] = new LinuxCalls.Run { Start = (byte*)Unsafe.AsPointer(ref MemoryMarshal.GetReference(segment.Span)), Length = (nuint)length };
+            runs[count++] = new LinuxCalls.IoVector { Start = (byte*)Unsafe.AsPointer(ref MemoryMarshal.GetReference(segment.Span)), Length = (nuint)length };
             if (count == RunsMax || left == 0)
                 break;
         }

@@ -17,7 +17,7 @@ public sealed unsafe class EpollLoop
 
     /// <summary>The current thread's round of events; null on threads that run no loop.</summary>
     [ThreadStatic]
-    private static Round? _round;
+    private static EventRound? _round;
 
     private readonly Lock _gate = new();
     private readonly int _epoll;
@@ -31,7 +31,7 @@ public sealed unsafe class EpollLoop
         _epoll = LinuxCalls.CreateEpoll(LinuxCalls.CloseOnExec);
         if (_epoll < 0)
             throw new IOException($"epoll_create1 failed (errno {Marshal.GetLastSystemError()}).");
-        Start(new Round(this));
+        Start(new EventRound(this));
     }
 
     /// <summary>The number of loops, which is the number of .NET's socket threads. The executable sets that.</summary>
@@ -66,12 +66,12 @@ public sealed unsafe class EpollLoop
     internal static bool IsThisThread => _round is { IsRelieved: false };
 
     /// <summary>Call before long work. On a loop's thread, a new thread takes over the loop, and this one ends when the work returns. It does nothing on other threads, or if called again.</summary>
-    public static void RelieveThisThread()
+    public static void HandOffLoop()
     {
         if (_round is not { IsRelieved: false } round)
             return;
         round.IsRelieved = true;
-        var successor = new Round(round.Loop);
+        var successor = new EventRound(round.Loop);
         successor.TakeOver(round);
         Start(successor);
     }
@@ -126,10 +126,10 @@ public sealed unsafe class EpollLoop
         return LinuxCalls.ControlEpoll(_epoll, operation, descriptor, change) == 0;
     }
 
-    private static void Start(Round round) => SystemWorkers.Instance.RunLong("akkakv sockets", round.Run);
+    private static void Start(EventRound round) => SystemWorkers.Instance.RunLong("akkakv sockets", round.Run);
 
     /// <summary>The events that one thread has fetched, and how far it has got with them.</summary>
-    private sealed class Round(EpollLoop loop)
+    private sealed class EventRound(EpollLoop loop)
     {
         private readonly byte* _events = (byte*)NativeMemory.Alloc((nuint)(EventsMax * LinuxCalls.EventSize));
         private int _next;
@@ -146,7 +146,7 @@ public sealed unsafe class EpollLoop
         public Queue<Action> AtEnd { get; } = new();
 
         /// <summary>Takes over the undelivered events of <paramref name="other"/>. Called on the other's thread, before this round runs.</summary>
-        public void TakeOver(Round other)
+        public void TakeOver(EventRound other)
         {
             Volatile.Write(ref Loop._awakeSince, Environment.TickCount64);
             _count = other._count - other._next;

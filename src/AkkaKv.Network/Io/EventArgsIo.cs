@@ -14,7 +14,7 @@ internal sealed class EventArgsIo : SocketIo
     private readonly SocketAsyncEventArgs _send = new(true);
     private readonly List<ArraySegment<byte>> _segments = [];
     private readonly ISocketIoOwner _owner;
-    private ReadAhead? _ahead;
+    private DisconnectReadAhead? _ahead;
 
     public EventArgsIo(Socket socket, ISocketIoOwner owner)
     {
@@ -32,7 +32,7 @@ internal sealed class EventArgsIo : SocketIo
 
     public override bool Start() => true;
 
-    public override void WatchPeer() => (_ahead ??= new ReadAhead(_socket, _owner)).Begin();
+    public override void WatchPeer() => (_ahead ??= new DisconnectReadAhead(_socket, _owner)).Begin();
 
     public override bool TryWait() => false;
 

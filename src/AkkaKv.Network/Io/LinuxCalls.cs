@@ -51,7 +51,7 @@ internal static unsafe partial class LinuxCalls
     public static partial nint Send(int socket, Message* message, int flags);
 
     /// <summary>A run of bytes (struct iovec).</summary>
-    public struct Run
+    public struct IoVector
     {
         public byte* Start;
         public nuint Length;
@@ -62,7 +62,7 @@ internal static unsafe partial class LinuxCalls
     {
         public void* Name;
         public nuint NameLength;
-        public Run* Runs;
+        public IoVector* Runs;
         public nuint RunCount;
         public void* Control;
         public nuint ControlLength;

@@ -61,7 +61,7 @@ internal abstract class SocketIo
     public abstract int Send(OutputBuffer output);
 
     /// <summary>Signals an orderly close to the peer if the protocol supports it, as TLS does. Only the sending thread may call it; it does not wait.</summary>
-    public virtual void SayGoodbye()
+    public virtual void SendCloseNotify()
     {
     }
 

@@ -17,7 +17,7 @@ public static class NodeTls
         try
         {
             await tls.AuthenticateAsClientAsync(
-                context.NodeClientOptions((certificate, chain) => (refusal = WhyNoNode(context, certificate, chain)) is null), cancellation).ConfigureAwait(false);
+                context.NodeClientOptions((certificate, chain) => (refusal = FindNodeCertificateProblem(context, certificate, chain)) is null), cancellation).ConfigureAwait(false);
             return tls;
         }
         catch (AuthenticationException e) when (refusal is not null)
@@ -36,13 +36,13 @@ public static class NodeTls
         await tls.AuthenticateAsServerAsync(
             context.NodeServerOptions((certificate, chain) =>
             {
-                refusal = WhyNoNode(context, certificate, chain);
+                refusal = FindNodeCertificateProblem(context, certificate, chain);
                 return true;
             }),
             cancellation).ConfigureAwait(false);
         return (tls, refusal);
     }
 
-    private static string? WhyNoNode(TlsContext context, X509Certificate? certificate, X509Chain? chain) =>
-        certificate is X509Certificate2 shown ? context.WhyNoNode(shown, chain) : "it has shown no certificate";
+    private static string? FindNodeCertificateProblem(TlsContext context, X509Certificate? certificate, X509Chain? chain) =>
+        certificate is X509Certificate2 shown ? context.FindNodeCertificateProblem(shown, chain) : "it has shown no certificate";
 }

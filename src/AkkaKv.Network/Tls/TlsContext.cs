@@ -58,7 +58,7 @@ public sealed class TlsContext
             var state = LoadFromDisk(settings);
             if (_state.Server is not null && state.Server is null)
                 throw new TlsFailure("cert-file", "the TLS port needs a certificate");
-            TlsReplacement.Check(_state.Credentials, state.Credentials, settings, DateTimeOffset.UtcNow);
+            TlsReloadCheck.Check(_state.Credentials, state.Credentials, settings, DateTimeOffset.UtcNow);
             _state = state;
         }
 
@@ -77,7 +77,7 @@ public sealed class TlsContext
             if (!ReferenceEquals(readFor, _state.Settings))
                 return false;
             var state = Load(readFor, files);
-            if (!TlsReplacement.Check(_state.Credentials, state.Credentials, readFor, now))
+            if (!TlsReloadCheck.Check(_state.Credentials, state.Credentials, readFor, now))
                 return false;
             _state = state;
             return true;
@@ -150,7 +150,7 @@ public sealed class TlsContext
     /// <summary>Why a certificate is not accepted from a node of this cluster; null if it is. It must be valid for server authentication, so a certificate restricted to clients is refused.</summary>
     /// <param name="certificate">The peer's certificate.</param>
     /// <param name="sent">The chain that came with it; its other certificates may be needed to get to an authority.</param>
-    internal string? WhyNoNode(X509Certificate2 certificate, X509Chain? sent)
+    internal string? FindNodeCertificateProblem(X509Certificate2 certificate, X509Chain? sent)
     {
         using var chain = new X509Chain { ChainPolicy = TrustOnly(_state.Credentials.Authorities) };
         chain.ChainPolicy.ApplicationPolicy.Add(new Oid(ServerAuthentication));
@@ -179,7 +179,7 @@ public sealed class TlsContext
     {
         var versions = TlsProtocols.Versions(settings.Protocols);
         var suites = TlsProtocols.Suites(settings.Ciphers, settings.CipherSuites);
-        var credentials = new CredentialLoader(settings, files).Load();
+        var credentials = new TlsCredentialLoader(settings, files).Load();
         if (credentials.Server is null)
             return new State(settings, credentials, suites, null);
         if (settings.AuthClients != TlsClientAuth.No && credentials.Authorities.Count == 0)

@@ -117,7 +117,7 @@ internal sealed class TlsIo : SocketIo
     }
 
     /// <inheritdoc/>
-    public override void SayGoodbye()
+    public override void SendCloseNotify()
     {
         if (!_isEstablished)
             return;

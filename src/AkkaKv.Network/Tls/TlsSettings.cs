@@ -74,5 +74,5 @@ public sealed record TlsSettings
     public IEnumerable<string> Files => new[] { CertFile, KeyFile, ClientCertFile, ClientKeyFile, CaFile }.Where(file => file.Length > 0);
 
     /// <summary>Whether there are authorities to trust.</summary>
-    public bool TrustsSomebody => CaFile.Length > 0 || CaDir.Length > 0;
+    public bool HasAuthorities => CaFile.Length > 0 || CaDir.Length > 0;
 }

@@ -13,7 +13,7 @@ internal sealed class DowningPolicy(long stableAfterMs)
     /// <summary>Returns the members to remove now.</summary>
     /// <param name="members">All members that are not down or exiting, in the same order at every node.</param>
     /// <param name="elapsedMs">The time that this process has run since the last call.</param>
-    public IReadOnlyList<string> Look(IReadOnlyList<MemberView> members, long elapsedMs)
+    public IReadOnlyList<string> SelectMembersToDown(IReadOnlyList<MemberView> members, long elapsedMs)
     {
         _cutOffForMs = members.Where(member => member.IsUnreachable && !member.IsReached)
             .ToDictionary(member => member.Address, member => _cutOffForMs.TryGetValue(member.Address, out var forMs) ? forMs + elapsedMs : 0);

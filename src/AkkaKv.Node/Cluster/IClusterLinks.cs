@@ -29,5 +29,5 @@ internal static class ActorNames
     public const string Sentinel = "sentinel";
 
     /// <summary>The shard assignment actor, on data nodes whose shard the sentinels assign.</summary>
-    public const string Place = "place";
+    public const string Assignment = "place";
 }

@@ -8,7 +8,7 @@ namespace AkkaKv.Node.Cluster;
 public abstract record NodeMessage;
 
 /// <summary>A message that a sentinel pushes to members. It can reach a process that has just taken over a member's address, before the two have exchanged cluster ids.</summary>
-public abstract record SentinelNews : NodeMessage
+public abstract record SentinelNotice : NodeMessage
 {
     /// <summary>The sender's cluster id (see <see cref="ClusterIds"/>); empty in an answer to an announcement, and from earlier versions.</summary>
     public string ClusterId { get; init; } = "";
@@ -23,39 +23,39 @@ public abstract record SentinelNews : NodeMessage
 public sealed record NodeAnnouncement(ImmutableArray<string> Roles, string Host, int Port, string Id, string MasterName) : NodeMessage
 {
     /// <summary>The <see cref="ClusterView.Digest"/> of the node's cluster view, so that sentinels send the view only when it differs. Null in a cluster without shards.</summary>
-    public long? Knows { get; init; }
+    public long? ViewDigest { get; init; }
 
     /// <summary>The cluster id that the node claims; see <see cref="ClusterIds"/>. Empty from routers and earlier versions.</summary>
     public string ClusterId { get; init; } = "";
 
     /// <summary>A data node's record of the slot map; null from other roles and from earlier versions.</summary>
-    public DataWitness? Witness { get; init; }
+    public DataNodeEvidence? Witness { get; init; }
 
-    /// <summary>Set by a data node that has just started, to request <see cref="SettingsTold"/> from another. It is a field rather than a message because earlier versions ignore unknown fields.</summary>
+    /// <summary>Set by a data node that has just started, to request <see cref="SettingsUpdate"/> from another. It is a field rather than a message because earlier versions ignore unknown fields.</summary>
     public bool AsksForSettings { get; init; }
 
     /// <summary>The node's <c>akkakv.zone</c>, for the status; empty from earlier versions.</summary>
     public string Zone { get; init; } = "";
 
     /// <summary><see cref="Witness"/>, with a data node of an earlier version treated as having recorded no slot map.</summary>
-    internal DataWitness? Testimony => Witness ?? (Roles.Contains(RoleNames.Data) ? new DataWitness(MasterName, ShardSize: 1, HasQuorum: false, MapVersion: 0) : null);
+    internal DataNodeEvidence? EffectiveWitness => Witness ?? (Roles.Contains(RoleNames.Data) ? new DataNodeEvidence(MasterName, ShardSize: 1, HasQuorum: false, MapVersion: 0) : null);
 }
 
 /// <summary>A master's answer to <see cref="NodeAnnouncement.AsksForSettings"/>.</summary>
 /// <param name="Requests">The CONFIG SET, ACL SETUSER and ACL DELUSER commands that reproduce the changes made through routers.</param>
-public sealed record SettingsTold(IReadOnlyList<byte[][]> Requests) : NodeMessage;
+public sealed record SettingsUpdate(IReadOnlyList<byte[][]> Requests) : NodeMessage;
 
 /// <summary>A sentinel asks a data node for the slot map that it has announced. Earlier versions announce none, and are never asked.</summary>
-public sealed record SlotMapAsked : NodeMessage;
+public sealed record SlotMapRequest : NodeMessage;
 
-/// <summary>A data node's answer to <see cref="SlotMapAsked"/>.</summary>
+/// <summary>A data node's answer to <see cref="SlotMapRequest"/>.</summary>
 /// <param name="Map">The newest map that the data node has seen.</param>
-public sealed record SlotMapRecalled(SlotMap Map) : NodeMessage;
+public sealed record SlotMapResponse(SlotMap Map) : NodeMessage;
 
 /// <summary>A sentinel's update about the shards. Sent to all nodes after a change, and to any node whose view differs.</summary>
 /// <param name="Map">The slot map; null if it is unchanged.</param>
 /// <param name="Shards">The shards that have changed, or all.</param>
-public sealed record ShardsTold(SlotMap? Map, IReadOnlyList<Shard> Shards) : SentinelNews
+public sealed record ShardsUpdate(SlotMap? Map, IReadOnlyList<Shard> Shards) : SentinelNotice
 {
     /// <summary>Whether the message lists all shards, not only the changed ones.</summary>
     public bool IsWhole { get; init; }
@@ -64,37 +64,37 @@ public sealed record ShardsTold(SlotMap? Map, IReadOnlyList<Shard> Shards) : Sen
 /// <summary>A sentinel assigns an unassigned data node to a shard, or releases a node whose shard no longer has slots.</summary>
 /// <param name="ShardName">The shard; empty if the node is released.</param>
 /// <param name="Nodes">The shard's nodes, its master first. With an empty name: none, or the nodes that stay when a replica leaves a shard without a quorum.</param>
-public sealed record PlaceTold(string ShardName, IReadOnlyList<ShardNode> Nodes) : SentinelNews;
+public sealed record ShardAssignmentNotice(string ShardName, IReadOnlyList<ShardNode> Nodes) : SentinelNotice;
 
 /// <summary>A sentinel sends a master the new member list of its quorum.</summary>
 /// <param name="ShardName">The master's shard.</param>
 /// <param name="Nodes">The members, as a space-separated list of <c>host:port</c>.</param>
-public sealed record QuorumNodesTold(string ShardName, string Nodes) : NodeMessage;
+public sealed record QuorumNodesUpdate(string ShardName, string Nodes) : NodeMessage;
 
 /// <summary>A data node that is shutting down repeatedly asks the sentinels whether its shard can do without it.</summary>
 /// <param name="Host">The address that the node announces.</param>
 /// <param name="Port">The port that the node announces.</param>
 /// <param name="ShardName">The node's shard.</param>
 /// <param name="WaitedMs">How long the node has been asking.</param>
-public sealed record LeaveAsked(string Host, int Port, string ShardName, long WaitedMs) : NodeMessage;
+public sealed record LeavePermissionRequest(string Host, int Port, string ShardName, long WaitedMs) : NodeMessage;
 
-/// <summary>A sentinel's answer to <see cref="LeaveAsked"/>.</summary>
+/// <summary>A sentinel's answer to <see cref="LeavePermissionRequest"/>.</summary>
 /// <param name="Verdict">Whether the node may stop.</param>
-public sealed record LeaveAnswered(LeaveVerdict Verdict) : NodeMessage;
+public sealed record LeavePermissionResponse(LeaveVerdict Verdict) : NodeMessage;
 
 /// <summary>A data node asks a sentinel to change the slot map. It repeats the request until it receives a newer map, from any sentinel.</summary>
 /// <param name="Change">The change.</param>
 /// <param name="Attempt">The number of the attempt, so that each retry goes to a different sentinel.</param>
-public sealed record SlotChangeAsked(SlotChange Change, int Attempt) : NodeMessage;
+public sealed record SlotChangeRequest(SlotChange Change, int Attempt) : NodeMessage;
 
 /// <summary>A master's load report, sent to the sentinels every few seconds.</summary>
 /// <param name="Load">The load of its shard.</param>
-public sealed record ShardLoadTold(ShardLoad Load) : NodeMessage;
+public sealed record ShardLoadReport(ShardLoad Load) : NodeMessage;
 
 /// <summary>A sentinel asks a shard's master to move some of its slots to another shard, to even out the load.</summary>
 /// <param name="Share">The share of the shard to move, and its target.</param>
 /// <param name="Version">The version of the slot map on which the decision was based.</param>
-public sealed record ShareAsked(ShareToMove Share, long Version) : NodeMessage;
+public sealed record RebalanceRequest(RebalanceMove Share, long Version) : NodeMessage;
 
 /// <summary>A PUBLISH message, forwarded to subscribers on other nodes.</summary>
 /// <param name="Channel">The channel.</param>
@@ -137,21 +137,21 @@ public sealed record DataNodeStatus(
 /// <param name="Port">The port that the node announces.</param>
 /// <param name="RunId">The node's run id.</param>
 /// <param name="ForMs">How long its clients have waited, milliseconds.</param>
-public sealed record KeyspaceAtWork(string Host, int Port, string RunId, long ForMs) : NodeMessage;
+public sealed record KeyspaceBusyNotice(string Host, int Port, string RunId, long ForMs) : NodeMessage;
 
 /// <summary>A sentinel's notice that the master is about to hand over its role. Routers hold back the requests that they have not sent yet.</summary>
 /// <param name="MasterName">The name under which the master is watched.</param>
-public sealed record MasterLeaves(string MasterName) : NodeMessage;
+public sealed record HandoverNotice(string MasterName) : NodeMessage;
 
 /// <summary>A sentinel's notice of the current master. Sent when the master changes, and to every data node and router that announces itself.</summary>
 /// <param name="MasterName">The name under which the master is watched.</param>
 /// <param name="Host">The master's address.</param>
 /// <param name="Port">The master's port.</param>
 /// <param name="ConfigEpoch">The epoch of the failover that promoted the master; a larger epoch is newer.</param>
-public sealed record MasterChanged(string MasterName, string Host, int Port, long ConfigEpoch) : SentinelNews;
+public sealed record MasterChanged(string MasterName, string Host, int Port, long ConfigEpoch) : SentinelNotice;
 
 /// <summary>Requests a sentinel's view of the cluster. The answer is a <see cref="Operations.SentinelOutlook"/> or a <see cref="SentinelView"/>.</summary>
-public sealed record SentinelViewAsked : NodeMessage
+public sealed record SentinelViewRequest : NodeMessage
 {
     /// <summary>The <see cref="Operations.SentinelOutlook.Version"/> that the sender can read; 0 for none. Earlier versions ignore this field.</summary>
     public int OutlookVersion { get; init; }
@@ -163,7 +163,7 @@ public sealed record SentinelView(string Json) : NodeMessage;
 
 /// <summary>Asks a seed node whether the asking node is in its cluster; see <see cref="SeedWatch"/>.</summary>
 /// <param name="Uid">The asking node's incarnation.</param>
-public sealed record MembershipAsked(int Uid) : NodeMessage
+public sealed record MembershipRequest(int Uid) : NodeMessage
 {
     /// <summary>Whether the receiver is not a member of the sender's cluster.</summary>
     public bool IsStranger { get; init; }
@@ -171,7 +171,7 @@ public sealed record MembershipAsked(int Uid) : NodeMessage
 
 /// <summary>A seed node's answer that the requesting node is not a member of its cluster.</summary>
 /// <param name="MemberCount">How many nodes that cluster has.</param>
-public sealed record OtherCluster(int MemberCount) : NodeMessage
+public sealed record OtherClusterNotice(int MemberCount) : NodeMessage
 {
     /// <summary>The rank of the seed node's cluster, which decides which cluster joins the other; null from earlier versions.</summary>
     public ClusterRank? Rank { get; init; }

@@ -26,7 +26,7 @@ internal static class RejoinPolicy
     /// <param name="answers">The number of consecutive answers from the other node.</param>
     /// <param name="own">This node's cluster.</param>
     /// <param name="other">The other node's answer.</param>
-    public static bool GivesWay(int answers, ClusterRank own, OtherCluster other)
+    public static bool JoinsOtherCluster(int answers, ClusterRank own, OtherClusterNotice other)
     {
         // A node of an earlier version sends no rank, and joins another cluster only when it is alone.
         if (other.Rank is not { } rank)

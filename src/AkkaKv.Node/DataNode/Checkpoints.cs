@@ -97,7 +97,7 @@ internal sealed class Checkpoints(DataNodeContext context, CommandEngine engine,
             reply.Bulk(string.Join(',', view.Map!.RangesOf(shard.Name)));
         }
 
-        var standing = replication.Quorum.Standing;
+        var standing = replication.Quorum.MemberState;
         var nodes = view.Shards.SelectMany(shard => shard.Nodes).Select(node => node.ToString()).Union(standing.Members).Union(session.IsRouted ? [standing.Name] : []).ToList();
         reply.Array(nodes.Count);
         foreach (var node in nodes)
@@ -132,7 +132,7 @@ internal sealed class Checkpoints(DataNodeContext context, CommandEngine engine,
     private bool EndHold(OpenMark mark)
     {
         var hasLasted = gate.Checkpoints.End(mark.Hold);
-        gate.Look();
+        gate.ReleaseReady();
         return hasLasted;
     }
 

@@ -72,7 +72,7 @@ internal sealed class ConfigurationRewrite
             .SelectMany(parameter => RedisParameters.ToSettings(parameter, parameter.Show(_engine.Settings)))
             .Select(setting => (setting.Path, Text: (string?)setting.Text))
             .Concat(ChangedUsers())
-            .Select(setting => new RewrittenSetting(setting.Path, setting.Text, _settings.MarkOfDeclared(setting.Path)));
+            .Select(setting => new RewrittenSetting(setting.Path, setting.Text, _settings.FingerprintOfDeclared(setting.Path)));
         return [.. changes];
     }
 

@@ -12,11 +12,11 @@ namespace AkkaKv.Node.DataNode;
 /// The only owner of a node's data. It handles one message at a time, each in a turn, so nothing in the keyspace needs a lock. A turn ends by handing its writes to the replicas and the
 /// append-only file, and by sending the replies that need not wait for them.
 /// </summary>
-internal sealed class DataNodeCore : ITurns, IDisposable
+internal sealed class DataNodeCore : ITurnRunner, IDisposable
 {
     private readonly DataNodeContext _context;
     private readonly DataNodeParts _parts;
-    private readonly Fence? _fence;
+    private readonly WriteFence? _fence;
     private readonly CommandEngine _engine;
     private readonly KeyspaceTurn _turn;
     private readonly ReplicationController _replication;
@@ -30,7 +30,7 @@ internal sealed class DataNodeCore : ITurns, IDisposable
         (_engine, _turn, _replication, _aof) = (_parts.Engine, _parts.Turn, _parts.Replication, _parts.Aof);
         var keyspace = context.Shell.Keyspace;
         if (_fence is not null)
-            _fence.RightChanged += () => keyspace.Post(LookAtFence.Instance);
+            _fence.RightChanged += () => keyspace.Post(CheckFence.Instance);
     }
 
     /// <summary>Begins to load the node's files. Clients are answered LOADING until that is done.</summary>
@@ -77,7 +77,7 @@ internal sealed class DataNodeCore : ITurns, IDisposable
         {
             _replication.EndTurn(_turn.NowMs);
             if (_replication.Quorum.IsOn)
-                _aof.Commits.Look();
+                _aof.Commits.ReleaseReady();
             _aof.EndTurn(_replication.Offset);
             _replication.SetKept(_aof.Kept);
             _replication.SetFsynced(_aof.IsEnabled ? _aof.FsyncedReplicationOffset : null);
@@ -110,13 +110,13 @@ internal sealed class DataNodeCore : ITurns, IDisposable
             case ContinueWork:
                 _engine.Housekeeping.ContinueWork(_turn.NowMs);
                 break;
-            case LookAtFence:
+            case CheckFence:
                 // Nothing to do: every turn begins by checking the fence.
                 break;
-            case MasterHeard heard:
+            case MasterNotice heard:
                 _parts.Role.OnMasterHeard(heard);
                 break;
-            case QuorumNodesTold told:
+            case QuorumNodesUpdate told:
                 _parts.Role.OnQuorumNodes(told);
                 break;
             case ClusterView view:
@@ -125,11 +125,11 @@ internal sealed class DataNodeCore : ITurns, IDisposable
             case MessagePublished published:
                 _parts.Publishing.Receive(published);
                 break;
-            case ShareAsked asked:
+            case RebalanceRequest asked:
                 _parts.Mover?.GiveAway(asked.Share, asked.Version);
                 break;
-            case GiveUpPlace request:
-                _context.Shell.Sender.Post(new PlaceGivenUp(TryGiveUpPlace(request)));
+            case ReleaseAssignment request:
+                _context.Shell.Sender.Post(new ReleaseAssignmentResult(TryReleaseAssignment(request)));
                 break;
             case HasSuccessor:
                 _context.Shell.Sender.Post(!_parts.Stop.IsStopped && _replication.HasSuccessor);
@@ -157,7 +157,7 @@ internal sealed class DataNodeCore : ITurns, IDisposable
             _turn.Lagging.Cron(_turn);
             _replication.Cron();
             _parts.Mover?.Cron();
-            _parts.Gathering?.Cron(_turn.NowMs);
+            _parts.Bootstrap?.Cron(_turn.NowMs);
             _aof.Cron(_turn.NowMs);
             _parts.Persistence.Cron();
         }
@@ -173,14 +173,14 @@ internal sealed class DataNodeCore : ITurns, IDisposable
         {
             // The fence must have the new map version before the requests that waited for it resume.
             _fence.SlotMapKnown = view.Map!.Version;
-            _context.Shell.Keyspace.Post(LookAtFence.Instance);
+            _context.Shell.Keyspace.Post(CheckFence.Instance);
         }
 
         _engine.Slots.Learn(view, _engine.Server.TimestampNanoseconds / 1_000_000, _turn.NowMs);
         _parts.Mover?.ShardsChanged(isNewMap);
     }
 
-    private bool TryGiveUpPlace(GiveUpPlace request)
+    private bool TryReleaseAssignment(ReleaseAssignment request)
     {
         // A replica holds no unique data if it is not a quorum member, or if it is empty and has never had a master.
         var isSurplus = _replication.Quorum.Report is { Members.Count: > 0 } report && !report.Members.Contains(report.Name);
@@ -188,7 +188,7 @@ internal sealed class DataNodeCore : ITurns, IDisposable
 
         // Without a quorum, the replica may hold the only copy, unless it is still connected to the master named in the request.
         var isDismissed = !_replication.Quorum.IsOn && _replication.IsMasterLinkUp && _replication.GetFacts().Master is { } master && request.Master == new ShardNode(master.Host, master.Port);
-        return _engine.Slots.TryGiveUpPlace(request.IsWanted || isSurplus || isBlank || isDismissed);
+        return _engine.Slots.TryGiveUpAssignment(request.IsByOperator || isSurplus || isBlank || isDismissed);
     }
 
     /// <inheritdoc/>
@@ -205,8 +205,8 @@ internal sealed class DataNodeCore : ITurns, IDisposable
         }
     }
 
-    private sealed class LookAtFence
+    private sealed class CheckFence
     {
-        public static readonly LookAtFence Instance = new();
+        public static readonly CheckFence Instance = new();
     }
 }

@@ -35,9 +35,9 @@ internal sealed class DataNodeParts : ISavingHost, IReplicationListener, IDispos
         Engine = new CommandEngine(store, setup.InForce, server, Replication, Streams, machine.Random.NextUInt64()) { Status = context.Status };
         if (settings.HasShards)
         {
-            var cluster = Engine.Cluster = StartingCluster.Of(settings, machine.Clock.UnixMs());
+            var cluster = Engine.Cluster = InitialClusterState.Of(settings, machine.Clock.UnixMs());
             Mover = new SlotMover(new MoveHost(context, Engine, Replication, Streams));
-            Gathering = new GatheringTalk(machine, cluster, Replication, context.Shell, log);
+            Bootstrap = new BootstrapExchange(machine, cluster, Replication, context.Shell, log);
         }
 
         Turn = new KeyspaceTurn(Engine, Aof.Commits, setup.Fence, machine);
@@ -65,7 +65,7 @@ internal sealed class DataNodeParts : ISavingHost, IReplicationListener, IDispos
     public SlotMover? Mover { get; }
 
     /// <summary>Null in a node without shards.</summary>
-    public GatheringTalk? Gathering { get; }
+    public BootstrapExchange? Bootstrap { get; }
 
     public KeyspaceTurn Turn { get; }
 
@@ -91,9 +91,9 @@ internal sealed class DataNodeParts : ISavingHost, IReplicationListener, IDispos
 
     bool IReplicationListener.OwesAnswers => Aof.Commits.OwesAnswers();
 
-    AofPlace? ISavingHost.GetPlace() => Replication.GetPlace();
+    AofPosition? ISavingHost.GetAofPosition() => Replication.GetAofPosition();
 
-    RdbReplicationFacts? ISavingHost.GetHistory() => Replication.GetHistory();
+    RdbReplicationPosition? ISavingHost.GetHistory() => Replication.GetHistory();
 
     void IReplicationListener.StatusChanged() => Status.Report();
 
@@ -101,7 +101,7 @@ internal sealed class DataNodeParts : ISavingHost, IReplicationListener, IDispos
 
     void IReplicationListener.LeadershipEnded() => Turn.GiveUpQuorum();
 
-    string? IReplicationListener.KeepAside(string reason) => OverwrittenData.Keep(_disk, Persistence, Aof, reason);
+    string? IReplicationListener.KeepAside(string reason) => OverwrittenDataBackup.Keep(_disk, Persistence, Aof, reason);
 
     void IReplicationListener.DataAdopted() => Aof.DataReplaced();
 

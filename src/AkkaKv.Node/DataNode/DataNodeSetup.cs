@@ -10,4 +10,4 @@ namespace AkkaKv.Node.DataNode;
 /// <param name="Tls">The certificates of the node's port and links.</param>
 /// <param name="Desk">Answers clients during a long script.</param>
 /// <param name="Fence">The lease that allows the node to write as a master; null if it needs none.</param>
-internal sealed record DataNodeSetup(ServerSettings InForce, TlsContext Tls, BusyDesk Desk, Fence? Fence);
+internal sealed record DataNodeSetup(ServerSettings InForce, TlsContext Tls, BusyScriptResponder Desk, WriteFence? Fence);

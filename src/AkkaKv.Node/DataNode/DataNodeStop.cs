@@ -29,7 +29,7 @@ internal sealed class DataNodeStop(DataNodeContext context, CommandEngine engine
         replication.EndStream();
         if ((aof.FlushAtEnd() is not null && !options.Force) || (persistence.SaveAtEnd(options.Save) is not null && !options.Force))
         {
-            replication.GoOn();
+            replication.ResumeStream();
             return "ERR Errors trying to SHUTDOWN. Check logs.";
         }
 
@@ -66,20 +66,20 @@ internal sealed class DataNodeStop(DataNodeContext context, CommandEngine engine
         }
 
         // Until the AOF's base snapshot is complete, the next start would load older data.
-        return !request.IsForGood && aof.IsWritingBase;
+        return !request.IsForced && aof.IsWritingBase;
     }
 
     /// <summary>Stops the node if possible. Returns why data would be lost if the process ended now, or null.</summary>
     private string? Stop(PrepareStop request)
     {
-        var signal = request.IsForGood ? null : ShutdownOnSignal.Of(engine.Settings, request.IsInterrupt);
+        var signal = request.IsForced ? null : ShutdownOnSignal.Of(engine.Settings, request.IsInterrupt);
         var isForGood = signal is not { Force: false };
 
         if (!isForGood && !IsStopped && ShutdownOnSignal.IsSafe(engine.Settings, request.IsInterrupt) && IsMasterOfSlots)
             return "its shutdown is configured as 'safe' and no other node has taken over its slots";
 
         // A second request means that the operator does not want to wait.
-        if (signal is { Now: true } || (request.IsForGood && _replicasDeadline is not null))
+        if (signal is { Now: true } || (request.IsForced && _replicasDeadline is not null))
             _replicasDeadline = 0;
         replication.EndStream();
         var unsaved = IsStopped ? null : Save(signal?.Save, isForGood);
@@ -99,7 +99,7 @@ internal sealed class DataNodeStop(DataNodeContext context, CommandEngine engine
         else
         {
             _replicasDeadline = null;
-            replication.GoOn();
+            replication.ResumeStream();
         }
 
         return unsaved;
@@ -118,7 +118,7 @@ internal sealed class DataNodeStop(DataNodeContext context, CommandEngine engine
     /// <summary>As in Redis (<c>shutdown-timeout</c>), a master waits for its replicas: one of them is the next master, and should have every acknowledged write.</summary>
     private void AnswerAfterReplicas(StopAnswer answer, IMailbox asker)
     {
-        if (IsStopped && replication.LeavesBehind)
+        if (IsStopped && replication.HasLaggingReplica)
         {
             _replicasDeadline ??= context.MonotonicMs + (long)engine.Settings.Get(Setting.ShutdownTimeout).TotalMilliseconds;
             if (context.MonotonicMs < _replicasDeadline)

@@ -15,25 +15,25 @@ internal sealed class HasSuccessor
 }
 
 /// <summary>Asks the keyspace to prepare for shutdown: it saves its data if so configured, stops executing client requests, and answers <see cref="StopAnswer"/>.</summary>
-/// <param name="IsForGood">Whether to stop even if the data cannot be saved. If false, the keyspace keeps serving in that case.</param>
+/// <param name="IsForced">Whether to stop even if the data cannot be saved. If false, the keyspace keeps serving in that case.</param>
 /// <param name="IsInterrupt">Whether the signal was SIGINT rather than SIGTERM. Ignored for a forced stop.</param>
-internal sealed record PrepareStop(bool IsForGood, bool IsInterrupt = false)
+internal sealed record PrepareStop(bool IsForced, bool IsInterrupt = false)
 {
-    public static readonly PrepareStop ForGood = new(IsForGood: true);
+    public static readonly PrepareStop Forced = new(IsForced: true);
 }
 
 /// <summary>Answers <see cref="PrepareStop"/>.</summary>
 /// <param name="Unsaved">Why data would be lost if the process ended now; null if none would.</param>
 internal sealed record StopAnswer(string? Unsaved);
 
-/// <summary>Asks the node to give up its shard assignment. Answered with a <see cref="PlaceGivenUp"/>.</summary>
-/// <param name="IsWanted">Whether an operator requested it. Otherwise a sentinel did, which may not know yet that the shard has received slots.</param>
+/// <summary>Asks the node to give up its shard assignment. Answered with a <see cref="ReleaseAssignmentResult"/>.</summary>
+/// <param name="IsByOperator">Whether an operator requested it. Otherwise a sentinel did, which may not know yet that the shard has received slots.</param>
 /// <param name="Master">In a shard without a quorum: the master that can do without this replica.</param>
-internal sealed record GiveUpPlace(bool IsWanted, ShardNode? Master = null);
+internal sealed record ReleaseAssignment(bool IsByOperator, ShardNode? Master = null);
 
-/// <summary>The answer to <see cref="GiveUpPlace"/>.</summary>
+/// <summary>The answer to <see cref="ReleaseAssignment"/>.</summary>
 /// <param name="IsDone">Whether the assignment was given up: the node holds no data that others need, and accepts no more.</param>
-internal sealed record PlaceGivenUp(bool IsDone);
+internal sealed record ReleaseAssignmentResult(bool IsDone);
 
 /// <summary>Triggers the keyspace's periodic work, <c>hz</c> times a second.</summary>
 internal sealed class KeyspaceCron

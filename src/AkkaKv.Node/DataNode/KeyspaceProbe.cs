@@ -6,7 +6,7 @@ namespace AkkaKv.Node.DataNode;
 internal sealed class KeyspaceProbe(IMailbox keyspace, IWorkers workers) : IKeyspaceWork, IThreadPoolWorkItem
 {
     /// <summary>Checks without a new turn before a probe is sent. By default the cron runs once for every two checks.</summary>
-    private const int QuietLooksMax = 2;
+    private const int QuietChecksMax = 2;
 
     private KeyspaceTurn? _turn;
     private long _turnCount;
@@ -24,7 +24,7 @@ internal sealed class KeyspaceProbe(IMailbox keyspace, IWorkers workers) : IKeys
     /// <summary>How long the pending probe has waited, in milliseconds. Returns 0 if it was answered, and then sends the next one if needed.</summary>
     /// <param name="now">Monotonic milliseconds.</param>
     /// <param name="lateMs">How long this check was postponed because the keyspace was idle. The start of a wait is backdated by that time.</param>
-    public long Look(long now, long lateMs)
+    public long Check(long now, long lateMs)
     {
         IsIdle = false;
         if (_isWaiting)
@@ -33,12 +33,12 @@ internal sealed class KeyspaceProbe(IMailbox keyspace, IWorkers workers) : IKeys
         if (turnCount != _turnCount)
             (_turnCount, _progressAt, _quietLooks) = (turnCount, now, 0);
         else
-            _quietLooks += lateMs > 0 ? QuietLooksMax : 1;
+            _quietLooks += lateMs > 0 ? QuietChecksMax : 1;
 
         // An idle keyspace delays no messages, so do not wake it. But if even its cron has not run, it may be starved, so probe it.
         var isBetweenTurns = _turn is { IsUnderWay: false };
         IsIdle = isBetweenTurns && _quietLooks == 0;
-        if (isBetweenTurns && _quietLooks < QuietLooksMax)
+        if (isBetweenTurns && _quietLooks < QuietChecksMax)
             return 0;
         _askedAt = isBetweenTurns ? _progressAt : now - lateMs;
         _isWaiting = true;

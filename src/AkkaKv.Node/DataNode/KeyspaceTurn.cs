@@ -7,17 +7,17 @@ using AkkaKv.Platform;
 namespace AkkaKv.Node.DataNode;
 
 /// <summary>The context that the keyspace actor passes to the work it executes; valid only while that work runs.</summary>
-internal sealed class KeyspaceTurn(CommandEngine engine, CommitGate commits, Fence? fence, Machine machine)
+internal sealed class KeyspaceTurn(CommandEngine engine, CommitGate commits, WriteFence? fence, Machine machine)
 {
     private const long TimeAgeMaxNanoseconds = 1_000_000;
 
     private readonly List<ClientConnection> _withOutput = [];
     private readonly IClock _clock = machine.Clock;
     private readonly TurnClock _duration = new(engine, machine.Clock, machine.Process);
-    private ClockComparison _comparison;
+    private ClockJumpDetector _comparison;
     private long _timeReadAtNanoseconds;
     private long _changesAtBegin;
-    private long _placeAtBegin;
+    private long _positionAtBegin;
 
     /// <summary>The engine over the node's data.</summary>
     public CommandEngine Engine { get; } = engine;
@@ -43,7 +43,7 @@ internal sealed class KeyspaceTurn(CommandEngine engine, CommitGate commits, Fen
         IsUnderWay = true;
         ReadTime(_duration.Begin());
         _changesAtBegin = Engine.Propagation.Changes;
-        _placeAtBegin = Commits.Place;
+        _positionAtBegin = Commits.WriteOffset;
     }
 
     /// <summary>Between two requests of a batch: brings <see cref="NowMs"/> up to date after slow commands. Otherwise a lock with a short TTL could expire before it is taken.</summary>
@@ -74,7 +74,7 @@ internal sealed class KeyspaceTurn(CommandEngine engine, CommitGate commits, Fen
         if (Commits.Quorum is not { HoldsReplies: true })
             return;
         foreach (var session in Engine.Sessions.All)
-            (session.Host as ClientConnection)?.DoubtOutput();
+            (session.Host as ClientConnection)?.MarkOutputInDoubt();
     }
 
     /// <summary>Schedules a send at the end of the turn, for output that the connection's own requests did not cause.</summary>
@@ -95,7 +95,7 @@ internal sealed class KeyspaceTurn(CommandEngine engine, CommitGate commits, Fen
             return;
 
         // A client blocked on a pop is answered during another client's turn, so its reply must wait until the removal of the element is durable.
-        var isAfterWrite = Commits.HasWrittenSince(_placeAtBegin);
+        var isAfterWrite = Commits.HasWrittenSince(_positionAtBegin);
         foreach (var connection in _withOutput)
         {
             if (connection.MayAnswer(this))

@@ -7,31 +7,31 @@ using AkkaKv.Replication;
 
 namespace AkkaKv.Node.DataNode;
 
-/// <summary>Forwards a request that arrived after this node's handover to the current master; see <see cref="LateRequests"/>.</summary>
+/// <summary>Forwards a request that arrived after this node's handover to the current master; see <see cref="SuccessorForwarder"/>.</summary>
 internal static class LateRequestTransfer
 {
     /// <summary>The successor may have to wait for its lease first.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
     /// <summary>Starts the call; the answer is posted to <paramref name="keyspace"/>.</summary>
-    public static void Begin(Machine machine, LateRequest late, UpstreamSettings master, Credentials credentials, TlsContext? tls, IMailbox keyspace)
+    public static void Begin(Machine machine, SuccessorRequest late, UpstreamSettings master, Credentials credentials, TlsContext? tls, IMailbox keyspace)
     {
-        var request = new RespRequest(new ConnectRequest(master.Host, master.Port, tls), late.Request, late.Preliminaries + 1, Timeout)
+        var request = new RespRequest(new ConnectRequest(master.Host, master.Port, tls), late.Request, late.PrecedingReplyCount + 1, Timeout)
         {
             Logins = credentials.ToCommands(),
-            Preamble = [.. late.Introduction],
+            Preamble = [.. late.SetupCommands],
         };
         var call = RespCall.Start(
             machine.Network,
             machine.Workers,
             request,
             outcome => keyspace.Post(new LateRequestAnswered(late, outcome.Stage == CallStage.Answered ? outcome.Replies[^1] : [], outcome.WasSent)));
-        late.Unwanted.Register(call.Cancel);
+        late.Cancelled.Register(call.Cancel);
     }
 }
 
 /// <summary>The current master has answered a late request. The reply is empty if none came.</summary>
-internal sealed record LateRequestAnswered(LateRequest Late, byte[] Reply, bool WasSent) : IKeyspaceWork
+internal sealed record LateRequestAnswered(SuccessorRequest Late, byte[] Reply, bool WasSent) : IKeyspaceWork
 {
     public void Execute(KeyspaceTurn turn) => turn.Engine.Events.EndLateRequest(Late, Reply, WasSent, turn.NowMs);
 }

@@ -28,7 +28,7 @@ internal static class MigrationTransfer
         RespCall.Start(machine.Network, machine.Workers, request, outcome =>
         {
             var first = ResultOf(outcome);
-            if (migration.Retry is not { } retry || !IsWanted(retry, first, migration.Preliminaries))
+            if (migration.Retry is not { } retry || !NeedsRetry(retry, first, migration.Preliminaries))
             {
                 keyspace.Post(new MigrationEnded(migration, first));
                 return;
@@ -45,14 +45,14 @@ internal static class MigrationTransfer
     }
 
     /// <summary>Whether to retry in Valkey's format: the target rejected all the hashes, at least one with "Bad data format".</summary>
-    private static bool IsWanted(ValkeyRetry retry, MigrationResult first, int preliminaries) =>
+    private static bool NeedsRetry(ValkeyMigrationRetry retry, MigrationResult first, int preliminaries) =>
         first.Failure == MigrationFailure.None
         && !first.Replies.Take(preliminaries).Any(IsError)
         && retry.Replies.All(index => IsError(first.Replies[index]))
         && retry.Replies.Any(index => first.Replies[index].StartsWith("-ERR Bad data format", StringComparison.Ordinal));
 
     /// <summary>Merges the retry's replies for the hashes into the first replies. A hash keeps its first error, and so is not deleted here, unless the retry stored it or got BUSYKEY.</summary>
-    private static MigrationResult Merge(ValkeyRetry retry, MigrationResult first, MigrationResult second, int preliminaries)
+    private static MigrationResult Merge(ValkeyMigrationRetry retry, MigrationResult first, MigrationResult second, int preliminaries)
     {
         if (second.Replies.Take(preliminaries).Any(IsError))
             return first;

@@ -103,7 +103,7 @@ internal sealed class NodePasswords(DataNodeContext context, CommandEngine engin
         context.Log.Warning("{0} cannot be used, so a changed {1} may not replace the saved passwords: {2}", _record.FilePath, Password, problem.Message);
 
     private string MarkOf(string path) =>
-        Settings.SecretFileOf(path) is not null ? "file" : Settings.MarkOfDeclared(path) is var mark && mark != RewrittenSettings.MarkOf("") ? mark : "";
+        Settings.SecretFileOf(path) is not null ? "file" : Settings.FingerprintOfDeclared(path) is var mark && mark != RewrittenSettings.FingerprintOf("") ? mark : "";
 
     private void SetFromFile(string user, SecretPair passwords)
     {

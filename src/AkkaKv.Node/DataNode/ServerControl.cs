@@ -25,7 +25,7 @@ namespace AkkaKv.Node.DataNode;
 /// <param name="desk">Answers clients during a long script.</param>
 /// <param name="tls">The certificates.</param>
 /// <param name="parts">The parts that are built after the engine.</param>
-internal sealed class ServerControl(DataNodeContext context, NodePersistence persistence, NodeAof aof, ReplicationController replication, BusyDesk desk, TlsContext tls, DataNodeParts parts)
+internal sealed class ServerControl(DataNodeContext context, NodePersistence persistence, NodeAof aof, ReplicationController replication, BusyScriptResponder desk, TlsContext tls, DataNodeParts parts)
     : IServerControl
 {
     private readonly IClock _clock = context.Machine.Clock;
@@ -58,7 +58,7 @@ internal sealed class ServerControl(DataNodeContext context, NodePersistence per
     public string? AofWriteError => aof.WriteError;
 
     /// <inheritdoc/>
-    public bool PassesOn => true;
+    public bool CanForwardToSuccessor => true;
 
     /// <inheritdoc/>
     public string? MoveRefusal => parts.Mover?.Refusal;
@@ -139,7 +139,7 @@ internal sealed class ServerControl(DataNodeContext context, NodePersistence per
     public ICheckpoints Checkpoints => parts.Checkpoints;
 
     /// <inheritdoc/>
-    public ISlotTasks? SlotTasks => parts.Mover?.Tasks;
+    public ISlotMigrationTasks? SlotTasks => parts.Mover?.Tasks;
 
     /// <inheritdoc/>
     public IReadOnlyList<SlotMoveReport> GetSlotMoves() => parts.Mover?.Reports ?? [];
@@ -157,10 +157,10 @@ internal sealed class ServerControl(DataNodeContext context, NodePersistence per
     public void AskForRole(string masterHost, int masterPort) => parts.Mover?.AskForRole(new ShardNode(masterHost, masterPort));
 
     /// <inheritdoc/>
-    public void ChangePlace(string shardName, IReadOnlyList<ShardNode> nodes) => context.Shell.Placement.Post(new PlaceChosen(new PlaceTold(shardName, nodes)));
+    public void ChangeAssignment(string shardName, IReadOnlyList<ShardNode> nodes) => context.Shell.Placement.Post(new OperatorAssignment(new ShardAssignmentNotice(shardName, nodes)));
 
     /// <inheritdoc/>
-    public void PassOn(LateRequest late) => LateRequestTransfer.Begin(context.Machine, late, replication.Upstream!, replication.Credentials, replication.OutgoingTls, context.Shell.Keyspace);
+    public void ForwardToSuccessor(SuccessorRequest late) => LateRequestTransfer.Begin(context.Machine, late, replication.Upstream!, replication.Credentials, replication.OutgoingTls, context.Shell.Keyspace);
 
     /// <inheritdoc/>
     public bool BeginMigration(Migration migration)
@@ -173,7 +173,7 @@ internal sealed class ServerControl(DataNodeContext context, NodePersistence per
     public void Greet(ShardNode other)
     {
         if (parts.Engine.Cluster is { } cluster)
-            parts.Gathering?.Ask(other, cluster.Tell());
+            parts.Bootstrap?.Ask(other, cluster.DescribeNodes());
     }
 
     /// <inheritdoc/>

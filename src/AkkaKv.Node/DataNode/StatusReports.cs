@@ -26,7 +26,7 @@ internal sealed class StatusReports(DataNodeContext context, CommandEngine engin
 
         // Make routers hold new requests for the successor. If a sentinel requested the failover, it has notified them already.
         if (replication.IsFailingOver && !_wasFailingOver)
-            context.Shell.Announcer.Post(new MasterLeaves(context.ShardName));
+            context.Shell.Announcer.Post(new HandoverNotice(context.ShardName));
         _wasFailingOver = replication.IsFailingOver;
 
         var (status, now) = (ReadStatus(), context.MonotonicMs);

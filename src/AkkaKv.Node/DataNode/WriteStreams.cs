@@ -15,7 +15,7 @@ internal sealed class WriteStreams(ReplicationController replication, NodeAof ao
     public TransferAttempt? Moving { get; set; }
 
     /// <inheritdoc/>
-    public bool IsTaken(bool isReplica) => aof.Stream is not null || Moving is not null || (!isReplica && replication.IsStreamKept);
+    public bool HasConsumers(bool isReplica) => aof.Stream is not null || Moving is not null || (!isReplica && replication.IsStreamKept);
 
     /// <inheritdoc/>
     public void Append(ReadOnlySpan<byte> bytes)

@@ -5,7 +5,7 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Node.Durability;
 
-/// <summary>quorum.json, in which a data node keeps its <see cref="QuorumMemory"/> beside its data.</summary>
+/// <summary>quorum.json, in which a data node keeps its <see cref="QuorumFileContent"/> beside its data.</summary>
 internal sealed class QuorumFile(IDisk disk, string directory)
 {
     private readonly StateFile _file = new(disk, directory, "quorum.json");
@@ -18,12 +18,12 @@ internal sealed class QuorumFile(IDisk disk, string directory)
     public bool Exists => _file.Exists;
 
     /// <summary>Reads quorum.json. Returns null if it is missing or unusable; the node then does not count in the quorum until a master readmits it.</summary>
-    public QuorumMemory? Read()
+    public QuorumFileContent? Read()
     {
         try
         {
-            var memory = _file.Read() is { } bytes ? JsonSerializer.Deserialize(bytes, QuorumJson.Default.QuorumMemory) : null;
-            return memory is { Format: QuorumMemory.CurrentFormat, Members: not null, History: not null, Boot: not null } ? memory : null;
+            var memory = _file.Read() is { } bytes ? JsonSerializer.Deserialize(bytes, QuorumJson.Default.QuorumFileContent) : null;
+            return memory is { Format: QuorumFileContent.CurrentFormat, Members: not null, History: not null, Boot: not null } ? memory : null;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or JsonException)
         {
@@ -41,9 +41,9 @@ internal sealed class QuorumFile(IDisk disk, string directory)
     /// <param name="isDurable">Whether to fsync the file and its directory. All clients wait meanwhile.</param>
     /// <exception cref="IOException">The file cannot be written.</exception>
     /// <exception cref="UnauthorizedAccessException">Permission to write the file is denied.</exception>
-    public void Write(QuorumMemory memory, bool isDurable)
+    public void Write(QuorumFileContent memory, bool isDurable)
     {
-        var bytes = JsonSerializer.SerializeToUtf8Bytes(memory, QuorumJson.Default.QuorumMemory);
+        var bytes = JsonSerializer.SerializeToUtf8Bytes(memory, QuorumJson.Default.QuorumFileContent);
         if (isDurable)
             _file.Write(bytes);
         else
@@ -76,5 +76,5 @@ internal sealed class QuorumFile(IDisk disk, string directory)
 
 /// <summary>Source-generated JSON serialisation, because the process cannot generate code at run time.</summary>
 [JsonSourceGenerationOptions(WriteIndented = true, PropertyNamingPolicy = JsonKnownNamingPolicy.KebabCaseLower, UseStringEnumConverter = true)]
-[JsonSerializable(typeof(QuorumMemory))]
+[JsonSerializable(typeof(QuorumFileContent))]
 internal sealed partial class QuorumJson : JsonSerializerContext;

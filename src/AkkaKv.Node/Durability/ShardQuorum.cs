@@ -10,30 +10,30 @@ using AkkaKv.Settings;
 namespace AkkaKv.Node.Durability;
 
 /// <summary>
-/// This data node's part in the quorum of its shard: hosts a <see cref="QuorumStanding"/>, and a <see cref="QuorumLeadership"/> while the node is the master. Everything runs on the keyspace's turn, except
+/// This data node's part in the quorum of its shard: hosts a <see cref="QuorumMemberState"/>, and a <see cref="QuorumLeadership"/> while the node is the master. Everything runs on the keyspace's turn, except
 /// <see cref="IsOn"/> and <see cref="MayConfirm"/>.
 /// </summary>
 internal sealed class ShardQuorum : IReplyQuorum
 {
     /// <summary>How long requests wait for a new master to prove that it has every acknowledged write.</summary>
-    private const long PatienceMs = 5_000;
+    private const long FirstMarkWaitMs = 5_000;
 
     /// <summary>How long the master may lack a majority before it refuses writes without executing them.</summary>
     private const long AbsenceMaxMs = 1_000;
 
-    private readonly LeadershipWatch _watch = new();
+    private readonly LeadershipMonitor _watch = new();
     private readonly QuorumSettings _settings;
     private readonly string _shardName;
     private readonly ReplicationHistory _history;
     private readonly QuorumFile _file;
-    private readonly StandingText _text;
+    private readonly MemberStateMessages _text;
     private readonly Machine _machine;
     private readonly ILog _log;
-    private readonly Fence? _fence;
+    private readonly WriteFence? _fence;
     private readonly IQuorumHost _host;
     private readonly DeclaredMembers _declared;
-    private readonly ReplacementWatch _replacement;
-    private readonly StandingJournal? _journal;
+    private readonly MasterReplacementMonitor _replacement;
+    private readonly MemberStateJournal? _journal;
 
     /// <summary>Whether a new master keeps the present members. Otherwise they become those that its configuration names.</summary>
     private readonly bool _keepsMembers;
@@ -44,25 +44,25 @@ internal sealed class ShardQuorum : IReplyQuorum
     private long? _unmarkedSince;
     private long? _incompleteSince;
     private long? _kept;
-    private MemberRoll _roll = new();
+    private MemberDiagnostics _roll = new();
     private bool _isLoaded;
 
-    public ShardQuorum(NodeSettings settings, ReplicationHistory history, Fence? fence, IQuorumHost host, Machine machine, ILog log)
+    public ShardQuorum(NodeSettings settings, ReplicationHistory history, WriteFence? fence, IQuorumHost host, Machine machine, ILog log)
     {
         (_settings, _history, _fence, _host, _machine, _log) = (settings.Replication.Quorum, history, fence, host, machine, log);
-        _keepsMembers = settings.FoundShards is not null;
+        _keepsMembers = settings.AutoShards is not null;
         _file = new QuorumFile(machine.Disk, settings.StateDirectory);
         _shardName = settings.Replication.MasterName;
-        _text = new StandingText(_shardName, _file.FilePath);
+        _text = new MemberStateMessages(_shardName, _file.FilePath);
         _declared = new DeclaredMembers(_settings);
-        _replacement = new ReplacementWatch(fence, log);
+        _replacement = new MasterReplacementMonitor(fence, log);
         ReplyTimeout = _settings.ReplyTimeout;
-        Standing = new QuorumStanding(new HostPort(settings.Gateway.ReachableHost, settings.Gateway.ReachablePort).ToString());
-        _journal = IsOn ? new StandingJournal(Standing, history, _file, machine.Disk.BootId, _text, log) : null;
+        MemberState = new QuorumMemberState(new HostPort(settings.Gateway.ReachableHost, settings.Gateway.ReachablePort).ToString());
+        _journal = IsOn ? new MemberStateJournal(MemberState, history, _file, machine.Disk.BootId, _text, log) : null;
     }
 
     /// <summary>This node's state as a member of the quorum.</summary>
-    public QuorumStanding Standing { get; }
+    public QuorumMemberState MemberState { get; }
 
     /// <summary>Whether the shard has a quorum. Safe from any thread.</summary>
     public bool IsOn => _settings.IsOn;
@@ -71,7 +71,7 @@ internal sealed class ShardQuorum : IReplyQuorum
     public bool MayConfirm => _journal is not { MayConfirm: false };
 
     /// <summary>The error for clients of a master that has its lease and still may not serve.</summary>
-    public byte[] Refusal => IsBlocked ? ShardAccess.NotRecorded : ShardAccess.NoCertainty;
+    public byte[] Refusal => IsBlocked ? QuorumAccessState.NotRecorded : QuorumAccessState.NoCertainty;
 
     /// <summary>Whether this master may append to its replication stream.</summary>
     public bool MayAppend => _leadership is null or { IsMarked: true };
@@ -95,13 +95,13 @@ internal sealed class ShardQuorum : IReplyQuorum
     public TimeSpan ReplyTimeout { get; set; }
 
     /// <summary>The epoch to request: one that no earlier master has had, as far as this node knows. 0 without a quorum.</summary>
-    public long NextEpoch => IsOn ? Standing.Epoch + 1 : 0;
+    public long NextEpoch => IsOn ? MemberState.Epoch + 1 : 0;
 
     /// <summary>The member state reported to the sentinels; null without a quorum.</summary>
-    public QuorumReport? Report => !IsOn ? null : new QuorumReport(Standing.Name, Standing.Epoch, Standing.IsWhole, Standing.IsOn ? Standing.Members : _declared.Names)
+    public QuorumReport? Report => !IsOn ? null : new QuorumReport(MemberState.Name, MemberState.Epoch, MemberState.IsWhole, MemberState.IsOn ? MemberState.Members : _declared.Names)
     {
         IsLoading = !_isLoaded,
-        HasUnmarkedKeys = Standing.Epoch == 0 && HasKeys,
+        HasUnmarkedKeys = MemberState.Epoch == 0 && HasKeys,
         IsCutOff = _leadership is { IsCutOff: true },
     };
 
@@ -123,7 +123,7 @@ internal sealed class ShardQuorum : IReplyQuorum
 
     /// <summary>The problem that blocks this node until an operator acts; null if none is known.</summary>
     private string? Problem => _journal?.Problem ?? (_leadership is { IsMarked: false } leadership && _lease is { } lease
-        ? _roll.Explain(Standing, leadership.Members, lease.HasPast, _text.AcceptLoss, Now)
+        ? _roll.Explain(MemberState, leadership.Members, lease.HasPast, _text.AcceptLoss, Now)
         : null);
 
     /// <summary>Whether the lease is valid now. If it expired while the process was paused and was renewed in the same epoch, no other master has led meanwhile, so the replies to executed commands may be sent.</summary>
@@ -163,7 +163,7 @@ internal sealed class ShardQuorum : IReplyQuorum
     {
         var verdict = _journal?.Examine(files);
         keepsHistory = verdict?.KeepsHistory ?? true;
-        return verdict is { Kind: StartKind.Replaced } ? _text.Start(verdict.Kind, epoch: 0, files.Offset) : null;
+        return verdict is { Kind: StartupDataState.Replaced } ? _text.Start(verdict.Kind, epoch: 0, files.Offset) : null;
     }
 
     /// <summary>The node has loaded its data.</summary>
@@ -176,7 +176,7 @@ internal sealed class ShardQuorum : IReplyQuorum
     /// <summary>Records the progress of the append-only file at the end of a turn.</summary>
     /// <param name="offset">The replication offset that the append-only file has reached; null without such a file.</param>
     /// <param name="by">The durability level of the writes up to that offset.</param>
-    public void SetKept(long? offset, KeptBy by)
+    public void SetKept(long? offset, DurabilityLevel by)
     {
         _kept = offset;
         _journal?.SetKept(offset, by);
@@ -190,23 +190,23 @@ internal sealed class ShardQuorum : IReplyQuorum
         if (_leadership is not null)
             _host.LeadershipEnded();
         (_lease, _unmarkedSince, _incompleteSince, ServesByLease) = (null, null, null, false);
-        _leadership = IsOn && isMaster ? new QuorumLeadership(Standing, _keepsMembers && Standing.IsOn ? Standing.Members : _declared.Names) { KeepsMembers = _keepsMembers } : null;
+        _leadership = IsOn && isMaster ? new QuorumLeadership(MemberState, _keepsMembers && MemberState.IsOn ? MemberState.Members : _declared.Names) { KeepsMembers = _keepsMembers } : null;
         if (isMaster)
-            Standing.BecomeMaster(_history.Offset);
+            MemberState.BecomeMaster(_history.Offset);
     }
 
     /// <summary>Decides whether this master may write, given its lease and the state of the quorum.</summary>
     /// <param name="byLease">The write right according to the lease alone.</param>
     /// <param name="isReady">Whether the node has its data, and is known to be the master.</param>
     /// <param name="dropReplicas">Disconnects the replicas. Those that attached before this lease must reconnect.</param>
-    public WriteRight Look(WriteRight byLease, bool isReady, Action dropReplicas)
+    public WriteRight GetWriteRight(WriteRight byLease, bool isReady, Action dropReplicas)
     {
-        var right = LookAtLease(byLease, isReady, dropReplicas);
+        var right = CheckLease(byLease, isReady, dropReplicas);
         ServesByLease = _leadership is not null && right == WriteRight.Granted;
         return right;
     }
 
-    private WriteRight LookAtLease(WriteRight byLease, bool isReady, Action dropReplicas)
+    private WriteRight CheckLease(WriteRight byLease, bool isReady, Action dropReplicas)
     {
         if (_leadership is not { } leadership || byLease != WriteRight.Granted)
             return byLease;
@@ -217,7 +217,7 @@ internal sealed class ShardQuorum : IReplyQuorum
         if (lease != _lease)
         {
             if (lease.Epoch != _lease?.Epoch)
-                _roll = new MemberRoll();
+                _roll = new MemberDiagnostics();
             _lease = lease;
             if (leadership.Lead(lease.Epoch, lease.HasPast, lease.IsEstablished))
                 dropReplicas();
@@ -229,14 +229,14 @@ internal sealed class ShardQuorum : IReplyQuorum
             return WriteRight.Granted;
         }
 
-        return Now - (_unmarkedSince ??= Now) < PatienceMs ? WriteRight.Awaited : WriteRight.Refused;
+        return Now - (_unmarkedSince ??= Now) < FirstMarkWaitMs ? WriteRight.Awaited : WriteRight.Refused;
     }
 
     /// <summary>Whether too few members are present to commit new writes.</summary>
     public bool LacksMajority => _incompleteSince is { } since && Now - since >= AbsenceMaxMs;
 
     /// <summary>Stamps a replica's handshake with the epoch of this master's lease, before its REPLCONF is answered.</summary>
-    public void Heard(ReplicaHandshake handshake) =>
+    public void StampHandshake(ReplicaHandshake handshake) =>
         handshake.HeardInEpoch = _leadership is { } leadership && _fence is { } fence && fence.Holds() ? leadership.Epoch : 0;
 
     /// <summary>Handles a replica's request for the stream. Returns the error text if it is refused, or null.</summary>
@@ -245,13 +245,13 @@ internal sealed class ShardQuorum : IReplyQuorum
         if (!IsOn)
             return null;
         if (_leadership is not { } leadership)
-            return QuorumLeadership.ReplicaAdmits(handshake, decision) ? null : QuorumLeadership.NotYet;
-        if (handshake.Member is { } member && leadership.Members.Contains(member.Name) && _roll.Hear(member, Now) is { } confirmed)
-            _log.Warning("{0}", StandingText.Regressed(member.Name, confirmed, member.Position.Offset));
+            return QuorumLeadership.ReplicaAdmits(handshake, decision) ? null : QuorumLeadership.NotReadyError;
+        if (handshake.Member is { } member && leadership.Members.Contains(member.Name) && _roll.RecordRequest(member, Now) is { } confirmed)
+            _log.Warning("{0}", MemberStateMessages.Regressed(member.Name, confirmed, member.Position.Offset));
         leadership.HasKeys = HasKeys;
-        leadership.Hear(handshake, decision, _history.Offset);
+        leadership.RecordPosition(handshake, decision, _history.Offset);
         Advance();
-        return leadership.Admits(handshake, decision) ? null : QuorumLeadership.NotYet;
+        return leadership.Admits(handshake, decision) ? null : QuorumLeadership.NotReadyError;
     }
 
     /// <summary>The replica gets the stream.</summary>
@@ -277,20 +277,20 @@ internal sealed class ShardQuorum : IReplyQuorum
     }
 
     /// <summary>The member state that this node reports to the master it connects to; null without a quorum.</summary>
-    public QuorumStatement? Introduce() => IsOn ? Standing.Introduce(_machine.Random.NextHex(16), _history.Offset) : null;
+    public QuorumMemberHello? Introduce() => IsOn ? MemberState.Introduce(_machine.Random.NextHex(16), _history.Offset) : null;
 
     /// <summary>Notes a quorum mark that is being executed. It takes effect once it has been appended to this node's stream.</summary>
-    public void Passing(QuorumMark mark) => _passing = mark;
+    public void BeginMark(QuorumMark mark) => _passing = mark;
 
     /// <summary>Called after a command from the master has been appended to this node's stream. Applies the pending mark, if any.</summary>
-    public void Passed()
+    public void ApplyPendingMark()
     {
         if (_passing is not { } mark)
             return;
         _passing = null;
         if (_journal is not { } journal)
             return;
-        Standing.Pass(mark);
+        MemberState.ApplyMark(mark);
         journal.Marked();
     }
 
@@ -299,7 +299,7 @@ internal sealed class ShardQuorum : IReplyQuorum
     {
         if (_journal is not { } journal)
             return;
-        Standing.DataReplaced(masterEpoch, members);
+        MemberState.DataReplaced(masterEpoch, members);
         journal.DataReplaced();
     }
 
@@ -327,9 +327,9 @@ internal sealed class ShardQuorum : IReplyQuorum
     {
         _journal?.Retry(Now);
         _file.SyncInBackground(_machine.Workers);
-        _replacement.LookAtProblem(_leadership is null ? null : Problem, IsBlocked, Now);
-        _watch.Look(_isLoaded ? _leadership : null, _fence, _log, Now);
-        _replacement.LookForSuperior(_leadership, Now);
+        _replacement.CheckProblem(_leadership is null ? null : Problem, IsBlocked, Now);
+        _watch.Tick(_isLoaded ? _leadership : null, _fence, _log, Now);
+        _replacement.CheckForMemberAhead(_leadership, Now);
     }
 
     /// <summary>Records a clean shutdown. All data up to the current offset are on the disk.</summary>

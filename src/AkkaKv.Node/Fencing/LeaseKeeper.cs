@@ -7,8 +7,8 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Node.Fencing;
 
-/// <summary>Renews a master's lease with the sentinels, and tells the keyspace through the <see cref="Fence"/> until when it may write.</summary>
-internal sealed class LeaseKeeper(NodeSettings settings, Fence fence, SentinelVoices sentinels, ITurnScheduler turns, Machine machine, ILog log)
+/// <summary>Renews a master's lease with the sentinels, and tells the keyspace through the <see cref="WriteFence"/> until when it may write.</summary>
+internal sealed class LeaseKeeper(NodeSettings settings, WriteFence fence, SentinelRefs sentinels, ITurnScheduler turns, Machine machine, ILog log)
 {
     private readonly SuccessorSearch _successor = new(sentinels, turns);
     private readonly string _beacon = machine.Beacons?.Own ?? "";
@@ -23,7 +23,7 @@ internal sealed class LeaseKeeper(NodeSettings settings, Fence fence, SentinelVo
     /// <summary>Continues with the lease that the node had before it rejoined the cluster, if it had one.</summary>
     public void Start()
     {
-        CheckDirectness();
+        CheckDirectConnection();
         (_term, _lease) = fence.KeptLease;
         OnRoleChanged();
         Ask();
@@ -84,11 +84,11 @@ internal sealed class LeaseKeeper(NodeSettings settings, Fence fence, SentinelVo
         Ask();
     }
 
-    /// <inheritdoc cref="SuccessorSearch.MakeRoom"/>
-    public void MakeRoom()
+    /// <inheritdoc cref="SuccessorSearch.RequestReplacement"/>
+    public void RequestReplacement()
     {
         if (_lease is { } lease)
-            _successor.MakeRoom(lease);
+            _successor.RequestReplacement(lease);
     }
 
     /// <summary>Asks the sentinels to let a replica take over, and calls back when that has happened or cannot be done.</summary>
@@ -115,7 +115,7 @@ internal sealed class LeaseKeeper(NodeSettings settings, Fence fence, SentinelVo
             : fence.Quorum;
         var isNews = quorum != fence.Quorum;
         fence.Renew(_term, lease.HeldUntil, lease.RefusesFrom, lease.CountGrants(now), quorum, lease.SlotMap);
-        var right = fence.Look();
+        var right = fence.GetWriteRight();
         if (right == WriteRight.Granted && _firstAwaitedSince is { } since)
         {
             _firstAwaitedSince = null;
@@ -137,7 +137,7 @@ internal sealed class LeaseKeeper(NodeSettings settings, Fence fence, SentinelVo
     }
 
     /// <summary>Finds out whether others connect to a port of this process on this host, and not to a proxy or an address translator.</summary>
-    private void CheckDirectness()
+    private void CheckDirectConnection()
     {
         var gateway = settings.Gateway;
         if (gateway.AnnouncePort == 0 || gateway.AnnouncePort == gateway.Port || gateway.AnnouncePort == gateway.TlsPort)

@@ -4,16 +4,16 @@ using AkkaKv.Sentinel;
 namespace AkkaKv.Node.Fencing;
 
 /// <summary>Asks the sentinels to replace this master. They are asked one after the other, so that they do not compete for the failover.</summary>
-internal sealed class SuccessorSearch(SentinelVoices sentinels, ITurnScheduler turns)
+internal sealed class SuccessorSearch(SentinelRefs sentinels, ITurnScheduler turns)
 {
     /// <summary>How long a sentinel may take to replace the master before the next one is asked.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan HandoverTimeout = TimeSpan.FromSeconds(1);
 
     private readonly Queue<IMailbox> _notAsked = new();
     private Action? _done;
 
     /// <summary>Asks the next sentinel to promote a node that has more data than this master.</summary>
-    public void MakeRoom(WriteLease lease)
+    public void RequestReplacement(WriteLease lease)
     {
         if (_notAsked.Count == 0)
             QueueAll();
@@ -56,6 +56,6 @@ internal sealed class SuccessorSearch(SentinelVoices sentinels, ITurnScheduler t
         }
 
         sentinel.Post(lease.HandOver());
-        turns.StartTimer(nameof(SuccessorSearch), Patience, () => AskNext(lease));
+        turns.StartTimer(nameof(SuccessorSearch), HandoverTimeout, () => AskNext(lease));
     }
 }

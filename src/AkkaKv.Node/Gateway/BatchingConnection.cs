@@ -19,7 +19,7 @@ internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounte
     private const int LeftToActor = 2;
 
     /// <summary>Bytes of a request that must have arrived before a large argument gets its own buffer.</summary>
-    private const int SentBeforeLarge = 16 * 1024;
+    private const int LargePrefixBytesMin = 16 * 1024;
 
     /// <summary>A client that has sent more than this probably has more in its socket, so its batch runs at once instead of waiting for a round.</summary>
     private const int GatheredBytesMax = 15 * 1024;
@@ -153,7 +153,7 @@ internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounte
     private bool TakeLarge(CommandEngine engine)
     {
         var length = _parser.AwaitedLength;
-        if (length < LargeValue.LengthMin || InputEnd - InputStart < SentBeforeLarge || !_parser.MayReceiveElsewhere)
+        if (length < LargeValue.LengthMin || InputEnd - InputStart < LargePrefixBytesMin || !_parser.MayReceiveElsewhere)
             return true;
         if (!IsWithinQueryLimit(engine, _parser.AwaitedOffset + (long)length))
             return false;

@@ -18,17 +18,17 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
     private static readonly TimeSpan TurnMax = TimeSpan.FromMilliseconds(1);
 
     /// <summary>The number of requests between two reads of the clock.</summary>
-    private const int RequestsBetweenLooks = 64;
+    private const int RequestsPerClockRead = 64;
 
     private readonly ClientContext _context;
     private KeyspaceTurn? _turn;
     private ClientSession? _session;
-    private OutputGuard _output;
+    private OutputLimitGuard _output;
     private bool _sendsAtEnd;
     private HeldReplies? _held;
     private long _changesBefore;
 
-    /// <summary>See <see cref="DoubtOutput"/>.</summary>
+    /// <summary>See <see cref="MarkOutputInDoubt"/>.</summary>
     private bool _isInDoubt;
 
     /// <summary>The start of the running batch in the receive buffer; -1 if no batch is running.</summary>
@@ -139,7 +139,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
         {
             // Thousands of clients may wait for one fsync or acknowledgement, and only a few receive buffers are pooled.
             ReleaseInput();
-            held.Then = HeldReplies.Next.Receive;
+            held.Then = HeldReplies.AfterSend.Receive;
             return;
         }
 
@@ -149,7 +149,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
     private bool TryDefer()
     {
         var session = Session;
-        if (!Deferred.AreTaken || session.Output.Length > DeferredReplies.BytesMax || _turn!.Limits.Of(session) != default || !Enqueue(session.Output))
+        if (!Deferred.IsEnabled || session.Output.Length > DeferredReplies.BytesMax || _turn!.Limits.Of(session) != default || !Enqueue(session.Output))
             return false;
         Deferred.Add(this, needsLease: _turn.Engine.Propagation.Changes != _changesBefore);
         return true;
@@ -168,7 +168,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
     {
         SendOutput(isAfterWrite, isAboutData);
         if (_held is { IsWaiting: true } held)
-            held.Then = HeldReplies.Next.Close;
+            held.Then = HeldReplies.AfterSend.Close;
         else
             CloseWhenSent();
     }
@@ -200,7 +200,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
     }
 
     /// <summary>Called on the keyspace's turn when the master is replaced before a majority has all its writes. Output that has not reached the <see cref="CommitGate"/> yet must fail when it does, because a replica's replies do not wait for a majority. That is output queued behind held replies, of the running batch, or to be sent at the end of the turn.</summary>
-    public void DoubtOutput() =>
+    public void MarkOutputInDoubt() =>
         _isInDoubt |= Session is { Kind: SessionKind.Normal, Output.Length: > 0 } && (_held is { IsWaiting: true } || Session.HasRunDataCommand || _sendsAtEnd);
 
     /// <summary>Sends the held replies, now that their writes are durable. Called on the keyspace's turn.</summary>
@@ -220,14 +220,14 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
         SendGuarded(held.Output);
 
         // Output written meanwhile may have to be held too.
-        if (then == HeldReplies.Next.Close)
+        if (then == HeldReplies.AfterSend.Close)
         {
             SendAndClose(isAfterWrite: true, isAboutData: true);
             return;
         }
 
         SendOutput(isAfterWrite: true, isAboutData: true);
-        if (then != HeldReplies.Next.Receive)
+        if (then != HeldReplies.AfterSend.Receive)
             return;
         if (held.IsWaiting)
             held.Then = then;
@@ -312,7 +312,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
 
         // Apply the limit before sending, because the amount that the socket accepts depends on the system.
         var unsent = UnsentBytes + output.Length;
-        if (OutputGuard.IsBeyondHardLimit(limit, unsent))
+        if (OutputLimitGuard.IsBeyondHardLimit(limit, unsent))
         {
             output.Clear();
             CloseForOutput(_turn!);
@@ -320,7 +320,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
         }
 
         Send(output);
-        if (OutputGuard.IsBeyondSoftLimit(limit, unsent))
+        if (OutputLimitGuard.IsBeyondSoftLimit(limit, unsent))
             _turn!.Lagging.Add(this);
     }
 
@@ -330,9 +330,9 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
         if (IsClosed || Session.Kind != SessionKind.Normal)
             return false;
         var (limit, unsent) = (turn.Limits.Of(Session), UnsentBytes);
-        if (_output.IsTooMuch(limit, unsent, _context.Clock.MonotonicMs))
+        if (_output.MustDisconnect(limit, unsent, _context.Clock.MonotonicMs))
             CloseForOutput(turn);
-        return !IsClosed && OutputGuard.IsBeyondSoftLimit(limit, unsent);
+        return !IsClosed && OutputLimitGuard.IsBeyondSoftLimit(limit, unsent);
     }
 
     private void CloseForOutput(KeyspaceTurn turn)
@@ -360,7 +360,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
         Deferred.Send();
         if (_held is { IsWaiting: true } held)
         {
-            held.Then = HeldReplies.Next.Close;
+            held.Then = HeldReplies.AfterSend.Close;
             return;
         }
 
@@ -397,14 +397,14 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
     {
         var session = Session;
         var (first, lookAheadAt) = (NextRequest, NextRequest);
-        var before = turn.Commits.Place;
-        var since = Batch.Count - first > RequestsBetweenLooks ? _context.Clock.Nanoseconds : 0;
+        var before = turn.Commits.WriteOffset;
+        var since = Batch.Count - first > RequestsPerClockRead ? _context.Clock.Nanoseconds : 0;
         (session.HasTouchedData, session.HasRunDataCommand) = (false, false);
         if (first == 0)
             session.Effects = RequestEffects.None;
         while (NextRequest < Batch.Count)
         {
-            if (NextRequest - first >= RequestsBetweenLooks && (NextRequest - first) % RequestsBetweenLooks == 0 && _context.Clock.Since(since) >= TurnMax)
+            if (NextRequest - first >= RequestsPerClockRead && (NextRequest - first) % RequestsPerClockRead == 0 && _context.Clock.Since(since) >= TurnMax)
             {
                 if (TryAnswerSoFar(turn, before))
                     PostBatch();

@@ -12,7 +12,7 @@ internal sealed class DeferredReplies
     private readonly Queue<ClientConnection> _sent = new();
 
     /// <summary>Whether the running batch may defer its replies.</summary>
-    public bool AreTaken { get; set; }
+    public bool IsEnabled { get; set; }
 
     /// <summary>Defers a connection's replies. It does not receive until they are sent, because the end of its input would close it.</summary>
     public void Add(ClientConnection connection, bool needsLease) => _unsent.Enqueue((connection, needsLease));
@@ -39,7 +39,7 @@ internal sealed class DeferredReplies
     /// <summary>Sends all deferred replies, lets their connections receive again, and stops deferring.</summary>
     public void End()
     {
-        AreTaken = false;
+        IsEnabled = false;
         Send();
         while (_sent.TryDequeue(out var connection))
         {
@@ -56,7 +56,7 @@ internal sealed class DeferredReplies
     }
 
     /// <summary>Like <see cref="End()"/>, but an exception on one connection does not leave the others waiting.</summary>
-    public void End(ITurns turns)
+    public void End(ITurnRunner turns)
     {
         do
         {

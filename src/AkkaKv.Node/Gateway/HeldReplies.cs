@@ -6,7 +6,7 @@ namespace AkkaKv.Node.Gateway;
 internal sealed class HeldReplies
 {
     /// <summary>The connection's next step after the held replies are sent.</summary>
-    internal enum Next
+    internal enum AfterSend
     {
         /// <summary>Continue the unfinished batch.</summary>
         GoOn,
@@ -25,18 +25,18 @@ internal sealed class HeldReplies
     public bool IsWaiting { get; private set; }
 
     /// <summary>The step to take after the replies are sent.</summary>
-    public Next Then { get; set; }
+    public AfterSend Then { get; set; }
 
     /// <summary>Starts holding the given output.</summary>
     public void Begin(OutputBuffer output)
     {
         output.MoveTo(Output);
         IsWaiting = true;
-        Then = Next.GoOn;
+        Then = AfterSend.GoOn;
     }
 
     /// <summary>Ends the hold and returns the next step.</summary>
-    public Next End()
+    public AfterSend End()
     {
         IsWaiting = false;
         return Then;
@@ -46,6 +46,6 @@ internal sealed class HeldReplies
     public void Drop()
     {
         Output.Clear();
-        Then = Next.Close;
+        Then = AfterSend.Close;
     }
 }

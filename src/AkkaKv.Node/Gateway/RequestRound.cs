@@ -55,7 +55,7 @@ internal sealed class RequestRound
     }
 
     /// <summary>In the keyspace, between turns: executes and answers the batches.</summary>
-    public void Execute(KeyspaceTurn turn, ITurns turns)
+    public void Execute(KeyspaceTurn turn, ITurnRunner turns)
     {
         lock (_gate)
         {
@@ -76,7 +76,7 @@ internal sealed class RequestRound
         while (_taken.TryDequeue(out var connection))
         {
             // The last batch's replies need not be deferred.
-            Replies.AreTaken = _taken.Count > 0;
+            Replies.IsEnabled = _taken.Count > 0;
             turns.Receive(connection);
             if (turn.NowMs - (begunAtMs ??= turn.NowMs) >= DurationMaxMs)
                 break;

@@ -20,7 +20,7 @@ internal static class UnknownOutcomePolicy
     /// <param name="endsAnyway">Whether the connection is about to end.</param>
     public static bool Disconnects(ClientSession session, int requestCount, bool endsAnyway) =>
         session is { LastCommand: { } last, Effects: not RequestEffects.Unrepeatable }
-        && (last.Has(CommandFlags.Blocking) || last.Name == "exec" || (endsAnyway && !session.IsRouted && requestCount == 1 && last.IsAboutData));
+        && (last.Has(CommandFlags.Blocking) || last.Name == "exec" || (endsAnyway && !session.IsRouted && requestCount == 1 && last.MayRevealData));
 
     /// <summary>Replaces a batch's replies with errors, when the lease expired between its writes and its replies in a shard without a quorum. Returns false if the client must be disconnected instead.</summary>
     public static bool TryFailWithoutLease(ClientSession session, OutputBuffer replies) =>

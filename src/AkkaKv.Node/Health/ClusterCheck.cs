@@ -4,7 +4,7 @@ using AkkaKv.Slots;
 namespace AkkaKv.Node.Health;
 
 /// <summary>Finds problems with the sentinels, the slot map, and the process that answers the status request.</summary>
-internal sealed class ClusterCheck(StatusFacts facts, SeenCluster cluster)
+internal sealed class ClusterCheck(StatusFacts facts, ObservedCluster cluster)
 {
     private const string StartSentinels = "Start the sentinels (akkakv node FILE). If they run, check the network to their cluster port, and cluster.secret.";
 

@@ -8,7 +8,7 @@ internal static class Diagnosis
 {
     public static ClusterStatus Of(StatusFacts facts)
     {
-        var cluster = new SeenCluster(facts);
+        var cluster = new ObservedCluster(facts);
         var (check, zones) = (new ClusterCheck(facts, cluster), new ZoneCheck(cluster));
         List<Finding> findings = [.. check.Run(), .. cluster.Shards.SelectMany(shard => Check(shard, cluster)), .. zones.Run()];
         findings.AddRange(check.CheckOwn(isDown: HealthOf(findings) == HealthLevel.Down));
@@ -22,14 +22,14 @@ internal static class Diagnosis
             shards,
             [.. (cluster.Newest?.Spares ?? []).Select(spare => new SpareStatus(spare.Address, zones.Of(spare)))],
             [.. cluster.Sentinels.Select(one => new SentinelStatus(one.Process.Name, one.Process.Address, zones.Of(one), one.IsUp ? ProcessState.Ok : ProcessState.Down))],
-            [.. (cluster.Newest?.Moves ?? []).Select(move => new MoveStatus(move.From, move.To, SeenShard.ParseSlots(move.Slots)))],
-            History.Failovers(facts),
-            History.Events(facts),
+            [.. (cluster.Newest?.Moves ?? []).Select(move => new MoveStatus(move.From, move.To, ObservedShard.ParseSlots(move.Slots)))],
+            FailoverHistory.Failovers(facts),
+            FailoverHistory.Events(facts),
             facts.Own.Data is { } data ? Describe(new InfoLines(data.Info)) : null);
     }
 
     /// <summary>A shard without slots serves no clients, so its outage only counts as degraded.</summary>
-    private static IEnumerable<Finding> Check(SeenShard shard, SeenCluster cluster) =>
+    private static IEnumerable<Finding> Check(ObservedShard shard, ObservedCluster cluster) =>
         from finding in shard.Nodes.SelectMany(node => new NodeCheck(node, shard, cluster).Run()).Concat(new ShardCheck(shard, cluster).Run())
         select shard.IsInUse || finding.Severity != Severity.Down ? finding : new Finding(
             "empty_shard", Severity.Degraded, "A shard without slots does not serve", "Wait if it is joining. If you have drained and stopped it, send each sentinel SENTINEL REMOVE with its name.")
@@ -65,7 +65,7 @@ internal static class Diagnosis
 
     private static ProcessStatus Describe(InfoLines info)
     {
-        var (keys, memory, maxMemory, requests, _, clients) = SeenNode.FiguresOf(info);
+        var (keys, memory, maxMemory, requests, _, clients) = ObservedNode.FiguresOf(info);
         return new ProcessStatus(keys, memory, maxMemory, requests, clients, (long)info.Number("keyspace_hits"), (long)info.Number("keyspace_misses"), (long)info.Number("uptime_in_seconds"));
     }
 }

@@ -3,7 +3,7 @@ using AkkaKv.Node.Operations;
 namespace AkkaKv.Node.Health;
 
 /// <summary>Finds the problems of one data node.</summary>
-internal sealed class NodeCheck(SeenNode node, SeenShard shard, SeenCluster cluster)
+internal sealed class NodeCheck(ObservedNode node, ObservedShard shard, ObservedCluster cluster)
 {
     /// <summary>The share of maxmemory that counts as full. Client buffers fluctuate, so a node that refuses writes can appear just below its limit.</summary>
     private const double Full = 0.99;
@@ -23,9 +23,9 @@ internal sealed class NodeCheck(SeenNode node, SeenShard shard, SeenCluster clus
     {
         if (node.Seen.RefusesLogin)
             return new("login_refused", Severity.Degraded, "A data node refuses the sentinels' login", "Give the sentinels its password in sentinel.master-defaults.password.");
-        if (shard.Counts(node) && cluster.Views.Any(view => view.Spares.Any(spare => spare.Address == node.Address)))
+        if (shard.IsMember(node) && cluster.Views.Any(view => view.Spares.Any(spare => spare.Address == node.Address)))
             return new("node_empty", Severity.Degraded, "A data node runs without its shard's data, and waits for a shard assignment", "Leave it running. akkakv cluster plan SENTINEL says when it gets one.");
-        if (!node.IsMaster && !shard.Counts(node))
+        if (!node.IsMaster && !shard.IsMember(node))
         {
             return new("node_down", Severity.Warning, "A replica outside the quorum is down", "Unless it is just moving to another shard, start it or have the sentinels forget it.")
             {
@@ -94,7 +94,7 @@ internal sealed class NodeCheck(SeenNode node, SeenShard shard, SeenCluster clus
     private Finding? FindFullMemory()
     {
         var (used, limit, policy) = (Info.Number("used_memory") - Info.Number("mem_not_counted_for_evict"), Info.Number("maxmemory"), Info["maxmemory_policy"]);
-        var canEvict = policy.StartsWith("volatile", StringComparison.Ordinal) ? SeenNode.Count(Info, "expires") > 0 : policy != "noeviction";
+        var canEvict = policy.StartsWith("volatile", StringComparison.Ordinal) ? ObservedNode.Count(Info, "expires") > 0 : policy != "noeviction";
         if (limit == 0 || canEvict || used < NearlyFull * limit)
             return null;
         if (!node.IsMaster)
@@ -112,7 +112,7 @@ internal sealed class NodeCheck(SeenNode node, SeenShard shard, SeenCluster clus
 
     /// <summary>A replica ignores its memory limit until it is promoted. If it has the same limit as its master, the problem is already reported for the master.</summary>
     private Finding? FindSmallReplica(double limit) =>
-        (shard.HasQuorum ? shard.Counts(node) : node.Seen.IsPromotable) && shard.Master.Info.Integer("maxmemory") is { } ofMaster && (ofMaster == 0 || ofMaster > limit)
+        (shard.HasQuorum ? shard.IsMember(node) : node.Seen.IsPromotable) && shard.Master.Info.Integer("maxmemory") is { } ofMaster && (ofMaster == 0 || ofMaster > limit)
             ? new("memory_full", Severity.Degraded, "A replica holds more than its max-memory, and would refuse writes as the master", "Give it as much memory as its master has.")
             : null;
 

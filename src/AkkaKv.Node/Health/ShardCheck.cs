@@ -1,12 +1,12 @@
 namespace AkkaKv.Node.Health;
 
 /// <summary>Whether a shard serves, and whether it would survive the loss of its master.</summary>
-internal sealed class ShardCheck(SeenShard shard, SeenCluster cluster)
+internal sealed class ShardCheck(ObservedShard shard, ObservedCluster cluster)
 {
     private const string LossAdvice = "Only if their data are gone for good, start empty nodes at their addresses and accept the loss. "
         + "The command shows the plan; without its last word it LOSES the acknowledged writes that the remaining nodes lack.";
 
-    private SeenNode Master => shard.Master;
+    private ObservedNode Master => shard.Master;
 
     private string? LossPlan => Finding.RedisCli(cluster.SentinelAddress, "sentinel", "accept-data-loss", shard.Name, "dryrun");
 
@@ -45,7 +45,7 @@ internal sealed class ShardCheck(SeenShard shard, SeenCluster cluster)
         // A master in contact with a majority serves, even if the sentinels cannot reach the replicas.
         if (Master.Info["quorum_serving"] == "1" && shard.Present >= shard.Majority)
             return null;
-        var running = shard.Nodes.Where(node => node.Answers && shard.Counts(node)).ToList();
+        var running = shard.Nodes.Where(node => node.Answers && shard.IsMember(node)).ToList();
         if (running.Count < shard.Majority)
         {
             return new("no_majority", Severity.Down, "No majority of the data nodes runs", $"Start the missing nodes with their files. {LossAdvice}")
@@ -110,7 +110,7 @@ internal sealed class ShardCheck(SeenShard shard, SeenCluster cluster)
             from master in view.Masters
             where master.Name == shard.Name && Master.State == ProcessState.Down
             from attempt in master.Failovers
-            where attempt.Epoch > shard.Seen.Epoch && attempt.Outcome != History.Switched
+            where attempt.Epoch > shard.Seen.Epoch && attempt.Outcome != FailoverHistory.Switched
             orderby attempt.Epoch descending
             select (view.Self.Address, attempt.Outcome)).ToList();
         return failed.Count < 2 ? null : new("elections_failing", Severity.Degraded, "Attempts to replace the master keep failing", "The sentinels keep trying. Fix the shard's other problems.")

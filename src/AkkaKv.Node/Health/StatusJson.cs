@@ -7,7 +7,7 @@ namespace AkkaKv.Node.Health;
 /// <summary>Writes and reads a <see cref="ClusterStatus"/>.</summary>
 public static class StatusJson
 {
-    private static readonly StatusTypes Types = new(new JsonSerializerOptions
+    private static readonly StatusJsonContext Types = new(new JsonSerializerOptions
     {
         PropertyNamingPolicy = JsonNamingPolicy.SnakeCaseLower,
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
@@ -37,4 +37,4 @@ public static class StatusJson
 }
 
 [JsonSerializable(typeof(ClusterStatus), GenerationMode = JsonSourceGenerationMode.Metadata)]
-internal sealed partial class StatusTypes : JsonSerializerContext;
+internal sealed partial class StatusJsonContext : JsonSerializerContext;

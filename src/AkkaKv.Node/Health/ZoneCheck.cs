@@ -6,11 +6,11 @@ namespace AkkaKv.Node.Health;
 /// <summary>Works out the effect of losing each zone, counting only the processes that are healthy now.</summary>
 internal sealed class ZoneCheck
 {
-    private readonly SeenCluster _cluster;
+    private readonly ObservedCluster _cluster;
     private readonly bool _hasNames;
-    private readonly List<(SeenShard Shard, string Zone, bool ByData, bool BySentinels)> _risks;
+    private readonly List<(ObservedShard Shard, string Zone, bool ByData, bool BySentinels)> _risks;
 
-    public ZoneCheck(SeenCluster cluster)
+    public ZoneCheck(ObservedCluster cluster)
     {
         var nodes = cluster.Shards.SelectMany(shard => shard.Nodes).ToList();
         _cluster = cluster;
@@ -32,9 +32,9 @@ internal sealed class ZoneCheck
 
     public ZoneStatus[] Zones { get; }
 
-    public string Of(SeenNode node) => Of(node.Zone, node.Address, isHeard: node.Seen.Info is { Length: > 0 });
+    public string Of(ObservedNode node) => Of(node.Zone, node.Address, isHeard: node.Seen.Info is { Length: > 0 });
 
-    public string Of(SeenSentinel sentinel) => Of(sentinel.Process.Zone, sentinel.Process.Address, sentinel.IsUp);
+    public string Of(ObservedSentinel sentinel) => Of(sentinel.Process.Zone, sentinel.Process.Address, sentinel.IsUp);
 
     public string Of(ProcessOutlook spare) => Of(spare.Zone, spare.Address, isHeard: true);
 
@@ -59,13 +59,13 @@ internal sealed class ZoneCheck
         }
     }
 
-    private string Advise(SeenShard shard, string zone) =>
+    private string Advise(ObservedShard shard, string zone) =>
         shard.Survives(node => Of(node) == zone) ? "Too few replicas would be left for min-replicas-to-write. Lower it, or add replicas in other zones."
         : _cluster.Newest is { NodesPerShard: > 0 } ? "Run equally many data nodes in three zones; the sentinels then repair the placement. akkakv cluster plan SENTINEL shows their next step."
         : "Spread each shard's nodes over three zones.";
 
     /// <summary>A failover needs the sentinels' quorum. A surviving master needs only a majority of them, and only if it uses a lease.</summary>
-    private bool LacksSentinels(SeenShard shard, string zone)
+    private bool LacksSentinels(ObservedShard shard, string zone)
     {
         var voters = _cluster.VotersOf(shard);
         return Of(shard.Master) == zone

@@ -24,7 +24,7 @@ internal sealed record ForeignNodes(ImmutableHashSet<HostPort> Addresses)
 /// <param name="ClusterId">See <see cref="Slots.ClusterIds"/>.</param>
 /// <param name="DurableMapVersion">The version of the slot map on this node's disk.</param>
 /// <param name="Foreign">The processes whose messages must be dropped.</param>
-internal sealed record ClusterRemembered(string ClusterId, long DurableMapVersion, ForeignNodes Foreign) : IKeyspaceWork
+internal sealed record ClusterRecordUpdate(string ClusterId, long DurableMapVersion, ForeignNodes Foreign) : IKeyspaceWork
 {
     /// <inheritdoc/>
     public void Execute(KeyspaceTurn turn)

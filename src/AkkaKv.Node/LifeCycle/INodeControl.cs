@@ -9,7 +9,7 @@ internal interface INodeControl
     void Stop();
 
     /// <inheritdoc cref="NodeLifeCycle.Reassign"/>
-    void Reassign(PlaceChange change);
+    void Reassign(AssignmentChange change);
 
     /// <inheritdoc cref="NodeLifeCycle.Join"/>
     void Join(ClusterMembership membership);

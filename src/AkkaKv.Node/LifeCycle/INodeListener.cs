@@ -10,5 +10,5 @@ public interface INodeListener
     void OnStopRefused(string reason);
 
     /// <summary>The node has stopped completely. This is the last call, also after a failed start.</summary>
-    void OnStopped(NodeStop outcome);
+    void OnStopped(NodeStopResult outcome);
 }

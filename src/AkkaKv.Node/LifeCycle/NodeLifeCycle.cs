@@ -5,7 +5,7 @@ using AkkaKv.Slots;
 namespace AkkaKv.Node.LifeCycle;
 
 /// <summary>Decides the order in which a node starts and stops; <see cref="NodeState"/> has the diagram. All methods must be called on its queue.</summary>
-internal sealed class NodeLifeCycle(INodeParts parts, SerialQueue queue, INodeListener listener)
+internal sealed class NodeLifeCycle(INodeActors parts, SerialQueue queue, INodeListener listener)
 {
     private static readonly TimeSpan HandoverTimeout = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan SaveTimeout = TimeSpan.FromMinutes(10);
@@ -17,7 +17,7 @@ internal sealed class NodeLifeCycle(INodeParts parts, SerialQueue queue, INodeLi
     private static readonly TimeSpan DrainAfterSaveMax = TimeSpan.FromSeconds(1);
 
     private volatile NodeState _state;
-    private NodeStop _outcome = new();
+    private NodeStopResult _outcome = new();
     private IDisposable? _timer;
 
     /// <summary>Incremented with each state and each wait, so that answers and timeouts of earlier ones are ignored.</summary>
@@ -66,9 +66,9 @@ internal sealed class NodeLifeCycle(INodeParts parts, SerialQueue queue, INodeLi
     }
 
     /// <summary>Stops the node because its shard assignment has changed.</summary>
-    public void Reassign(PlaceChange change)
+    public void Reassign(AssignmentChange change)
     {
-        _outcome = _outcome with { PlaceChange = change };
+        _outcome = _outcome with { AssignmentChange = change };
         Stop();
     }
 
@@ -119,8 +119,8 @@ internal sealed class NodeLifeCycle(INodeParts parts, SerialQueue queue, INodeLi
         parts.AskToLeave(verdict =>
         {
             // The keyspace has given up its shard, so record that even if a forced stop has overtaken the signal.
-            if (verdict == LeaveVerdict.GoForGood)
-                _outcome = _outcome with { PlaceChange = new PlaceChange(null) };
+            if (verdict == LeaveVerdict.GoAndRelease)
+                _outcome = _outcome with { AssignmentChange = new AssignmentChange(null) };
             if (_state != NodeState.Leaving)
                 return;
             Enter(NodeState.HandingOver);
@@ -131,7 +131,7 @@ internal sealed class NodeLifeCycle(INodeParts parts, SerialQueue queue, INodeLi
     /// <summary>Lets a replica take over, so that writers wait for milliseconds and lose nothing. After a timeout the sentinels replace the master once it is gone.</summary>
     private void HandOver(Action next)
     {
-        if (!parts.HasLease || _outcome.PlaceChange is not null)
+        if (!parts.HasLease || _outcome.AssignmentChange is not null)
         {
             next();
             return;
@@ -154,7 +154,7 @@ internal sealed class NodeLifeCycle(INodeParts parts, SerialQueue queue, INodeLi
     private void SaveOrRefuse(bool isInterrupt)
     {
         Enter(NodeState.Saving);
-        Save(new PrepareStop(IsForGood: false, isInterrupt), unsaved =>
+        Save(new PrepareStop(IsForced: false, isInterrupt), unsaved =>
         {
             if (unsaved is null)
             {
@@ -182,7 +182,7 @@ internal sealed class NodeLifeCycle(INodeParts parts, SerialQueue queue, INodeLi
     private void SaveFinally()
     {
         Enter(NodeState.FinalSave);
-        Save(PrepareStop.ForGood, unsaved =>
+        Save(PrepareStop.Forced, unsaved =>
         {
             _outcome = _outcome with { Unsaved = unsaved };
             if (unsaved is not null)

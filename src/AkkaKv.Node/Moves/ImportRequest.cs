@@ -14,21 +14,21 @@ internal sealed class ImportRequest
     private static readonly TimeSpan AnswerMax = TimeSpan.FromSeconds(5);
 
     private readonly MoveHost _host;
-    private SlotTask _task;
+    private SlotMigrationTask _task;
     private (string State, string Error)? _verdict;
     private bool _isCalling;
     private bool _isCancelWanted;
     private long _askAt;
 
     /// <summary>Sends the request. It is never repeated, because a source that accepted it may already have finished or cancelled the move.</summary>
-    public ImportRequest(MoveHost host, SlotTask task)
+    public ImportRequest(MoveHost host, SlotMigrationTask task)
     {
         (_host, _task) = (host, task);
         Call(OnRequested, [["CLUSTER", "EXPORTSLOTS", task.Id, task.To, .. task.Slots.SelectMany(range => (string[])[$"{range.First}", $"{range.Last}"])]]);
     }
 
     /// <summary>The task's status, for operators.</summary>
-    public SlotTask Report => !IsOver && IsMoving ? _task with { State = _host.Cluster.Holds(_task.Slots[0].First) ? "takeover" : "streaming-buffer" } : _task;
+    public SlotMigrationTask Report => !IsOver && IsMoving ? _task with { State = _host.Cluster.Holds(_task.Slots[0].First) ? "takeover" : "streaming-buffer" } : _task;
 
     private bool IsOver => _task.EndedAtMs is not null;
 
@@ -40,19 +40,19 @@ internal sealed class ImportRequest
         if (IsOver || _isCancelWanted || _verdict is not null)
             return false;
         (_isCancelWanted, _askAt) = (true, 0);
-        Look();
+        Poll();
         return true;
     }
 
     /// <summary>Updates the task's state. Called several times a second, and when the slot map changes.</summary>
-    public void Look()
+    public void Poll()
     {
         if (IsOver || _host.Cluster.View.Map is not { } map)
             return;
         if (_task.Slots.All(range => !range.Without(map.RangesOf(_task.To)).Any()))
-            End(SlotTask.Completed, "");
+            End(SlotMigrationTask.Completed, "");
         else if (_host.Engine.Replication.IsReplica)
-            End(SlotTask.Failed, "this node is no longer the master of its shard; the move may go on with the next one, see CLUSTER SHARDS");
+            End(SlotMigrationTask.Failed, "this node is no longer the master of its shard; the move may go on with the next one, see CLUSTER SHARDS");
         else if (_verdict is var (state, error) && !IsMoving)
             End(state, error);
         else if (_verdict is null && !_isCalling && _host.Now >= _askAt)
@@ -73,7 +73,7 @@ internal sealed class ImportRequest
     {
         if (_host.Cluster.View.Find(_task.From)?.Master is not { } source)
         {
-            _verdict = (SlotTask.Failed, "the source's shard is gone");
+            _verdict = (SlotMigrationTask.Failed, "the source's shard is gone");
             return;
         }
 
@@ -85,9 +85,9 @@ internal sealed class ImportRequest
     private void OnRequested(RespOutcome outcome)
     {
         if (outcome.Answer is { IsError: true } refusal)
-            _verdict = (SlotTask.Failed, $"the source says: {refusal.Text}");
+            _verdict = (SlotMigrationTask.Failed, $"the source says: {refusal.Text}");
         else if (!outcome.WasSent)
-            _verdict = (SlotTask.Failed, $"the source cannot be reached: {outcome.Error?.Message ?? "it has closed the connection"}");
+            _verdict = (SlotMigrationTask.Failed, $"the source cannot be reached: {outcome.Error?.Message ?? "it has closed the connection"}");
     }
 
     private void OnStatus(RespOutcome outcome)
@@ -100,15 +100,15 @@ internal sealed class ImportRequest
 
         if (answer.Items is not [var status, ..])
         {
-            _verdict = _isCancelWanted ? (SlotTask.Canceled, "") : (SlotTask.Failed, "the source has dropped the move, or is no longer the master of its shard");
+            _verdict = _isCancelWanted ? (SlotMigrationTask.Canceled, "") : (SlotMigrationTask.Failed, "the source has dropped the move, or is no longer the master of its shard");
             return;
         }
 
         var (state, error) = (FieldOf(status, "state"), FieldOf(status, "last_error"));
         _task = _task with { Error = error };
         if (FieldOf(status, "slots") != _task.SlotText)
-            _verdict = (SlotTask.Canceled, "an operator has kept some of the slots at the source");
-        else if (state is SlotTask.Completed or SlotTask.Failed or SlotTask.Canceled)
+            _verdict = (SlotMigrationTask.Canceled, "an operator has kept some of the slots at the source");
+        else if (state is SlotMigrationTask.Completed or SlotMigrationTask.Failed or SlotMigrationTask.Canceled)
             _verdict = (state, error);
     }
 
@@ -118,7 +118,7 @@ internal sealed class ImportRequest
         if (IsOver)
             return;
         answered(outcome);
-        Look();
+        Poll();
     }
 
     private sealed record Answered(ImportRequest Request, Action<RespOutcome> Handler, RespOutcome Outcome) : IKeyspaceWork

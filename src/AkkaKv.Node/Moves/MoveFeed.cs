@@ -26,7 +26,7 @@ internal sealed class MoveFeed(MoveHost host, SlotMove move, MoveLink link)
     private string? _probeKey;
     private long _answered;
     private SlotDump? _dump;
-    private SlotStream? _stream;
+    private SlotMoveStream? _stream;
     private long _sentCommands;
     private long _streamed;
     private long _streamedBytes;
@@ -62,7 +62,7 @@ internal sealed class MoveFeed(MoveHost host, SlotMove move, MoveLink link)
     public bool HasRoom => link.UnsentBytes < UnsentBytesMax && Unanswered < UnansweredMax;
 
     /// <summary>Whether the target has nearly caught up, so that the rest takes only a moment.</summary>
-    public bool IsNearlyLevel => _answered >= _sentWithCopy && Unanswered <= UnansweredMaxAtEnd && !HasWrites && link.UnsentBytes < UnsentBytesMax;
+    public bool IsNearlyCaughtUp => _answered >= _sentWithCopy && Unanswered <= UnansweredMaxAtEnd && !HasWrites && link.UnsentBytes < UnsentBytesMax;
 
     /// <summary>The limit on writes buffered while the slots' keys are copied. This memory does not count towards <c>maxmemory</c>.</summary>
     /// <param name="maxMemory">The setting; 0: no limit.</param>
@@ -108,10 +108,10 @@ internal sealed class MoveFeed(MoveHost host, SlotMove move, MoveLink link)
     {
         if (host.Engine.Store.TryBeginSnapshot(inParts: true) is not { } snapshot)
             return false;
-        SendWhatIsCommon(replacesFunctions: false);
+        SendSharedDefinitions(replacesFunctions: false);
         SendIndexes();
         host.Engine.Propagation.ForgetSelectedDatabase();
-        _stream = new SlotStream(host.Engine, move);
+        _stream = new SlotMoveStream(host.Engine, move);
         var isMoving = new bool[KeySlot.Count];
         foreach (var (first, last) in move.Slots)
             isMoving.AsSpan(first, last - first + 1).Fill(true);
@@ -159,7 +159,7 @@ internal sealed class MoveFeed(MoveHost host, SlotMove move, MoveLink link)
     {
         SendWrites(everything: true);
         if (_stream!.TakeFunctionChange())
-            SendWhatIsCommon(replacesFunctions: true);
+            SendSharedDefinitions(replacesFunctions: true);
         SendIndexes();
     }
 
@@ -179,7 +179,7 @@ internal sealed class MoveFeed(MoveHost host, SlotMove move, MoveLink link)
     }
 
     /// <summary>Sends the scripts, functions, users and settings that all shards share, because a new shard has none yet.</summary>
-    private void SendWhatIsCommon(bool replacesFunctions)
+    private void SendSharedDefinitions(bool replacesFunctions)
     {
         var engine = host.Engine;
         var output = new OutputBuffer();
@@ -232,12 +232,12 @@ internal sealed class MoveFeed(MoveHost host, SlotMove move, MoveLink link)
     private void EndDump()
     {
         if (_dump is { } dump)
-            host.Keyspace.Post(new Clear(dump, host));
+            host.Keyspace.Post(new FreeSnapshot(dump, host));
         _dump = null;
     }
 
     /// <summary>Frees a snapshot that is no longer needed, a little in each turn.</summary>
-    private sealed record Clear(SlotDump Dump, MoveHost Host) : IKeyspaceWork, IThreadPoolWorkItem
+    private sealed record FreeSnapshot(SlotDump Dump, MoveHost Host) : IKeyspaceWork, IThreadPoolWorkItem
     {
         public void Execute(KeyspaceTurn turn)
         {

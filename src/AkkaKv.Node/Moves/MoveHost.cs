@@ -36,7 +36,7 @@ internal sealed class MoveHost(DataNodeContext context, CommandEngine engine, Re
     /// <summary>The term in which this node serves as master, always 0 without a quorum; null if it is not serving now.</summary>
     public long? ServingTerm => Engine.Replication.IsReplica || Engine.Replication.IsFenced || Engine.Pause.AwaitsLease || Engine.Server.Loading is not null ? null
         : !Quorum.IsOn ? 0
-        : Quorum.AnswerableOffset >= 0 ? Quorum.Standing.Epoch : null;
+        : Quorum.AnswerableOffset >= 0 ? Quorum.MemberState.Epoch : null;
 
     /// <summary>Monotonic milliseconds.</summary>
     public long Now => context.MonotonicMs;
@@ -51,10 +51,10 @@ internal sealed class MoveHost(DataNodeContext context, CommandEngine engine, Re
     public string[][] Login() => replication.Credentials.ToCommands();
 
     /// <summary>Asks a sentinel for a change of the slot map. The next attempt goes to the next sentinel.</summary>
-    public void Ask(SlotChange change, int attempt) => context.Shell.Announcer.Post(new SlotChangeAsked(change, attempt));
+    public void Ask(SlotChange change, int attempt) => context.Shell.Announcer.Post(new SlotChangeRequest(change, attempt));
 
     /// <summary>Reports this master's load to the sentinels.</summary>
-    public void TellLoad(ShardLoad load) => context.Shell.Announcer.Post(new ShardLoadTold(load));
+    public void ReportLoad(ShardLoad load) => context.Shell.Announcer.Post(new ShardLoadReport(load));
 
     /// <summary>Holds back requests for the moving slots, or executes those that have waited.</summary>
     public void HoldRequests(bool holds) => Engine.Slots.Hold(holds, NowMs);

@@ -6,7 +6,7 @@ namespace AkkaKv.Node.Moves;
 internal sealed class MoveProgress(long startedAt)
 {
     /// <summary>How long a move may go without progress.</summary>
-    public const long PatienceMs = 30_000;
+    public const long StallTimeoutMs = 30_000;
 
     private const long RetryDelayMinMs = 100;
     private const long RetryDelayMaxMs = 3_200;
@@ -20,7 +20,7 @@ internal sealed class MoveProgress(long startedAt)
     public long ActiveAt { get; private set; } = startedAt;
 
     /// <summary>Whether the current attempt has been stuck for too long.</summary>
-    public bool IsStalled(long now) => now - ActiveAt >= PatienceMs;
+    public bool IsStalled(long now) => now - ActiveAt >= StallTimeoutMs;
 
     /// <summary>The attempt has done work that cannot be counted, such as scanning keys of other slots.</summary>
     public void Worked(long now) => ActiveAt = now;
@@ -38,7 +38,7 @@ internal sealed class MoveProgress(long startedAt)
     /// <summary>Records a failed attempt. Returns the delay before the next one, or null to give up.</summary>
     public long? Failed(long now)
     {
-        if (now - _furthestAt >= PatienceMs)
+        if (now - _furthestAt >= StallTimeoutMs)
             return null;
         var delayMs = _retryDelayMs;
         (_ofAttempt, _retryDelayMs) = (default, Math.Min(2 * delayMs, RetryDelayMaxMs));

@@ -9,10 +9,10 @@ namespace AkkaKv.Node.Moves;
 internal sealed class SlotMover
 {
     private const int ReportsKept = 50;
-    private const long TellLoadEveryMs = 2_000;
+    private const long LoadReportIntervalMs = 2_000;
 
     private readonly MoveHost _host;
-    private readonly ShareGiver _giver;
+    private readonly RebalanceSource _giver;
     private readonly TargetBackOff _backOff = new();
     private readonly List<WaitingMove> _waiting = [];
     private readonly List<SlotTransfer> _transfers = [];
@@ -24,7 +24,7 @@ internal sealed class SlotMover
     public SlotMover(MoveHost host)
     {
         _host = host;
-        _giver = new ShareGiver(host, (slots, shardName) => Move([(slots, shardName)]));
+        _giver = new RebalanceSource(host, (slots, shardName) => Move([(slots, shardName)]));
         Tasks = new SlotTasks(host, this);
     }
 
@@ -45,7 +45,7 @@ internal sealed class SlotMover
     private SlotTransfer? Current => _transfers.Count > 0 && _transfers[^1].Outcome is null ? _transfers[^1] : null;
 
     /// <summary>The slot map's version while this node is a serving master with no running move; otherwise null.</summary>
-    private long? VersionAtRest => _host.ServingTerm is null || Current is not null ? null : Cluster.View.Map?.Version;
+    private long? IdleMapVersion => _host.ServingTerm is null || Current is not null ? null : Cluster.View.Map?.Version;
 
     /// <summary>The error if this master cannot move slots; null if it can, or if a move can wait for a lease that is about to arrive.</summary>
     public string? Refusal => _host.Engine.Replication.IsFenced ? $"ERR No slots can move: {SourceTerm.NotServing}" : null;
@@ -98,9 +98,9 @@ internal sealed class SlotMover
     public void AskForRole(ShardNode master) => RoleRequest.Send(_host, master, Cluster.Self);
 
     /// <summary>Moves some of this master's slots to another shard, as the sentinels request for rebalancing.</summary>
-    public void GiveAway(ShareToMove share, long mapVersion)
+    public void GiveAway(RebalanceMove share, long mapVersion)
     {
-        if (share.From == Cluster.ShardName && mapVersion == VersionAtRest && _backOff.Allows(share.To, Now))
+        if (share.From == Cluster.ShardName && mapVersion == IdleMapVersion && _backOff.Allows(share.To, Now))
             _giver.Give(share, mapVersion);
     }
 
@@ -132,15 +132,15 @@ internal sealed class SlotMover
     {
         if (isNewMap && Cluster.View.Map is { } map)
             Current?.OnMap(map);
-        Tasks.Look();
+        Tasks.Poll();
         EndMovesLeftBehind();
     }
 
     /// <summary>Advances the moves and reports the load. Called several times a second.</summary>
     public void Cron()
     {
-        _giver.Cron(VersionAtRest);
-        Tasks.Look();
+        _giver.Cron(IdleMapVersion);
+        Tasks.Poll();
         if (_host.Engine.Replication.IsReplica)
         {
             _waiting.Clear();
@@ -151,8 +151,8 @@ internal sealed class SlotMover
 
         if (Now >= _loadAt)
         {
-            _loadAt = Now + TellLoadEveryMs;
-            _host.TellLoad(new ShardLoad(Cluster.ShardName, _host.Engine.Store.UsedMemory, _host.Engine.Statistics.Commands.PerSecond) { Leaves = _isLeaving, IsIndivisible = _giver.IsIndivisible });
+            _loadAt = Now + LoadReportIntervalMs;
+            _host.ReportLoad(new ShardLoad(Cluster.ShardName, _host.Engine.Store.UsedMemory, _host.Engine.Statistics.Commands.PerSecond) { Leaves = _isLeaving, IsIndivisible = _giver.IsIndivisible });
         }
 
         Current?.Tick();
@@ -186,7 +186,7 @@ internal sealed class SlotMover
     {
         if (!Cluster.HoldsAny || _host.Engine.Replication.IsReplica || _host.Engine.Replication.IsFenced || Cluster.View.Map is not { } map)
             return;
-        _askAt = Now + SlotChangeRequests.RepeatAfterMs;
+        _askAt = Now + SlotChangeRequester.RepeatAfterMs;
         if (Cluster.MovesLeftBehind.FirstOrDefault() is { } left)
             _host.Ask(new SlotChange(map.Version, SlotChangeKind.Cancel, left), _attempt++);
     }

@@ -5,7 +5,7 @@ using AkkaKv.Slots;
 namespace AkkaKv.Node.Moves;
 
 /// <summary>This node's moves, and the imports that it has asked for, as the tasks of CLUSTER MIGRATION.</summary>
-internal sealed class SlotTasks(MoveHost host, SlotMover mover) : ISlotTasks
+internal sealed class SlotTasks(MoveHost host, SlotMover mover) : ISlotMigrationTasks
 {
     private const int ImportsKept = 50;
 
@@ -17,7 +17,7 @@ internal sealed class SlotTasks(MoveHost host, SlotMover mover) : ISlotTasks
     public IReadOnlyList<SlotMoveReport> GetWaitingMoves() => mover.Waiting;
 
     /// <inheritdoc/>
-    public IReadOnlyList<SlotTask> GetAll() =>
+    public IReadOnlyList<SlotMigrationTask> GetAll() =>
         [.. Moves.Select(TaskOf).Concat(_imports.Select(import => import.Report).Reverse()).OrderByDescending(task => task.CreatedAtMs)];
 
     /// <inheritdoc/>
@@ -26,7 +26,7 @@ internal sealed class SlotTasks(MoveHost host, SlotMover mover) : ISlotTasks
         if (_imports.Count == ImportsKept)
             _imports.RemoveAt(0);
         var id = host.Machine.Random.NextHex(40);
-        _imports.Add(new ImportRequest(host, new SlotTask(id, slots, sourceShard, host.Cluster.ShardName, host.NowMs)));
+        _imports.Add(new ImportRequest(host, new SlotMigrationTask(id, slots, sourceShard, host.Cluster.ShardName, host.NowMs)));
         return id;
     }
 
@@ -39,9 +39,9 @@ internal sealed class SlotTasks(MoveHost host, SlotMover mover) : ISlotTasks
         + Moves.Where(report => taskId is null || TaskOf(report).Id == taskId).Count(report => mover.Cancel(report.Move));
 
     /// <summary>Updates the newest import, the only one that can be running. Called several times a second, and when the slot map changes.</summary>
-    public void Look() => _imports.LastOrDefault()?.Look();
+    public void Poll() => _imports.LastOrDefault()?.Poll();
 
-    private static SlotTask TaskOf(SlotMoveReport report) => new(report.TaskId ?? report.Move.Id, report.Move.Slots, report.Move.From, report.Move.To, report.CreatedAtMs)
+    private static SlotMigrationTask TaskOf(SlotMoveReport report) => new(report.TaskId ?? report.Move.Id, report.Move.Slots, report.Move.From, report.Move.To, report.CreatedAtMs)
     {
         State = report.State switch
         {
@@ -49,8 +49,8 @@ internal sealed class SlotTasks(MoveHost host, SlotMover mover) : ISlotTasks
             "replicating" => "send-stream",
             "failover-paused" => "handoff-prep",
             "failover-granted" => "handoff",
-            "success" => SlotTask.Completed,
-            "cancelled" => SlotTask.Canceled,
+            "success" => SlotMigrationTask.Completed,
+            "cancelled" => SlotMigrationTask.Canceled,
             var same => same,
         },
         Error = report.State == "success" ? "" : report.Message,

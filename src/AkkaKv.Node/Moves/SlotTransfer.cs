@@ -25,7 +25,7 @@ internal sealed class SlotTransfer
     private readonly ExportState _state;
     private readonly SourceTerm _term = new();
     private readonly TransferHistory _history = new();
-    private readonly SlotChangeRequests _sentinels;
+    private readonly SlotChangeRequester _sentinels;
     private readonly TransferPacer _pacer;
     private TransferAttempt? _attempt;
     private long? _connectAt;
@@ -41,7 +41,7 @@ internal sealed class SlotTransfer
         (_host, Move, _ended) = (host, move, ended);
         (_createdAtMs, _startedAt) = (host.NowMs, Now);
         _state = new ExportState(_startedAt);
-        _sentinels = new SlotChangeRequests(host, move);
+        _sentinels = new SlotChangeRequester(host, move);
         _pacer = new TransferPacer(host, _state, Step, Tick);
         _pacer.TickAfter(0);
     }
@@ -98,7 +98,7 @@ internal sealed class SlotTransfer
                 break;
             case Announcing:
             case Deciding when isUnderWay:
-                if (MayGoOn())
+                if (MayContinue())
                     AskSentinels();
                 break;
             case Cancelling when isUnderWay:
@@ -116,7 +116,7 @@ internal sealed class SlotTransfer
     /// <summary>Checks the timeouts and advances the move. Called several times a second.</summary>
     public void Tick()
     {
-        if (Stage == Over || (Stage != Cancelling && !MayGoOn()))
+        if (Stage == Over || (Stage != Cancelling && !MayContinue()))
             return;
         if (Stage == Starting)
             Announce();
@@ -132,12 +132,12 @@ internal sealed class SlotTransfer
 
     private void Step()
     {
-        if (Stage < Deciding && MayGoOn())
+        if (Stage < Deciding && MayContinue())
             Advance();
     }
 
     /// <summary>Whether the move may take a step now. Abandons it if it can never continue.</summary>
-    private bool MayGoOn()
+    private bool MayContinue()
     {
         if (_isCancelWanted)
         {
@@ -217,7 +217,7 @@ internal sealed class SlotTransfer
     }
 
     private void GiveUpForLackOfProgress(string reason) => GiveUp(new MoveOutcome.Failed(
-        $"no progress for {MoveProgress.PatienceMs / 1000} s: {(reason.Length > 0 ? reason : "the target does not answer, or cannot keep up with the writes")}"));
+        $"no progress for {MoveProgress.StallTimeoutMs / 1000} s: {(reason.Length > 0 ? reason : "the target does not answer, or cannot keep up with the writes")}"));
 
     private void GiveUp(MoveOutcome outcome)
     {

@@ -5,7 +5,7 @@ internal static class TargetErrors
 {
     private const string LoginAdvice = "check masteruser and masterauth at this node";
 
-    private static readonly (string Prefix, string Advice)[] Lasting =
+    private static readonly (string Prefix, string Advice)[] Permanent =
     [
         ("OOM", "give the target more memory, or move fewer slots"),
         ("NOPERM", "masteruser needs the rights to import slots at the target"),
@@ -19,5 +19,5 @@ internal static class TargetErrors
     ];
 
     /// <summary>The advice for an operator if the error is permanent; null if it may be transient.</summary>
-    public static string? AdviceFor(string error) => Array.Find(Lasting, known => error.StartsWith(known.Prefix, StringComparison.Ordinal)).Advice;
+    public static string? AdviceFor(string error) => Array.Find(Permanent, known => error.StartsWith(known.Prefix, StringComparison.Ordinal)).Advice;
 }

@@ -25,7 +25,7 @@ internal sealed class TransferAttempt
     private readonly TransferPacer _pacer;
     private readonly MoveFeed _feed;
     private TargetFacts _target = new(RoomBytes: null, HasQuorum: false);
-    private SlotSize? _size;
+    private SlotMoveSizer? _size;
     private long _catchUpSince;
     private bool _isStartRefused;
     private bool _isClosed;
@@ -149,7 +149,7 @@ internal sealed class TransferAttempt
 
     private AttemptResult.GiveUp? Measure()
     {
-        _size ??= new SlotSize(_host.Engine.Store, _move);
+        _size ??= new SlotMoveSizer(_host.Engine.Store, _move);
         if (_size.Continue() is not { } bytes)
         {
             _state.Progress.Worked(Now);
@@ -211,7 +211,7 @@ internal sealed class TransferAttempt
         {
             _catchUpSince = Now;
         }
-        else if (_feed.IsNearlyLevel)
+        else if (_feed.IsNearlyCaughtUp)
         {
             HandOver();
         }

@@ -73,7 +73,7 @@ public sealed record RouterReport(string MasterName, HostPort? Master, long Conf
     public bool IsReady { get; init; }
 
     /// <summary>The reported state of the masters that have slots.</summary>
-    public Routing.MasterSurvey Survey { get; init; }
+    public Routing.MasterHealthSummary Survey { get; init; }
 
     /// <summary>The router's errors, waiting requests and latencies.</summary>
     public Routing.RouterStatistics Statistics { get; init; } = new();

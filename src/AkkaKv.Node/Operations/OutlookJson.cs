@@ -7,14 +7,14 @@ namespace AkkaKv.Node.Operations;
 /// <summary>Converts a complete <see cref="SentinelOutlook"/> to and from JSON, for nodes with a different version of the records. The format is a superset of the one that <see cref="SentinelViewWriter"/> and earlier releases write.</summary>
 internal static class OutlookJson
 {
-    public static SentinelView Write(SentinelOutlook outlook) => new(JsonSerializer.Serialize(outlook, OutlookTypes.Default.SentinelOutlook));
+    public static SentinelView Write(SentinelOutlook outlook) => new(JsonSerializer.Serialize(outlook, OutlookJsonContext.Default.SentinelOutlook));
 
     /// <summary>Parses a sentinel's view; null if the JSON is not one.</summary>
     public static SentinelOutlook? TryRead(SentinelView view)
     {
         try
         {
-            return JsonSerializer.Deserialize(view.Json, OutlookTypes.Default.SentinelOutlook) is { Masters: not null, Events: not null } outlook ? outlook : null;
+            return JsonSerializer.Deserialize(view.Json, OutlookJsonContext.Default.SentinelOutlook) is { Masters: not null, Events: not null } outlook ? outlook : null;
         }
         catch (JsonException)
         {
@@ -25,4 +25,4 @@ internal static class OutlookJson
 
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, GenerationMode = JsonSourceGenerationMode.Metadata)]
 [JsonSerializable(typeof(SentinelOutlook))]
-internal sealed partial class OutlookTypes : JsonSerializerContext;
+internal sealed partial class OutlookJsonContext : JsonSerializerContext;

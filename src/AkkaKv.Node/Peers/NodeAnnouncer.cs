@@ -15,12 +15,12 @@ namespace AkkaKv.Node.Peers;
 /// <param name="memory">The node's persistent cluster record; null for a router.</param>
 /// <param name="rejoin">Holds the node's view of the shards.</param>
 /// <param name="clock">The time.</param>
-internal sealed class NodeAnnouncer(NodeAnnouncement self, LocalRoles local, ClusterNodes members, NodeMessenger messenger, ClusterMemory? memory, RejoinMemory rejoin, IClock clock)
+internal sealed class NodeAnnouncer(NodeAnnouncement self, LocalRoles local, ClusterNodes members, NodeMessenger messenger, ClusterRecordKeeper? memory, RejoinState rejoin, IClock clock)
 {
     /// <summary>How often a node repeats its announcement and its status, in case a message was lost.</summary>
     public static readonly TimeSpan RepeatInterval = TimeSpan.FromSeconds(1);
 
-    private ClusterRemembered? _remembered;
+    private ClusterRecordUpdate? _remembered;
     private DataNodeStatus? _status;
 
     /// <summary>Whether this node has begun to leave the cluster.</summary>
@@ -31,7 +31,7 @@ internal sealed class NodeAnnouncer(NodeAnnouncement self, LocalRoles local, Clu
     {
         get
         {
-            var current = self.Knows is null ? self : self with { Knows = rejoin.Shards.Digest };
+            var current = self.ViewDigest is null ? self : self with { ViewDigest = rejoin.Shards.Digest };
             return memory?.Describe(current) ?? current;
         }
     }
@@ -39,7 +39,7 @@ internal sealed class NodeAnnouncer(NodeAnnouncement self, LocalRoles local, Clu
     /// <summary>Announces the node for the first time.</summary>
     public void Start()
     {
-        ShareMemory();
+        PublishRecord();
         TellSeeds(Announcement);
     }
 
@@ -68,8 +68,8 @@ internal sealed class NodeAnnouncer(NodeAnnouncement self, LocalRoles local, Clu
     {
         if (memory is not null)
         {
-            memory.Hear(announcement, node, clock.MonotonicMs);
-            ShareMemory();
+            memory.OnAnnouncement(announcement, node, clock.MonotonicMs);
+            PublishRecord();
 
             // The answer gives a data node the cluster id, or shows it that it is in the wrong cluster. Sentinels announce themselves to each other anyway.
             if (local.Sentinel is not null && !memory.IsPending && !announcement.Roles.Contains(RoleNames.Sentinel) && !ClusterIds.Match(memory.Record.ClusterId, announcement.ClusterId))
@@ -78,7 +78,7 @@ internal sealed class NodeAnnouncer(NodeAnnouncement self, LocalRoles local, Clu
                 return false;
         }
 
-        if (announcement.Knows is not null)
+        if (announcement.ViewDigest is not null)
             members.SetShard(node, announcement.MasterName);
         return true;
     }
@@ -89,12 +89,12 @@ internal sealed class NodeAnnouncer(NodeAnnouncement self, LocalRoles local, Clu
     {
         if (memory is not null)
         {
-            memory.Hear(Announcement, ownAddress, clock.MonotonicMs);
+            memory.OnAnnouncement(Announcement, ownAddress, clock.MonotonicMs);
             memory.Tick(rejoin.Shards.Map is not null, clock.MonotonicMs);
-            ShareMemory();
+            PublishRecord();
 
             // The sentinel's actor may have been restarted.
-            local.Sentinel?.Post(memory.Remembered);
+            local.Sentinel?.Post(memory.Update);
         }
 
         var announcement = Announcement;
@@ -102,15 +102,15 @@ internal sealed class NodeAnnouncer(NodeAnnouncement self, LocalRoles local, Clu
         TellSeeds(announcement);
 
         // A sentinel in this process must know its data node's shard too. Its answer repeats the slot map, which it may have sent before this node's actor existed.
-        if (self.Knows is not null && (local.Keyspace ?? local.Router) is not null)
+        if (self.ViewDigest is not null && (local.Keyspace ?? local.Router) is not null)
             local.Sentinel?.Post(announcement);
     }
 
     /// <summary>Sends a changed cluster record to this node's keyspace and sentinel. A sentinel announces a new id to all nodes at once, because they refuse its orders until then.</summary>
-    public void ShareMemory()
+    public void PublishRecord()
     {
         var before = _remembered;
-        if (memory?.Remembered is not { } now || now == before)
+        if (memory?.Update is not { } now || now == before)
             return;
         _remembered = now;
         local.Keyspace?.Post(now);
@@ -125,7 +125,7 @@ internal sealed class NodeAnnouncer(NodeAnnouncement self, LocalRoles local, Clu
     /// <summary>A killed node becomes a member again only when all members agree that its former process is gone, which one broken link can prevent. Its clients reconnect earlier, so it gets the shards from the seed nodes meanwhile. A spare has no clients, and must not be assigned a shard before it is a member.</summary>
     private void TellSeeds(NodeMessage message)
     {
-        var isSpare = self.Knows is not null && self.MasterName.Length == 0 && local.Router is null && local.Sentinel is null;
+        var isSpare = self.ViewDigest is not null && self.MasterName.Length == 0 && local.Router is null && local.Sentinel is null;
         if (!isSpare && !IsLeaving && !members.With(RoleNames.Sentinel).Any())
             messenger.TellSeeds(message);
     }

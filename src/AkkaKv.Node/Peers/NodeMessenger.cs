@@ -7,20 +7,20 @@ using AkkaKv.Slots;
 namespace AkkaKv.Node.Peers;
 
 /// <summary>Sends messages to the other nodes, chosen by role or by shard. A node of another cluster gets only announcements.</summary>
-internal sealed class NodeMessenger(IClusterLinks links, ClusterNodes members, ClusterMemory? memory)
+internal sealed class NodeMessenger(IClusterLinks links, ClusterNodes members, ClusterRecordKeeper? memory)
 {
     /// <summary>Whether the node has announced another cluster's id.</summary>
     public bool IsForeign(HostPort node) => memory?.Foreign.Has(node) == true;
 
     /// <summary>Whether a message comes from another cluster.</summary>
     public bool IsForeign(NodeMessage message, HostPort sender) =>
-        IsForeign(sender) || (message is SentinelNews news && memory is not null && ClusterIds.Conflict(memory.Record.ClusterId, news.ClusterId));
+        IsForeign(sender) || (message is SentinelNotice news && memory is not null && ClusterIds.Conflict(memory.Record.ClusterId, news.ClusterId));
 
     /// <summary>Sends a message to one node.</summary>
     public void Tell(HostPort node, NodeMessage message)
     {
         if (message is NodeAnnouncement || !IsForeign(node))
-            links.At(node, ActorNames.Node).Post(message is SentinelNews news && memory is not null ? news with { ClusterId = memory.Record.ClusterId } : message);
+            links.At(node, ActorNames.Node).Post(message is SentinelNotice news && memory is not null ? news with { ClusterId = memory.Record.ClusterId } : message);
     }
 
     /// <summary>Sends a message to the members that have the given role.</summary>

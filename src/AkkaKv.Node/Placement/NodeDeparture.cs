@@ -9,7 +9,7 @@ namespace AkkaKv.Node.Placement;
 
 /// <summary>Before a data node stops, asks the sentinels repeatedly until they confirm that its shard can do without it. <see cref="LeaveWait"/> decides when to give up.</summary>
 internal sealed class NodeDeparture(
-    NodeSettings settings, TimeSpan timeout, SentinelVoices sentinels, IClusterLinks links, IMailbox keyspace, ITurnScheduler turns, Machine machine, ILog log)
+    NodeSettings settings, TimeSpan timeout, SentinelRefs sentinels, IClusterLinks links, IMailbox keyspace, ITurnScheduler turns, Machine machine, ILog log)
 {
     /// <summary>A wait shorter than this is not logged, because a sentinel always waits briefly to learn which other nodes are stopping.</summary>
     private const long GatherMs = 2_000;
@@ -53,10 +53,10 @@ internal sealed class NodeDeparture(
     }
 
     /// <summary>Another data node gets no answer from the sentinels, and asks whether a shard remains that could take its slots.</summary>
-    public void OnAskedByDataNode(LeaveAsked asked, IMailbox asker)
+    public void OnAskedByDataNode(LeavePermissionRequest asked, IMailbox asker)
     {
         if (_wait is null && asked.ShardName != settings.Replication.MasterName)
-            asker.Post(new LeaveAnswered(LeaveVerdict.Stay));
+            asker.Post(new LeavePermissionResponse(LeaveVerdict.Stay));
     }
 
     /// <summary>A node of another shard has answered that it keeps running.</summary>
@@ -68,10 +68,10 @@ internal sealed class NodeDeparture(
         if (_wait is not { } wait)
             return;
         wait.HearSentinel(Now);
-        if (verdict == LeaveVerdict.GoForGood)
+        if (verdict == LeaveVerdict.GoAndRelease)
         {
             // The keyspace must confirm that nothing is lost; ShardAssignment gets its answer.
-            keyspace.Post(new GiveUpPlace(IsWanted: false));
+            keyspace.Post(new ReleaseAssignment(IsByOperator: false));
         }
         else if (verdict != LeaveVerdict.Stay)
         {
@@ -102,17 +102,17 @@ internal sealed class NodeDeparture(
             _hasWarned = true;
         }
 
-        var asked = new LeaveAsked(settings.Gateway.ReachableHost, settings.Gateway.ReachablePort, settings.Replication.MasterName, wait.WaitedMs(Now));
+        var asked = new LeavePermissionRequest(settings.Gateway.ReachableHost, settings.Gateway.ReachablePort, settings.Replication.MasterName, wait.WaitedMs(Now));
         sentinels.TellAll(asked);
         if (step != LeaveStep.AskSentinels)
             AskOtherDataNodes(asked);
     }
 
-    private void AskOtherDataNodes(LeaveAsked asked)
+    private void AskOtherDataNodes(LeavePermissionRequest asked)
     {
         HostPort[] others = [.. links.OthersWith(RoleNames.Data)];
         machine.Random.Shuffle(others.AsSpan());
         foreach (var node in others.Take(AskedNodesMax))
-            links.At(node, ActorNames.Place).Post(asked);
+            links.At(node, ActorNames.Assignment).Post(asked);
     }
 }

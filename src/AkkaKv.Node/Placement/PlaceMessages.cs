@@ -5,12 +5,12 @@ using AkkaKv.Slots;
 namespace AkkaKv.Node.Placement;
 
 /// <summary>An operator's command that assigns this node to another shard, or releases it.</summary>
-/// <param name="Place">The assignment.</param>
-internal sealed record PlaceChosen(PlaceTold Place);
+/// <param name="Assignment">The assignment.</param>
+internal sealed record OperatorAssignment(ShardAssignmentNotice Assignment);
 
 /// <summary>A sentinel's shard assignment that has passed the cluster id check.</summary>
-/// <param name="Place">The assignment.</param>
-internal sealed record PlaceChecked(PlaceTold Place);
+/// <param name="Assignment">The assignment.</param>
+internal sealed record VerifiedAssignment(ShardAssignmentNotice Assignment);
 
 /// <summary>Asks whether a stopping node may leave. Answered with a <see cref="LeaveVerdict"/> once it may; never with <see cref="LeaveVerdict.Stay"/>.</summary>
 /// <param name="SinceMs">When the stop was requested, by <see cref="IClock.MonotonicMs"/>.</param>

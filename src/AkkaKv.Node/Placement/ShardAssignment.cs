@@ -12,46 +12,46 @@ namespace AkkaKv.Node.Placement;
 /// <param name="keyspace">Only the keyspace knows for certain that leaving the shard loses nothing: slots may be arriving at this moment.</param>
 /// <param name="turns">The actor's timers.</param>
 /// <param name="changed">Restarts the node with its new assignment.</param>
-internal sealed class ShardAssignment(bool isSpare, NodeDeparture departure, IMailbox keyspace, ITurnScheduler turns, Action<PlaceChange> changed)
+internal sealed class ShardAssignment(bool isSpare, NodeDeparture departure, IMailbox keyspace, ITurnScheduler turns, Action<AssignmentChange> changed)
 {
     /// <summary>Time for the user to get the command's reply before the node restarts.</summary>
     private static readonly TimeSpan ReplyTime = TimeSpan.FromMilliseconds(200);
 
-    private PlaceTold? _place;
+    private ShardAssignmentNotice? _assignment;
     private bool _isWanted;
 
     /// <summary>A sentinel gives a spare node a shard, or releases a node from its shard.</summary>
-    public void OnTold(PlaceTold told)
+    public void OnNotice(ShardAssignmentNotice told)
     {
         if (!departure.IsWaiting && (told.ShardName.Length > 0) == isSpare)
             Take(told, isWanted: false);
     }
 
     /// <summary>An operator assigns or releases the node with a command.</summary>
-    public void OnChosen(PlaceChosen chosen) => turns.StartTimer(nameof(ShardAssignment), ReplyTime, () => Take(chosen.Place, isWanted: true));
+    public void OnChosen(OperatorAssignment chosen) => turns.StartTimer(nameof(ShardAssignment), ReplyTime, () => Take(chosen.Assignment, isWanted: true));
 
-    /// <summary>The keyspace has answered a <see cref="GiveUpPlace"/>.</summary>
-    public void OnGivenUp(PlaceGivenUp answer)
+    /// <summary>The keyspace has answered a <see cref="ReleaseAssignment"/>.</summary>
+    public void OnReleased(ReleaseAssignmentResult answer)
     {
         if (answer.IsDone && departure.IsWaiting)
-            departure.End(LeaveVerdict.GoForGood);
-        else if (answer.IsDone && _place is { } told)
+            departure.End(LeaveVerdict.GoAndRelease);
+        else if (answer.IsDone && _assignment is { } told)
             Change(told);
         else
-            _place = null;
+            _assignment = null;
     }
 
-    private void Take(PlaceTold told, bool isWanted)
+    private void Take(ShardAssignmentNotice told, bool isWanted)
     {
-        if (_place is not null)
+        if (_assignment is not null)
             return;
-        (_place, _isWanted) = (told, isWanted);
+        (_assignment, _isWanted) = (told, isWanted);
         if (isSpare)
             Change(told);
         else
-            keyspace.Post(new GiveUpPlace(isWanted, told is { ShardName: "", Nodes: [var master, ..] } ? master : null));
+            keyspace.Post(new ReleaseAssignment(isWanted, told is { ShardName: "", Nodes: [var master, ..] } ? master : null));
     }
 
-    private void Change(PlaceTold told) =>
-        changed(new PlaceChange(told.ShardName.Length == 0 ? null : new DeclaredShard(told.ShardName, [.. told.Nodes.Select(node => node.Address)])) { IsWanted = _isWanted });
+    private void Change(ShardAssignmentNotice told) =>
+        changed(new AssignmentChange(told.ShardName.Length == 0 ? null : new DeclaredShard(told.ShardName, [.. told.Nodes.Select(node => node.Address)])) { IsByOperator = _isWanted });
 }

@@ -42,14 +42,14 @@ internal sealed class AttachedReplicas
         (_context, _history, _quorum, _settings, _directory) = (context, history, quorum, settings, directory);
         FullSyncs = new FullSyncs(context, this, history, fullSync, streamDatabase);
         ObserverSyncs = new FullSyncs(context, this, history, fullSync with { DelayMs = 0 }, streamDatabase);
-        Refusals = new DialectRefusals(context, history);
+        Refusals = new IncompatibleReplicas(context, history);
     }
 
     /// <summary>The settings for this node's connections to other servers; if null, TLS is not used.</summary>
-    public MasterAccess? Access { get; init; }
+    public MasterConnectOptions? Access { get; init; }
 
     /// <summary>Tracks the replicas whose server version cannot store some key.</summary>
-    public DialectRefusals Refusals { get; }
+    public IncompatibleReplicas Refusals { get; }
 
     /// <summary>The settings for replica links. A change also applies to the replicas that are already attached.</summary>
     public ReplicaSettings Settings
@@ -91,13 +91,13 @@ internal sealed class AttachedReplicas
     public long RefusedPartialSyncs { get; private set; }
 
     /// <summary>The members of the quorum at the end of the stream; empty without a quorum.</summary>
-    public IReadOnlyList<string> QuorumMembers => _quorum?.Standing.Members ?? [];
+    public IReadOnlyList<string> QuorumMembers => _quorum?.MemberState.Members ?? [];
 
     private long Now => _context.MonotonicMs;
 
     private bool AssumesNewestRedis => _context.Engine.Settings.Get(Setting.AssumeNewestRedis);
 
-    private string SeedMark => HashSeedMark.Of(_context.Engine.Store.HashSeed);
+    private string SeedMark => HashSeedFingerprint.Of(_context.Engine.Store.HashSeed);
 
     /// <summary>The REPLCONF options that the session's client has sent as a replica.</summary>
     public ReplicaHandshake Handshake(ClientSession session) => _handshakes.GetOrCreateValue(session);
@@ -159,7 +159,7 @@ internal sealed class AttachedReplicas
     /// <param name="feed">The replica.</param>
     /// <param name="dialect">The result of the probe; null if there was no answer.</param>
     /// <param name="request">The waiting PSYNC.</param>
-    public void BeginInDialect(ReplicaFeed feed, Dialect? dialect, WaitingSync request)
+    public void BeginInDialect(ReplicaFeed feed, Dialect? dialect, PendingPsync request)
     {
         if (Find(feed.Number) is not { } replica)
             return;
@@ -171,7 +171,7 @@ internal sealed class AttachedReplicas
 
         feed.Dialect = dialect ?? feed.Dialect;
         if (dialect is null && !AssumesNewestRedis)
-            Refusals.Guessed(feed);
+            Refusals.LogAssumedDialect(feed);
         if (Refusal(feed.Name, feed.Session.Handshake, feed.Dialect, request.Asked, request.Offset) is { } refusal && !request.IsTakeover)
         {
             replica.Actor.Post(new ReplicaMessage.Refuse(dialect is null ? $"{refusal}. The master cannot ask this replica for its version on its own port" : refusal));
@@ -294,7 +294,7 @@ internal sealed class AttachedReplicas
 
     private void AskForDialect(ReplicaFeed feed, ReplicationId asked, long offset, bool isTakeover)
     {
-        var (handshake, request) = (feed.Session.Handshake, new WaitingSync(asked, offset, isTakeover));
+        var (handshake, request) = (feed.Session.Handshake, new PendingPsync(asked, offset, isTakeover));
         var host = SourceAddress(feed.Connection);
 
         // If the replica announces another host, the announced port belongs to that host, so it is not probed.
@@ -314,7 +314,7 @@ internal sealed class AttachedReplicas
         // Decide again: since the first decision, the backlog may have been started or a quorum mark appended.
         var feed = replica.Feed;
         var decision = Decide(feed.Name, feed.Session.Handshake, feed.Dialect, asked, offset);
-        _history.Tell();
+        _history.MarkIdShared();
         Count(decision, asked);
         Log(feed.Name, decision);
         if (decision.IsContinue)

@@ -7,7 +7,7 @@ namespace AkkaKv.Node.ReplicaLinks;
 
 /// <summary>
 /// The keyspace's side of the link to the master: which one is followed, and what happens to data and history when the link changes.
-/// Everything runs on the keyspace's turn, except <see cref="Show"/> and <see cref="BeginLoad"/>.
+/// Everything runs on the keyspace's turn, except <see cref="PublishView"/> and <see cref="BeginLoad"/>.
 /// </summary>
 internal sealed class FollowedMaster
 {
@@ -29,7 +29,7 @@ internal sealed class FollowedMaster
 
     /// <summary>Starts the actor of the link, which waits until a master is followed.</summary>
     public FollowedMaster(
-        ReplicationContext context, ReplicationHistory history, AttachedReplicas replicas, ShardQuorum quorum, MasterAccess access, TrafficCounters traffic, IReplicationListener listener)
+        ReplicationContext context, ReplicationHistory history, AttachedReplicas replicas, ShardQuorum quorum, MasterConnectOptions access, TrafficCounters traffic, IReplicationListener listener)
     {
         (_context, _history, _replicas, _quorum, _listener) = (context, history, replicas, quorum, listener);
         _overwrite = new OverwriteGuard(quorum, history, listener.KeepAside);
@@ -81,13 +81,13 @@ internal sealed class FollowedMaster
     {
         _isHeld = false;
         if (_settings is { } settings)
-            _upstream.Post(new UpstreamMessage.Follow(_generation, _settings = Mark(settings)));
+            _upstream.Post(new UpstreamMessage.Follow(_generation, _settings = WithIdentity(settings)));
     }
 
     /// <summary>Starts following a master, instead of any previous one.</summary>
     public void Follow(UpstreamSettings settings, long nowMs)
     {
-        _settings = Mark(settings);
+        _settings = WithIdentity(settings);
         _generation++;
         IsLinkUp = WasLinkUp = false;
         _history.Follow();
@@ -147,14 +147,14 @@ internal sealed class FollowedMaster
     }
 
     /// <summary>Stores the link's state for INFO. Called by the link's actor.</summary>
-    public void Show(int generation, UpstreamView view)
+    public void PublishView(int generation, UpstreamView view)
     {
         Volatile.Write(ref _view, view);
         Volatile.Write(ref _viewGeneration, generation);
     }
 
     /// <summary>Sends the link the position to resync from. All received commands have been applied by now.</summary>
-    public void TellPosition(int generation)
+    public void SendPosition(int generation)
     {
         if (generation == _generation)
             _upstream.Post(new UpstreamMessage.Position(generation, _history.Id, _history.Offset, _quorum.Introduce() is { } member ? member with { HasKeys = _quorum.HasKeys } : null));
@@ -167,7 +167,7 @@ internal sealed class FollowedMaster
             return;
         if (_history.AdoptContinue(id))
             _replicas.DropAll();
-        _quorum.Standing.Continue();
+        _quorum.MemberState.Continue();
     }
 
     /// <summary>The node that was asked to take over has done so, or refuses.</summary>
@@ -213,7 +213,7 @@ internal sealed class FollowedMaster
         _context.Engine.Definitions.ReplaceIndexes(load.Indexes);
         foreach (var module in load.SkippedModules.Distinct())
             _context.Log.Warning("The master's snapshot holds data of the module {0}, which are not loaded", module);
-        Change(Mark);
+        Change(WithIdentity);
         _replicas.DropAll();
         _history.AdoptFullSync(load.Id, load.Offset);
         _quorum.DataReplaced(load.MasterEpoch, load.QuorumMembers);
@@ -239,14 +239,14 @@ internal sealed class FollowedMaster
     }
 
     /// <summary>Executes commands of the stream, and reports the applied offset to the link.</summary>
-    public void Apply(AppliedCommands commands, long nowMs)
+    public void Apply(MasterCommandBatch commands, long nowMs)
     {
         if (commands.Generation == _generation && Session.Apply(commands, nowMs))
             _upstream.Post(new UpstreamMessage.Applied(commands));
     }
 
     /// <summary>Adds this node's hash seed fingerprint and shard name, which the handshake sends to the master.</summary>
-    private UpstreamSettings Mark(UpstreamSettings settings) => settings with { HashSeedMark = HashSeedMark.Of(_context.Engine.Store.HashSeed), ShardName = _context.Engine.Cluster?.ShardName ?? "" };
+    private UpstreamSettings WithIdentity(UpstreamSettings settings) => settings with { HashSeedMark = HashSeedFingerprint.Of(_context.Engine.Store.HashSeed), ShardName = _context.Engine.Cluster?.ShardName ?? "" };
 
     private void GiveUp(string reason) => _upstream.Post(new UpstreamMessage.GiveUp(_generation, reason));
 

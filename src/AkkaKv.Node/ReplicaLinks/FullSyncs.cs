@@ -121,7 +121,7 @@ internal sealed class FullSyncs(ReplicationContext context, AttachedReplicas rep
             RdbPreamble.CompatibleVersion,
             engine.Server.UnixTimeMicroseconds / 1_000_000,
             engine.Store.UsedMemory,
-            new RdbReplicationFacts(streamDatabase(), history.Id.ToString(), history.Offset))
+            new RdbReplicationPosition(streamDatabase(), history.Id.ToString(), history.Offset))
         {
             FunctionLibraries = handshake is { ExcludesFunctions: true } ? [] : engine.Definitions.GetFunctionLibraries(),
             IndexDefinitions = handshake is { ExcludesData: true } ? [] : engine.Indexes.GetDefinitionRequests(),

@@ -23,7 +23,7 @@ internal sealed class MasterSession(ReplicationContext context, ReplicationHisto
     private bool _hasDiverged;
 
     /// <summary>The commands of the master's stream that could not be executed here.</summary>
-    public FailedCommands Failed { get; } = new(context);
+    public FailedMasterCommands Failed { get; } = new(context);
 
     /// <summary>The database that the master's stream has selected.</summary>
     public int Database => _session?.DatabaseIndex ?? _lastDatabase;
@@ -65,7 +65,7 @@ internal sealed class MasterSession(ReplicationContext context, ReplicationHisto
     }
 
     /// <summary>Executes commands of the stream, and then appends each to this node's own stream. A transaction is appended as a whole, so that the offset never lies inside one. Returns false if the link cannot continue.</summary>
-    public bool Apply(AppliedCommands commands, long nowMs)
+    public bool Apply(MasterCommandBatch commands, long nowMs)
     {
         if (_session is not { } session)
             return false;
@@ -97,7 +97,7 @@ internal sealed class MasterSession(ReplicationContext context, ReplicationHisto
             }
 
             Pass(request.Raw, session.Transaction is not null);
-            quorum.Passed();
+            quorum.ApplyPendingMark();
         }
 
         commands.Offset = history.Offset;

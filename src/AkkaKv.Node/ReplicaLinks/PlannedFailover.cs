@@ -3,7 +3,7 @@ using AkkaKv.Replication;
 namespace AkkaKv.Node.ReplicaLinks;
 
 /// <summary>FAILOVER as the keyspace performs it: hosts <see cref="FailoverCoordinator"/> on the keyspace's turn.</summary>
-internal sealed class PlannedFailover(ReplicationContext context, ReplicationHistory history, ReplicaRoster roster, ReplicationRole role, OutgoingStream stream, IReplicationListener listener)
+internal sealed class PlannedFailover(ReplicationContext context, ReplicationHistory history, ReplicaRoster roster, ReplicationRole role, OutgoingReplicationStream stream, IReplicationListener listener)
 {
     private readonly FailoverCoordinator _core = new();
     private readonly List<FailoverEffect> _outbox = [];

@@ -52,7 +52,7 @@ internal sealed class ReplicaFeed(long number, IReplicaConnection connection, Re
             cursor.LagMax = settings.LagHardMax;
     }
 
-    /// <summary>Called when the stream has grown. Returns whether the actor must be woken, which is true only once until it calls <see cref="Look"/>.</summary>
+    /// <summary>Called when the stream has grown. Returns whether the actor must be woken, which is true only once until it calls <see cref="ClearWakeFlag"/>.</summary>
     public bool TryWake() => Interlocked.Exchange(ref _isAwake, 1) == 0;
 
     /// <summary>Queues everything in <paramref name="output"/> for the network, which is empty afterwards.</summary>
@@ -64,11 +64,11 @@ internal sealed class ReplicaFeed(long number, IReplicaConnection connection, Re
     }
 
     /// <summary>Clears the wake flag before the actor reads the stream. This needs a full fence: after a plain write the actor could read the stream's old end while <see cref="TryWake"/> still sees the flag.</summary>
-    public void Look() => Interlocked.Exchange(ref _isAwake, 0);
+    public void ClearWakeFlag() => Interlocked.Exchange(ref _isAwake, 0);
 }
 
 /// <summary>A PSYNC that waits until the replica's dialect is known.</summary>
 /// <param name="Asked">The replica's replication id; none if it has no history.</param>
 /// <param name="Offset">The replica's offset.</param>
 /// <param name="IsTakeover">The replica has handed its role to this node, and would take it back after an error.</param>
-internal sealed record WaitingSync(ReplicationId Asked, long Offset, bool IsTakeover);
+internal sealed record PendingPsync(ReplicationId Asked, long Offset, bool IsTakeover);

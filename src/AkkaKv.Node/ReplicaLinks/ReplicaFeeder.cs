@@ -24,7 +24,7 @@ internal sealed class ReplicaFeeder
     private readonly OutputBuffer _output = new();
     private readonly List<ReadOnlyMemory<byte>> _segments = [];
     private ReplicationCursor? _cursor;
-    private StreamScreen? _screen;
+    private StreamCompatibilityFilter? _screen;
     private int _awaitsDrain;
     private SnapshotSpool? _spool;
     private bool _sendsSnapshot;
@@ -47,7 +47,7 @@ internal sealed class ReplicaFeeder
     public void Start()
     {
         _feed.Connection.Drained += PostDrained;
-        Step(ReplicaInput.Waits.Instance);
+        Step(ReplicaInput.WaitingForSnapshot.Instance);
         ArmTimer();
     }
 
@@ -121,7 +121,7 @@ internal sealed class ReplicaFeeder
     private void OnBegin(ReplicaMessage.Begin begin)
     {
         _cursor = begin.Cursor;
-        _screen = _feed.Dialect == Dialect.Current ? null : new StreamScreen(_feed.Dialect);
+        _screen = _feed.Dialect == Dialect.Current ? null : new StreamCompatibilityFilter(_feed.Dialect);
         Step(begin.Decided);
         if (!begin.Decided.Decision.IsContinue)
             BeginSnapshot();
@@ -130,7 +130,7 @@ internal sealed class ReplicaFeeder
 
     private void OnWake()
     {
-        _feed.Look();
+        _feed.ClearWakeFlag();
         Pump();
     }
 
@@ -150,7 +150,7 @@ internal sealed class ReplicaFeeder
             return;
         }
 
-        if (Spools(() => _spool = new SnapshotSpool(_machine.Disk, _directory, _feed.Number)))
+        if (TrySpool(() => _spool = new SnapshotSpool(_machine.Disk, _directory, _feed.Number)))
             AskForPiece();
     }
 
@@ -161,7 +161,7 @@ internal sealed class ReplicaFeeder
         _snapshotBytes += piece.Bytes.Length;
         if (_spool is { } spool)
         {
-            if (!Spools(() => spool.Write(piece.Bytes)))
+            if (!TrySpool(() => spool.Write(piece.Bytes)))
                 return;
             if (_hasLastPiece)
                 Step(new ReplicaInput.SnapshotReady(spool.Length, _feed.EndMark));
@@ -187,7 +187,7 @@ internal sealed class ReplicaFeeder
 
         while (_spool is { IsAtEnd: false } spool)
         {
-            if (!TakesMore() || !Spools(() => spool.ReadTo(_output)))
+            if (!TakesMore() || !TrySpool(() => spool.ReadTo(_output)))
                 return;
             _feed.Send(_output);
         }
@@ -202,7 +202,7 @@ internal sealed class ReplicaFeeder
     private bool TakesMore() => _feed.Connection.UnsentBytes < UnsentMax || !WaitsForNetwork();
 
     /// <summary>Runs an operation on the spooled snapshot. On a disk error it closes the connection and returns false; the replica must reconnect.</summary>
-    private bool Spools(Action act)
+    private bool TrySpool(Action act)
     {
         try
         {
@@ -310,8 +310,8 @@ internal sealed class ReplicaFeeder
                 return;
             if (_screen?.Obstacle is { } obstacle)
             {
-                _keyspace.Post(new ReplicaWork.Obstructed(_replicas, _feed, obstacle, cursor.Offset));
-                Step(ReplicaInput.Obstructed.Instance);
+                _keyspace.Post(new ReplicaWork.UnsupportedCommandFound(_replicas, _feed, obstacle, cursor.Offset));
+                Step(ReplicaInput.UnsupportedCommand.Instance);
                 return;
             }
         }

@@ -11,7 +11,7 @@ namespace AkkaKv.Node.ReplicaLinks;
 
 /// <summary>Handles the commands that replicas send their master (PSYNC, SYNC, REPLCONF), and the master's REPLCONF GETACK.</summary>
 internal sealed class ReplicaRequests(
-    ReplicationContext context, ReplicationHistory history, AttachedReplicas replicas, FollowedMaster master, ShardQuorum quorum, ClusterGuard guard, ReplicationRole role, PlannedFailover failover)
+    ReplicationContext context, ReplicationHistory history, AttachedReplicas replicas, FollowedMaster master, ShardQuorum quorum, ClusterIdGuard guard, ReplicationRole role, PlannedFailover failover)
 {
     private bool _hasAcknowledgements;
 
@@ -94,7 +94,7 @@ internal sealed class ReplicaRequests(
             if (session.Kind == SessionKind.Master)
             {
                 if (QuorumMark.TryRead(value) is { } mark)
-                    quorum.Passing(mark);
+                    quorum.BeginMark(mark);
                 return;
             }
 
@@ -107,7 +107,7 @@ internal sealed class ReplicaRequests(
 
         var handshake = replicas.Handshake(session);
         if (ClusterIds.Match(guard.ClusterId, handshake.ClusterId))
-            quorum.Heard(handshake);
+            quorum.StampHandshake(handshake);
         session.Reply.SimpleString(Encoding.ASCII.GetBytes(handshake.Answer));
     }
 

@@ -25,13 +25,13 @@ internal abstract class ReplicaWork(AttachedReplicas replicas) : IKeyspaceWork
     }
 
     /// <summary>The probe for a Redis replica's dialect has finished.</summary>
-    internal sealed class DialectFound(AttachedReplicas replicas, ReplicaFeed feed, Dialect? dialect, WaitingSync request) : ReplicaWork(replicas)
+    internal sealed class DialectFound(AttachedReplicas replicas, ReplicaFeed feed, Dialect? dialect, PendingPsync request) : ReplicaWork(replicas)
     {
         public override void Execute(KeyspaceTurn turn) => Replicas.BeginInDialect(feed, dialect, request);
     }
 
     /// <summary>The replica's stream has ended at this offset, before a command that it would not understand.</summary>
-    internal sealed class Obstructed(AttachedReplicas replicas, ReplicaFeed feed, NewerKey obstacle, long offset) : ReplicaWork(replicas)
+    internal sealed class UnsupportedCommandFound(AttachedReplicas replicas, ReplicaFeed feed, IncompatibleKey obstacle, long offset) : ReplicaWork(replicas)
     {
         public override void Execute(KeyspaceTurn turn) => Replicas.Refusals.Disconnected(feed, obstacle, offset);
     }

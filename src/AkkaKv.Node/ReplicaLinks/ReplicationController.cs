@@ -20,16 +20,16 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
 {
     private readonly ReplicationContext _context;
     private readonly IReplicationListener _listener;
-    private readonly Fence? _fence;
+    private readonly WriteFence? _fence;
     private readonly TrafficCounters _fromMaster;
-    private readonly ClusterGuard _guard;
+    private readonly ClusterIdGuard _guard;
     private readonly ReplicationHistory _history;
-    private readonly MasterAccess _access;
+    private readonly MasterConnectOptions _access;
     private readonly AttachedReplicas _replicas;
     private readonly FollowedMaster _master;
-    private readonly MasterRight _right;
+    private readonly MasterWriteGuard _right;
     private readonly ReplicationRole _role;
-    private readonly OutgoingStream _stream;
+    private readonly OutgoingReplicationStream _stream;
     private readonly PlannedFailover _failover;
     private readonly ReplicaRequests _requests;
     private readonly ReplicationParameters _parameters;
@@ -41,23 +41,23 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
     /// <param name="fence">The lease by which this node writes as a master; null: it needs none.</param>
     /// <param name="context">The node.</param>
     /// <param name="listener">Receives replication events.</param>
-    public ReplicationController(NodeSettings settings, ServerSettings inForce, TlsContext tls, TrafficCounters traffic, Fence? fence, ReplicationContext context, IReplicationListener listener)
+    public ReplicationController(NodeSettings settings, ServerSettings inForce, TlsContext tls, TrafficCounters traffic, WriteFence? fence, ReplicationContext context, IReplicationListener listener)
     {
         (_context, _listener, _fence, _fromMaster) = (context, listener, fence, new TrafficCounters(traffic));
         var output = settings.Gateway.ReplicaOutput;
         var links = new ReplicaSettings(
             TimeoutMs: (long)settings.Get(Setting.ReplTimeout).TotalMilliseconds, LagHardMax: output.HardBytes, LagSoftMax: output.SoftBytes, LagSoftMs: (long)output.SoftTime.TotalMilliseconds);
         var fullSync = new FullSyncSettings(DelayMs: (long)settings.Get(Setting.FullSyncDelay).TotalMilliseconds, ReplicasMax: settings.Get(Setting.FullSyncReplicas), KeptMax: output.HardBytes);
-        var upkeep = new StreamUpkeep((long)settings.Get(Setting.ReplPingPeriod).TotalMilliseconds);
-        _guard = new ClusterGuard(context.Log) { ClusterId = settings.Cluster.Enabled ? ClusterIds.Pending : "" };
+        var upkeep = new StreamMaintenance((long)settings.Get(Setting.ReplPingPeriod).TotalMilliseconds);
+        _guard = new ClusterIdGuard(context.Log) { ClusterId = settings.Cluster.Enabled ? ClusterIds.Pending : "" };
         _history = new ReplicationHistory(new ReplicationBuffer { SizeMax = settings.Get(Setting.ReplBacklogSize) }, context.NewId());
-        _access = new MasterAccess(settings, inForce, tls, _guard, context.Machine.Random);
+        _access = new MasterConnectOptions(settings, inForce, tls, _guard, context.Machine.Random);
         Quorum = new ShardQuorum(settings, _history, fence, this, context.Machine, context.Log);
         _replicas = new AttachedReplicas(context, _history, Quorum, links, fullSync, settings.StateDirectory, DatabaseAfterSnapshot) { Access = _access };
         _master = new FollowedMaster(context, _history, _replicas, Quorum, _access, _fromMaster, listener);
-        _right = new MasterRight(fence, Quorum, () => context.Engine, _replicas.DropAll);
+        _right = new MasterWriteGuard(fence, Quorum, () => context.Engine, _replicas.DropAll);
         _role = new ReplicationRole(context, _history, _master, _replicas, _access, _right, listener);
-        _stream = new OutgoingStream(context, _history, _master, _replicas, Quorum, upkeep);
+        _stream = new OutgoingReplicationStream(context, _history, _master, _replicas, Quorum, upkeep);
         _failover = new PlannedFailover(context, _history, _replicas.Roster, _role, _stream, listener);
         _requests = new ReplicaRequests(context, _history, _replicas, _master, Quorum, _guard, _role, _failover);
         _parameters = new ReplicationParameters(_history, upkeep, _replicas, _master, _access, Quorum);
@@ -118,19 +118,19 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
     /// <inheritdoc cref="FollowedMaster.Settings"/>
     public UpstreamSettings? Upstream => _master.Settings;
 
-    /// <inheritdoc cref="MasterAccess.OutgoingTls"/>
+    /// <inheritdoc cref="MasterConnectOptions.OutgoingTls"/>
     public TlsContext? OutgoingTls => _access.OutgoingTls;
 
-    /// <inheritdoc cref="MasterAccess.Credentials"/>
+    /// <inheritdoc cref="MasterConnectOptions.Credentials"/>
     public Credentials Credentials => _access.Credentials;
 
-    /// <inheritdoc cref="OutgoingStream.LeavesBehind"/>
-    public bool LeavesBehind => _stream.LeavesBehind;
+    /// <inheritdoc cref="OutgoingReplicationStream.HasLaggingReplica"/>
+    public bool HasLaggingReplica => _stream.HasLaggingReplica;
 
     /// <summary>The replication id.</summary>
     public string HistoryId => _history.Id.ToString();
 
-    /// <inheritdoc cref="MasterRight.IsGranted"/>
+    /// <inheritdoc cref="MasterWriteGuard.IsGranted"/>
     public bool MayServe => _right.IsGranted;
 
     /// <summary>Whether the stream is kept for replicas, present ones or some that may come back.</summary>
@@ -155,7 +155,7 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
     }
 
     /// <summary>Whether a partial resynchronisation could continue from the present data.</summary>
-    private bool HasPlace => _history.Buffer.IsActive && !MayDiffer;
+    private bool HasPosition => _history.Buffer.IsActive && !MayDiffer;
 
     /// <summary>The database that the stream has selected.</summary>
     private int StreamDatabase => IsReplica ? _master.Session.Database : Math.Max(_context.Engine.Propagation.SelectedDatabase, 0);
@@ -181,14 +181,14 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
     public void ConfirmMaster() => _role.ConfirmMaster();
 
     /// <summary>A turn begins: finds out whether this master may write in it.</summary>
-    public void BeginTurn() => _role.LookAtRight();
+    public void BeginTurn() => _role.RefreshWriteRight();
 
     /// <summary>Ends a turn: delivers its events and sends the new part of the stream.</summary>
     public void EndTurn(long nowMs)
     {
         if (_stream.WantsAcknowledgements && _failover.MayAskForConfirmation())
             _stream.AskReplicas();
-        _stream.StartAnewIfDiverged();
+        _stream.ResetHistoryIfDiverged();
         _failover.Watch();
         if (_role.TakeChange())
             _context.Engine.Events.RoleChanged(nowMs);
@@ -204,7 +204,7 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
     public void WakeObservers() => _replicas.WakeObservers();
 
     /// <summary>At the end of a turn, records the offset that the append-only file has reached (null: no file) and its durability level.</summary>
-    public void SetKept((long? Offset, KeptBy By) kept)
+    public void SetKept((long? Offset, DurabilityLevel By) kept)
     {
         if (!Quorum.IsOn)
             return;
@@ -227,23 +227,23 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
             _stream.Cron();
     }
 
-    /// <inheritdoc cref="OutgoingStream.End"/>
+    /// <inheritdoc cref="OutgoingReplicationStream.End"/>
     public void EndStream() => _stream.End();
 
-    /// <inheritdoc cref="OutgoingStream.Resume"/>
-    public void GoOn() => _stream.Resume();
+    /// <inheritdoc cref="OutgoingReplicationStream.Resume"/>
+    public void ResumeStream() => _stream.Resume();
 
-    /// <inheritdoc cref="MasterRight.GiveBack"/>
-    public void GiveLeaseBack() => _right.GiveBack();
+    /// <inheritdoc cref="MasterWriteGuard.ReturnLease"/>
+    public void GiveLeaseBack() => _right.ReturnLease();
 
     /// <summary>Records a clean shutdown. All data are on the disk.</summary>
-    public void Ended() => Quorum.Ended(HasPlace ? StreamDatabase : 0);
+    public void Ended() => Quorum.Ended(HasPosition ? StreamDatabase : 0);
 
     /// <summary>The replication position of the current data, for an RDB file; null if no partial resynchronisation could start from it.</summary>
-    public RdbReplicationFacts? GetHistory() => HasPlace ? new RdbReplicationFacts(StreamDatabase, _history.Id.ToString(), _history.Offset) : null;
+    public RdbReplicationPosition? GetHistory() => HasPosition ? new RdbReplicationPosition(StreamDatabase, _history.Id.ToString(), _history.Offset) : null;
 
     /// <summary>The replication position to record in the append-only file; null without a quorum, or if no partial resynchronisation could start from it.</summary>
-    public AofPlace? GetPlace() => Quorum.IsOn && HasPlace ? new AofPlace(_history.Id.ToString(), _history.Offset, StreamDatabase) : null;
+    public AofPosition? GetAofPosition() => Quorum.IsOn && HasPosition ? new AofPosition(_history.Id.ToString(), _history.Offset, StreamDatabase) : null;
 
     /// <inheritdoc cref="ReplicationParameters.AddEffects"/>
     public void AddEffects(SettingEffects effects) => _parameters.AddEffects(effects);

@@ -16,9 +16,9 @@ internal static class ReplicationReport
     /// <param name="failover">The state of a planned failover.</param>
     /// <param name="now">Monotonic milliseconds.</param>
     public static ReplicationFacts Create(
-        ReplicationHistory history, AttachedReplicas replicas, UpstreamView? master, bool mayDiffer, Fence? fence, PlannedFailoverState failover, long now)
+        ReplicationHistory history, AttachedReplicas replicas, UpstreamView? master, bool mayDiffer, WriteFence? fence, PlannedFailoverState failover, long now)
     {
-        var place = HistoryView.Of(history);
+        var place = ReplicationHistoryView.Of(history);
         return new ReplicationFacts
         {
             Master = master is null ? null : MasterFacts(master, place, mayDiffer, now),
@@ -28,7 +28,7 @@ internal static class ReplicationReport
                     .Select(replica => new ReplicaFacts(replica.Address, replica.Port, replica.State.InfoName(), replica.Offset, replica.LagSeconds)),
             ],
             Observers = replicas.ObserverCount,
-            Lease = fence is null ? null : new LeaseFacts(fence.Look(), fence.RemainingMs(), fence.Grants),
+            Lease = fence is null ? null : new LeaseFacts(fence.GetWriteRight(), fence.RemainingMs(), fence.Grants),
             FailoverState = failover.InfoName(),
             ReplicationId = place.Id.ToString(),
             ReplicationId2 = place.SecondId.ToString(),
@@ -45,7 +45,7 @@ internal static class ReplicationReport
         };
     }
 
-    private static MasterLinkFacts MasterFacts(UpstreamView view, HistoryView place, bool mayDiffer, long now) => new()
+    private static MasterLinkFacts MasterFacts(UpstreamView view, ReplicationHistoryView place, bool mayDiffer, long now) => new()
     {
         Host = view.Host,
         Port = view.Port,

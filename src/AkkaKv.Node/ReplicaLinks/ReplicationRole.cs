@@ -9,7 +9,7 @@ namespace AkkaKv.Node.ReplicaLinks;
 
 /// <summary>Makes the node a master or a replica, and changes its history, links and right to write accordingly. Used on the keyspace's turn.</summary>
 internal sealed class ReplicationRole(
-    ReplicationContext context, ReplicationHistory history, FollowedMaster master, AttachedReplicas replicas, MasterAccess access, MasterRight right, IReplicationListener listener)
+    ReplicationContext context, ReplicationHistory history, FollowedMaster master, AttachedReplicas replicas, MasterConnectOptions access, MasterWriteGuard right, IReplicationListener listener)
 {
     private bool _hasChanged;
     private bool _isReleased;
@@ -57,7 +57,7 @@ internal sealed class ReplicationRole(
     }
 
     /// <summary>Finds out whether this master may write now.</summary>
-    public void LookAtRight() => right.Look(IsReplica, _isReleased && !_isRestored);
+    public void RefreshWriteRight() => right.Refresh(IsReplica, _isReleased && !_isRestored);
 
     /// <summary>REPLICAOF: follows that address, or becomes a master when the host is null. Does nothing if the node has that role already.</summary>
     public void ReplicaOf(string? host, int port)
@@ -94,7 +94,7 @@ internal sealed class ReplicationRole(
             // Other replicas have executed the commands that failed here. After a partial resynchronisation their data would differ from this master's.
             context.Log.Warning("This node could not execute all commands of its former master. Its data are now authoritative, and its replicas get a full resynchronisation");
             master.Session.Failed.Forget();
-            history.StartAnew(context.NewId());
+            history.Reset(context.NewId());
         }
 
         replicas.DropAll();
@@ -129,7 +129,7 @@ internal sealed class ReplicationRole(
         NoteChange();
         context.Engine.Settings.Set(Setting.ReplicaOf, master.Settings is { } link ? $"{link.Host} {link.Port}" : "");
         right.RoleChanged(!IsReplica);
-        LookAtRight();
+        RefreshWriteRight();
         LogRoleLetter.Current = IsReplica ? 'S' : 'M';
     }
 }

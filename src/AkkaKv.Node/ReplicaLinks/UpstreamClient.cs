@@ -15,21 +15,21 @@ namespace AkkaKv.Node.ReplicaLinks;
 /// <param name="traffic">Counts the bytes of the link.</param>
 /// <param name="context">The node.</param>
 /// <param name="actor">The actor that runs this.</param>
-internal sealed class UpstreamClient(FollowedMaster master, MasterAccess access, TrafficCounters traffic, ReplicationContext context, ILinkActor actor)
+internal sealed class UpstreamClient(FollowedMaster master, MasterConnectOptions access, TrafficCounters traffic, ReplicationContext context, ILinkActor actor)
 {
     private static readonly TimeSpan ViewPeriod = TimeSpan.FromMilliseconds(500);
 
     private readonly Machine _machine = context.Machine;
     private readonly IMailbox _keyspace = context.Actors.Keyspace;
     private readonly OutputBuffer _output = new();
-    private readonly ActorConnects _connects = new(context.Machine.Network);
+    private readonly ActorConnector _connects = new(context.Machine.Network);
 
     private List<UpstreamEffect>? _spareOutbox;
     private UpstreamLink? _link;
     private int _generation;
     private int _attempt;
     private MasterConnection? _connection;
-    private AppliedCommands? _commands;
+    private MasterCommandBatch? _commands;
     private bool _isReceiving;
     private bool _keyspaceHasBuffer;
     private SnapshotLoad? _load;
@@ -139,7 +139,7 @@ internal sealed class UpstreamClient(FollowedMaster master, MasterAccess access,
         }
 
         _connection = new MasterConnection(ended.Socket, traffic, actor.Mailbox, _machine);
-        _commands = new AppliedCommands(master, _generation, _connection);
+        _commands = new MasterCommandBatch(master, _generation, _connection);
         Step(UpstreamInput.Connected.Instance);
         _isReceiving = _connection is not null;
         _connection?.StartReceiving();
@@ -153,7 +153,7 @@ internal sealed class UpstreamClient(FollowedMaster master, MasterAccess access,
         Advance(connection);
     }
 
-    private void OnApplied(AppliedCommands commands)
+    private void OnApplied(MasterCommandBatch commands)
     {
         if (commands.Connection != _connection)
             return;
@@ -365,6 +365,6 @@ internal sealed class UpstreamClient(FollowedMaster master, MasterAccess access,
         if (!hasChanged && Now - _viewedAt < ViewPeriod.TotalMilliseconds)
             return;
         _viewedAt = Now;
-        master.Show(_generation, _link!.View());
+        master.PublishView(_generation, _link!.View());
     }
 }

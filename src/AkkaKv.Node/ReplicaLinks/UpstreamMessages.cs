@@ -30,7 +30,7 @@ internal abstract record UpstreamMessage
     }
 
     /// <summary>All received commands are applied; resync from this position.</summary>
-    internal sealed record Position(int Generation, ReplicationId Id, long Offset, QuorumStatement? Member) : UpstreamMessage;
+    internal sealed record Position(int Generation, ReplicationId Id, long Offset, QuorumMemberHello? Member) : UpstreamMessage;
 
     /// <summary>The connection attempt ended: a connection, or why there is none.</summary>
     internal sealed record ConnectEnded(int Attempt, ConnectedSocket? Socket, string Problem) : UpstreamMessage;
@@ -42,7 +42,7 @@ internal abstract record UpstreamMessage
     internal sealed record Closed(MasterConnection Connection) : UpstreamMessage;
 
     /// <summary>The keyspace has applied the commands that it was given last.</summary>
-    internal sealed record Applied(AppliedCommands Commands) : UpstreamMessage;
+    internal sealed record Applied(MasterCommandBatch Commands) : UpstreamMessage;
 
     /// <summary>The offset that the master waits for is persisted: confirm it now, without waiting for the periodic confirmation.</summary>
     internal sealed record Fsynced(int Generation, long Offset) : UpstreamMessage;

@@ -15,7 +15,7 @@ internal abstract class UpstreamWork(FollowedMaster master, int generation) : IK
     /// <summary>Asks for the position to resync from, after all earlier messages have been handled.</summary>
     internal sealed class AskPosition(FollowedMaster master, int generation) : UpstreamWork(master, generation)
     {
-        public override void Execute(KeyspaceTurn turn) => Master.TellPosition(Generation);
+        public override void Execute(KeyspaceTurn turn) => Master.SendPosition(Generation);
     }
 
     /// <summary>The master has accepted a partial resynchronisation under this replication id.</summary>
@@ -44,7 +44,7 @@ internal abstract class UpstreamWork(FollowedMaster master, int generation) : IK
 }
 
 /// <summary>Commands from the master's stream, executed on the keyspace's turn. Each link has one instance, which is posted again for each batch.</summary>
-internal sealed class AppliedCommands(FollowedMaster master, int generation, MasterConnection connection) : IKeyspaceWork
+internal sealed class MasterCommandBatch(FollowedMaster master, int generation, MasterConnection connection) : IKeyspaceWork
 {
     /// <summary>The offset up to which the stream is applied, after the batch.</summary>
     public long Offset { get; set; }

@@ -23,8 +23,8 @@ internal sealed class RouterCore
     private readonly IMailbox _self;
     private readonly ILog _log;
     private readonly RouterContext _context;
-    private readonly LoopHost[] _loops;
-    private readonly MasterChoice _choice = new();
+    private readonly RouterLoopHost[] _loops;
+    private readonly MasterTracker _choice = new();
     private ClusterView _shards = ClusterView.Unknown;
     private IListener? _listener;
     private int _clientCount;
@@ -36,7 +36,7 @@ internal sealed class RouterCore
     /// <param name="hasShards">Whether several masters share the keys.</param>
     /// <param name="secret">The cluster's secret; empty if it has none.</param>
     /// <param name="machine">The router's clock and network.</param>
-    /// <param name="self">Its actor, which receives <see cref="TicksWanted"/> and <see cref="HostsCompared"/>.</param>
+    /// <param name="self">Its actor, which receives <see cref="StartTicker"/> and <see cref="HostsCompared"/>.</param>
     /// <param name="log">The router's log.</param>
     /// <param name="status">Provides the cluster's status for operators.</param>
     public RouterCore(RouterSettings settings, TlsContext tls, bool hasShards, RotatingSecret secret, Machine machine, IMailbox self, ILog log, IStatusSource? status)
@@ -50,8 +50,8 @@ internal sealed class RouterCore
             ClientBytesMax = settings.ClientBytes,
             TotalBytesMax = settings.MaxBytes,
         };
-        var common = new RouterCommon(limits, secret) { Status = status };
-        _loops = [.. Enumerable.Range(0, machine.Network.SocketThreads).Select(thread => new LoopHost(_context, common, hasShards, thread))];
+        var common = new RouterSharedState(limits, secret) { Status = status };
+        _loops = [.. Enumerable.Range(0, machine.Network.SocketThreads).Select(thread => new RouterLoopHost(_context, common, hasShards, thread))];
     }
 
     /// <summary>The sentinels that are asked for the master. With shards there are none, because the cluster names the masters.</summary>
@@ -138,7 +138,7 @@ internal sealed class RouterCore
     public void OnHostsCompared(HostsCompared compared) => Hear(compared.AreSame ? compared.Known : compared.Heard);
 
     /// <summary>A master is about to give up its role.</summary>
-    public void OnMasterLeaves(MasterLeaves leaves)
+    public void OnMasterLeaves(HandoverNotice leaves)
     {
         if (HasShards || leaves.MasterName == _settings.MasterName)
             OnEachLoop(loop => loop.MasterLeaves(leaves.MasterName));
@@ -192,7 +192,7 @@ internal sealed class RouterCore
 
     private void Hear(MasterAddress named)
     {
-        if (!_choice.Hear(named, _context.Machine.Clock.MonotonicMs))
+        if (!_choice.OnReport(named, _context.Machine.Clock.MonotonicMs))
             return;
         _log.Info("Forwarding to the master {0}, epoch {1}", new HostPort(named.Host, named.Port), named.ConfigEpoch);
         OnEachLoop(loop => loop.SetMaster(named));

@@ -1,7 +1,7 @@
 namespace AkkaKv.Node.Router;
 
 /// <summary>Periodic work that runs only while it is needed, so that an idle router has no timer.</summary>
-/// <param name="router">Receives <see cref="TicksWanted"/>, and then calls <see cref="Tick"/> periodically.</param>
+/// <param name="router">Receives <see cref="StartTicker"/>, and then calls <see cref="Tick"/> periodically.</param>
 /// <param name="interval">The period.</param>
 /// <param name="work">The work; returns whether it must run again.</param>
 internal sealed class Ticker(IMailbox router, TimeSpan interval, Func<bool> work)
@@ -15,7 +15,7 @@ internal sealed class Ticker(IMailbox router, TimeSpan interval, Func<bool> work
     public void Request()
     {
         if (Volatile.Read(ref _isRunning) == 0 && Interlocked.Exchange(ref _isRunning, 1) == 0)
-            router.Post(new TicksWanted(this));
+            router.Post(new StartTicker(this));
     }
 
     /// <summary>Runs the work. Returns false if the timer is to be cancelled.</summary>
@@ -33,4 +33,4 @@ internal sealed class Ticker(IMailbox router, TimeSpan interval, Func<bool> work
 }
 
 /// <summary>To the router: start the timer of this ticker.</summary>
-internal sealed record TicksWanted(Ticker Ticker);
+internal sealed record StartTicker(Ticker Ticker);

@@ -26,7 +26,7 @@ internal sealed class BackgroundSave : IKeyspaceWork
     {
         (_dump, _keyspace, Changes, _finished) = (dump, keyspace, changes, finished);
         (_clock, _startedAt) = (machine.Clock, machine.Clock.Nanoseconds);
-        _writer = new RdbFileWriter(machine.Workers, file, GoOn, error => keyspace.Post(new Written(this, error)));
+        _writer = new RdbFileWriter(machine.Workers, file, GoOn, error => keyspace.Post(new WriteFinished(this, error)));
     }
 
     /// <summary>The keyspace's change count when the snapshot began.</summary>
@@ -97,7 +97,7 @@ internal sealed class BackgroundSave : IKeyspaceWork
         GoOn();
     }
 
-    private sealed class Written(BackgroundSave save, string? error) : IKeyspaceWork
+    private sealed class WriteFinished(BackgroundSave save, string? error) : IKeyspaceWork
     {
         public void Execute(KeyspaceTurn turn)
         {

@@ -17,8 +17,8 @@ internal interface ISavingHost
     bool HasQuorum { get; }
 
     /// <summary>The replication position to note in the append-only file; null without a quorum.</summary>
-    AofPlace? GetPlace();
+    AofPosition? GetAofPosition();
 
     /// <summary>The replication position to store in an RDB file; null if there is none.</summary>
-    RdbReplicationFacts? GetHistory();
+    RdbReplicationPosition? GetHistory();
 }

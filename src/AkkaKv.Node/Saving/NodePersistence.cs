@@ -43,7 +43,7 @@ internal sealed class NodePersistence
     {
         (_context, _clock, _log) = (context, context.Machine.Clock, context.Log);
         (_settings, _nodeDirectory) = (settings, Path.GetFullPath(directory));
-        Place(_nodeDirectory, settings.Get(Setting.DbFileName));
+        SetFilePath(_nodeDirectory, settings.Get(Setting.DbFileName));
         SavePoints.TryParse(settings.Get(Setting.Save), out _savePoints);
         (_compress, _checksum, _stopWritesOnError) = (settings.Get(Setting.RdbCompression), settings.Get(Setting.RdbChecksum), settings.Get(Setting.StopWritesOnSaveError));
         _lastSaveSeconds = _clock.UtcNow.ToUnixTimeSeconds();
@@ -65,7 +65,7 @@ internal sealed class NodePersistence
     public (long Keys, long Expired) Loaded { get; set; }
 
     /// <summary>Converts between access clocks and the RDB's LRU or LFU data, as of now.</summary>
-    public KeyUse KeyUse => Engine.KeyUseAt(_context.UnixMs);
+    public AccessClockConverter KeyUse => Engine.KeyUseAt(_context.UnixMs);
 
     /// <summary>Whether writes are refused because the last save failed and <c>stop-writes-on-bgsave-error</c> is on.</summary>
     public bool RefusesWrites => !_lastSaveOk && _stopWritesOnError && _savePoints.Count > 0;
@@ -226,7 +226,7 @@ internal sealed class NodePersistence
         effects.On(Setting.Save, points => SavePoints.TryParse(points, out _savePoints));
         effects.On(Setting.RdbCompression, isOn => _compress = isOn);
         effects.On(Setting.StopWritesOnSaveError, isOn => _stopWritesOnError = isOn);
-        effects.On(Setting.DbFileName, name => Place(_directory, name));
+        effects.On(Setting.DbFileName, name => SetFilePath(_directory, name));
         effects.OnOrRefuse(Setting.Dir, ChangeDirectory);
     }
 
@@ -235,14 +235,14 @@ internal sealed class NodePersistence
         var directory = Path.GetFullPath(path, _directory);
         if (!_context.Machine.Disk.DirectoryExists(directory))
             return "No such file or directory";
-        Place(directory, _fileName);
+        SetFilePath(directory, _fileName);
         Engine.Settings.Set(Setting.Dir, directory);
         return null;
     }
 
     /// <summary>Sets the path of the RDB file. A running save keeps its old path.</summary>
     [MemberNotNull(nameof(_directory), nameof(_fileName), nameof(_file), nameof(_backgroundFile))]
-    private void Place(string directory, string fileName)
+    private void SetFilePath(string directory, string fileName)
     {
         (_directory, _fileName) = (directory, fileName);
         _file = new RdbFile(_context.Machine.Disk, directory, fileName, ".new");

@@ -29,7 +29,7 @@ internal sealed class RdbFileLoad : IDataLoad
     /// <param name="use">Converts the file's LRU or LFU data into access clocks.</param>
     /// <param name="verifyChecksum">Whether a wrong checksum is an error.</param>
     /// <param name="dropExpired">Whether expired keys are skipped, as masters do. They are loaded anyway if the file has a replication history.</param>
-    public RdbFileLoad(Machine machine, RdbFile file, Store store, IKeyUse use, bool verifyChecksum, bool dropExpired)
+    public RdbFileLoad(Machine machine, RdbFile file, Store store, IAccessClockConverter use, bool verifyChecksum, bool dropExpired)
     {
         (_disk, _path, _startedAtMs) = (machine.Disk, file.FilePath, machine.Clock.UnixMs());
         Store = store;

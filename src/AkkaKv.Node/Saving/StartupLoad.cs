@@ -12,7 +12,7 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Node.Saving;
 
-/// <summary>Loads a node's files before it serves. The data go into a separate store; the node then adopts them with their replication history, and only then follows its master. A file that cannot be loaded aborts the start, unless <see cref="DamagedFiles"/> moves it aside. A shutdown cancels the load. Everything but the loading runs on the keyspace's turn.</summary>
+/// <summary>Loads a node's files before it serves. The data go into a separate store; the node then adopts them with their replication history, and only then follows its master. A file that cannot be loaded aborts the start, unless <see cref="DamagedFileHandler"/> moves it aside. A shutdown cancels the load. Everything but the loading runs on the keyspace's turn.</summary>
 /// <param name="context">The node.</param>
 /// <param name="persistence">Its RDB file.</param>
 /// <param name="aof">Its append-only file.</param>
@@ -55,8 +55,8 @@ internal sealed class StartupLoad(SavingContext context, NodePersistence persist
         (_rdb, _filesAge) = (rdb, replication.Quorum.IsOn ? AgeOfFiles() : default);
         var start = _clock.Nanoseconds;
         var load = _load;
-        var others = new MemberInfo(context.Machine, replication.Credentials, replication.OutgoingTls);
-        var damaged = new DamagedFiles(context.Machine, persistence.Files, replication.Quorum.Report, DescribeShard, others, _log);
+        var others = new MemberInfoClient(context.Machine, replication.Credentials, replication.OutgoingTls);
+        var damaged = new DamagedFileHandler(context.Machine, persistence.Files, replication.Quorum.Report, DescribeShard, others, _log);
         context.Machine.Workers.RunLong("loader", () =>
         {
             var error = LoadUnlessAbandoned(load);
@@ -82,7 +82,7 @@ internal sealed class StartupLoad(SavingContext context, NodePersistence persist
     {
         if (!aof.IsLoadable)
             return "ERR the append-only file is off, or not complete yet";
-        if (replication.Quorum.IsOn && aof.Kept.By == KeptBy.Memory)
+        if (replication.Quorum.IsOn && aof.Kept.By == DurabilityLevel.Memory)
             return "ERR the append-only file may lack writes that this node has confirmed to its quorum";
         if (aof.Flush() is { } problem)
             return $"ERR {problem}";
@@ -112,7 +112,7 @@ internal sealed class StartupLoad(SavingContext context, NodePersistence persist
     public void Abandon() => _abandoned.Cancel();
 
     /// <summary>Reads two references to values that never change, so any thread may call it.</summary>
-    private OwnShard DescribeShard() =>
+    private OwnShardIdentity DescribeShard() =>
         new(replication.ClusterId, settings.Replication.MasterName, replication.Upstream is { } master ? new HostPort(master.Host, master.Port).ToString() : null);
 
     private string? LoadUnlessAbandoned(IDataLoad load)

@@ -42,19 +42,19 @@ public sealed class FileWatcher(IDisk disk, IWorkers workers) : IDisposable
         }
     }
 
-    private NextStep Poll()
+    private WorkerNextStep Poll()
     {
         FileWatch[] watches;
         lock (_lock)
         {
             if (_isDisposed)
-                return NextStep.Never;
+                return WorkerNextStep.Never;
             _watches.RemoveAll(watch => watch.IsDisposed);
             watches = [.. _watches];
         }
 
         foreach (var watch in watches)
             watch.Poll();
-        return new NextStep(watches.Any(watch => watch.AwaitsSecondRead) ? SecondReadAfterMs : PeriodMs);
+        return new WorkerNextStep(watches.Any(watch => watch.AwaitsSecondRead) ? SecondReadAfterMs : PeriodMs);
     }
 }

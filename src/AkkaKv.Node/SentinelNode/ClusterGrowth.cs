@@ -10,9 +10,9 @@ namespace AkkaKv.Node.SentinelNode;
 /// <param name="settings">The sentinel's settings.</param>
 /// <param name="profile">The sentinel's options.</param>
 /// <param name="masters">The watched masters.</param>
-/// <param name="places">The shard assignments; null if the shards are declared.</param>
+/// <param name="assignments">The shard assignments; null if the shards are declared.</param>
 /// <param name="log">The sentinel's log.</param>
-internal sealed class ClusterGrowth(NodeSettings settings, SentinelProfile profile, WatchedMasters masters, ClusterPlaces? places, ILog log)
+internal sealed class ClusterGrowth(NodeSettings settings, SentinelProfile profile, WatchedMasters masters, ShardAssignerHost? assignments, ILog log)
 {
     /// <summary>How long a shard may be without a master: time for the master to report, and for every sentinel to see the same replicas.</summary>
     private const long MasterlessMaxMs = 5_000;
@@ -21,8 +21,8 @@ internal sealed class ClusterGrowth(NodeSettings settings, SentinelProfile profi
     private readonly Dictionary<string, (long Since, HostPort Followed)> _masterless = new(StringComparer.Ordinal);
     private readonly HashSet<string> _declared = [.. settings.Shards.Select(shard => shard.Name)];
     private readonly HashSet<string> _joined = new(StringComparer.Ordinal);
-    private readonly RepeatedLines _repeated = new();
-    private readonly SlotSharing _sharing = new((name, now) => places?.IsEmptied(name, now) == true, name => masters.Find(name) is not null, (shard, now) => places?.CanServe(shard, now) != false);
+    private readonly LogThrottle _repeated = new();
+    private readonly RebalanceScheduler _sharing = new((name, now) => assignments?.IsEmptied(name, now) == true, name => masters.Find(name) is not null, (shard, now) => assignments?.CanServe(shard, now) != false);
 
     /// <summary>Whether a master name belongs to a shard.</summary>
     public bool HasShard(string masterName) => _joined.Contains(masterName) || _declared.Contains(masterName);
@@ -33,12 +33,12 @@ internal sealed class ClusterGrowth(NodeSettings settings, SentinelProfile profi
         var name = announcement.MasterName;
 
         // An operator has given up a shard whose nodes were lost, and new nodes now take it over.
-        if (places is not null && masters.Find(name) is null)
+        if (assignments is not null && masters.Find(name) is null)
             _joined.Remove(name);
-        var isNamed = announcement.Knows is not null && name.Length > 0 && announcement.Roles.Contains(RoleNames.Data) && !(places is not null && ShardPlaces.IsOver(name, view));
-        var candidates = places is not null ? masters.Masters : masters.SummaryOf(name) is { } named ? [named] : [];
+        var isNamed = announcement.ViewDigest is not null && name.Length > 0 && announcement.Roles.Contains(RoleNames.Data) && !(assignments is not null && ShardAssigner.IsOver(name, view));
+        var candidates = assignments is not null ? masters.Masters : masters.SummaryOf(name) is { } named ? [named] : [];
         List<MasterSummary> joining =
-            [.. candidates.Where(master => !HasShard(master.Name) && ((isNamed && master.Name == name) || (places is not null && WasFounded(master, announcement, view))))];
+            [.. candidates.Where(master => !HasShard(master.Name) && ((isNamed && master.Name == name) || (assignments is not null && WasCreatedBySentinels(master, announcement, view))))];
         _joined.UnionWith(joining.Select(master => master.Name));
         if (isNamed && !HasShard(name))
             _newcomers[(announcement.Host, announcement.Port)] = name;
@@ -64,11 +64,11 @@ internal sealed class ClusterGrowth(NodeSettings settings, SentinelProfile profi
 
         // A recreated shard continues from the lost shard's epoch. Otherwise all nodes would treat the lost master as the newer one.
         if (view.Find(name) is { Epoch: > 0 } lost)
-            masters.Find(name)?.Post(new ConfigurationRecalled(address, lost.Epoch + 1));
+            masters.Find(name)?.Post(new NewerConfigurationReported(address, lost.Epoch + 1));
     }
 
     /// <summary>Handles a master's load report. Returns the move to request now, or null.</summary>
-    public ShareAsked? Hear(ShardLoad load, ClusterView view, long now)
+    public RebalanceRequest? Hear(ShardLoad load, ClusterView view, long now)
     {
         TakeOptions();
         if (_sharing.Hear(load, view, now) is not { } share)
@@ -77,7 +77,7 @@ internal sealed class ClusterGrowth(NodeSettings settings, SentinelProfile profi
         // Throttle the log: a master that cannot move the slots is asked again with each report.
         if (_repeated.IsDue($"{share.From} {share.To} {view.Map!.Version}", now))
             log.Info("{0} is asked to give {1:P0} of its {2} to {3}", share.From, share.Fraction, share.Weights is null ? "slots" : "load", share.To);
-        return new ShareAsked(share, view.Map.Version);
+        return new RebalanceRequest(share, view.Map.Version);
     }
 
     /// <summary>Describes the running and planned moves for an operator.</summary>
@@ -88,7 +88,7 @@ internal sealed class ClusterGrowth(NodeSettings settings, SentinelProfile profi
     }
 
     /// <summary>Whether the sentinels created this shard. One that has never had slots is not in the map, so its name and nodes distinguish it from a master that an operator added.</summary>
-    private static bool WasFounded(MasterSummary master, NodeAnnouncement announcement, ClusterView view)
+    private static bool WasCreatedBySentinels(MasterSummary master, NodeAnnouncement announcement, ClusterView view)
     {
         var node = new HostPort(announcement.Host, announcement.Port);
         return view.Map?.Shards.Contains(master.Name) == true || (NodePlacement.IsGeneratedName(master.Name) && (master.NodeAddress == node || master.ReplicaAddresses.Contains(node)));

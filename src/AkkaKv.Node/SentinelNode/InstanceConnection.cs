@@ -53,7 +53,7 @@ internal sealed class InstanceConnection : TcpConnection
             if (status == ParseStatus.Ok && IsMessage(value))
             {
                 if (!_isDropped)
-                    _monitor.Post(new HelloHeard(value[2].Text));
+                    _monitor.Post(new RedisHelloArrived(value[2].Text));
                 continue;
             }
             // An unsolicited reply would misalign all later ones, so it closes the link like any other protocol error.
@@ -69,7 +69,7 @@ internal sealed class InstanceConnection : TcpConnection
 
     /// <summary>Whether the value is a message on the hello channel, the only one that a sentinel subscribes to.</summary>
     private static bool IsMessage(RespValue value) =>
-        value is { Kind: RespKind.Array, Items.Count: 3 } && value[0].Text == "message" && value[1].Text == SentinelGreeting.Channel;
+        value is { Kind: RespKind.Array, Items.Count: 3 } && value[0].Text == "message" && value[1].Text == RedisSentinelHello.Channel;
 
     /// <inheritdoc/>
     protected override void OnClosed()

@@ -15,7 +15,7 @@ namespace AkkaKv.Node.SentinelNode;
 internal sealed class MonitorDriver(MasterMonitor monitor, MonitorLinks links, IMailbox sentinel, Func<long> slotMap, ITurnScheduler turns, IClock clock)
 {
     /// <summary>How long all effects wait for the disk. After that, those that reveal no unsaved state go ahead: a full disk must not make a master look dead or end its lease.</summary>
-    private const long DiskPatienceMs = 100;
+    private const long DiskWaitMaxMs = 100;
 
     private readonly SentinelOutbox _outbox = new();
     private readonly Queue<object> _todo = new();
@@ -90,7 +90,7 @@ internal sealed class MonitorDriver(MasterMonitor monitor, MonitorLinks links, I
 
     private void TakeOver()
     {
-        if (!_isDiskLate && _awaitedTicket != 0 && clock.SentinelMs() - _awaitedSince >= DiskPatienceMs)
+        if (!_isDiskLate && _awaitedTicket != 0 && clock.SentinelMs() - _awaitedSince >= DiskWaitMaxMs)
         {
             _isDiskLate = true;
             // Queued effects go first, because a PING is refused before AUTH.
@@ -104,14 +104,14 @@ internal sealed class MonitorDriver(MasterMonitor monitor, MonitorLinks links, I
 
     private void PerformOrKeep(object effect)
     {
-        if (_isDiskLate && SaysNothingNew(effect))
+        if (_isDiskLate && IsSafeBeforeSave(effect))
             Perform(effect);
         else
             _todo.Enqueue(effect);
     }
 
     /// <summary>Whether an effect may run before the monitor's latest decisions are saved, because it reveals nothing that a restart could lose.</summary>
-    private bool SaysNothingNew(object effect) => effect switch
+    private bool IsSafeBeforeSave(object effect) => effect switch
     {
         OpenLink or CloseLink => true,
         SendCommand send => send.Tag is CommandTag.Introduction or CommandTag.Ping or CommandTag.Info,

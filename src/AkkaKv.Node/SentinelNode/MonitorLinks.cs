@@ -17,7 +17,7 @@ internal sealed class MonitorLinks(IMailbox monitor, INetwork network, TlsContex
 {
     private readonly Dictionary<int, InstanceConnection> _links = [];
     private readonly HashSet<int> _connecting = [];
-    private readonly ActorConnects _connects = new(network);
+    private readonly ActorConnector _connects = new(network);
 
     /// <summary>Converts a reply to a monitor input.</summary>
     public static SentinelInput Translate(LinkReply reply)
@@ -25,7 +25,7 @@ internal sealed class MonitorLinks(IMailbox monitor, INetwork network, TlsContex
         if (reply.Tag == CommandTag.Opinion && reply.Value is { Kind: RespKind.Array, Items.Count: 3 } opinion)
         {
             var leader = opinion[1].Text;
-            return new OpinionArrived(reply.Link, opinion[0].Integer == 1, leader == "*" ? "" : leader, opinion[2].Integer);
+            return new MasterDownReplyArrived(reply.Link, opinion[0].Integer == 1, leader == "*" ? "" : leader, opinion[2].Integer);
         }
 
         var kind = reply.Value.Kind switch

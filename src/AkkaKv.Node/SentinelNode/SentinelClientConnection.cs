@@ -21,10 +21,10 @@ internal sealed class SentinelClientConnection : TcpConnection
         : base(socket, traffic) => _sentinel = sentinel;
 
     /// <summary>Resumes reading after all posted requests are answered.</summary>
-    public void ReadOn() => ContinueReceiving();
+    public void ResumeReading() => ContinueReceiving();
 
     /// <summary>Sends replies or events; a client that lets too many of them pile up is disconnected.</summary>
-    public void SendOrGiveUp(OutputBuffer output)
+    public void SendOrDisconnect(OutputBuffer output)
     {
         if (UnsentBytes + output.Length > UnsentMax)
         {
@@ -51,5 +51,5 @@ internal sealed class SentinelClientConnection : TcpConnection
     }
 
     /// <inheritdoc/>
-    protected override void OnClosed() => _sentinel.Post(new ClientGone(this));
+    protected override void OnClosed() => _sentinel.Post(new ClientDisconnected(this));
 }

@@ -108,7 +108,7 @@ internal sealed class SentinelClients(
         foreach (var client in _clients.Values.ToList())
         {
             if (client.Session.Publish(channel, message))
-                client.Connection.SendOrGiveUp(client.Session.Reply.Output);
+                client.Connection.SendOrDisconnect(client.Session.Reply.Output);
         }
     }
 
@@ -126,25 +126,25 @@ internal sealed class SentinelClients(
             }
             else if (result == SessionResult.Close)
             {
-                client.Connection.SendOrGiveUp(client.Session.Reply.Output);
+                client.Connection.SendOrDisconnect(client.Session.Reply.Output);
                 client.Connection.CloseWhenSent();
                 return;
             }
         }
         if (client.IsAwaiting)
         {
-            client.Connection.SendOrGiveUp(client.Session.Reply.Output);
+            client.Connection.SendOrDisconnect(client.Session.Reply.Output);
             return;
         }
         if (client.ProtocolError is { } problem)
         {
             client.Session.Reply.Error(problem);
-            client.Connection.SendOrGiveUp(client.Session.Reply.Output);
+            client.Connection.SendOrDisconnect(client.Session.Reply.Output);
             client.Connection.CloseWhenSent();
             return;
         }
-        client.Connection.SendOrGiveUp(client.Session.Reply.Output);
-        client.Connection.ReadOn();
+        client.Connection.SendOrDisconnect(client.Session.Reply.Output);
+        client.Connection.ResumeReading();
     }
 
     /// <summary>After an ACL change, closes the connections whose user was deleted or has lost access to their subscriptions. Returns true if that includes the calling client, which still gets its reply.</summary>
@@ -179,8 +179,8 @@ internal sealed class SentinelClients(
                 shutdown();
                 break;
             case "publish":
-                if (SentinelGreeting.Parse(request[2]) is { } greeting)
-                    masters.Find(greeting.MasterName)?.Post(new HelloHeard(request[2]));
+                if (RedisSentinelHello.Parse(request[2]) is { } greeting)
+                    masters.Find(greeting.MasterName)?.Post(new RedisHelloArrived(request[2]));
                 // Redis Sentinel always answers 1.
                 reply.Integer(1);
                 break;
@@ -272,7 +272,7 @@ internal sealed class SentinelClients(
             victim.Connection.Close();
             return;
         }
-        killer.Connection.SendOrGiveUp(killer.Session.Reply.Output);
+        killer.Connection.SendOrDisconnect(killer.Session.Reply.Output);
         killer.Connection.CloseWhenSent();
     }
 

@@ -28,14 +28,14 @@ internal static class SentinelConfiguration
     }
 
     /// <summary>This sentinel's part in the agreement on the slot map; null if there are no shards.</summary>
-    public static SlotAgreement? Agreement(NodeSettings settings, SentinelProfile profile, SentinelState state, Machine machine)
+    public static SlotMapConsensus? Agreement(NodeSettings settings, SentinelProfile profile, SentinelState state, Machine machine)
     {
         if (!settings.HasShards || profile.Voters is not { } voters)
             return null;
         var seed = (ulong)machine.Random.Next(int.MaxValue);
-        return new SlotAgreement(profile.MyId, voters, state.Slots ?? SlotMemory.Empty, [.. settings.Shards.Select(shard => shard.Name)], machine.Clock.SentinelMs(), seed)
+        return new SlotMapConsensus(profile.MyId, voters, state.Slots ?? SlotConsensusState.Empty, [.. settings.Shards.Select(shard => shard.Name)], machine.Clock.SentinelMs(), seed)
         {
-            Witnesses = new DataWitnesses(),
+            Witnesses = new DataNodeEvidenceSet(),
         };
     }
 

@@ -7,7 +7,7 @@ namespace AkkaKv.Node.SentinelNode;
 /// <summary>Passes a master's lease messages to its monitor, and answers those of a master that this sentinel does not watch.</summary>
 internal sealed class SentinelLeases(SentinelProfile profile, WatchedMasters masters, bool hasShards, IClock clock)
 {
-    private readonly UnwatchedLeases? _unwatched = profile.Voters is { } voters ? new UnwatchedLeases(profile.MyId, voters) : null;
+    private readonly UnwatchedLeaseGrantor? _unwatched = profile.Voters is { } voters ? new UnwatchedLeaseGrantor(profile.MyId, voters) : null;
 
     /// <summary>A message has come from a master.</summary>
     public void OnMessage(LeaseMessage message, IMailbox master)

@@ -31,7 +31,7 @@ internal sealed class SentinelLogins(NodeSettings settings)
     /// <summary>The state with outdated passwords replaced by the configured ones.</summary>
     public SentinelState Refresh(SentinelState state, ILog log)
     {
-        var mark = PasswordMark.Of(settings.Sentinel.PeerPassword.Current);
+        var mark = PasswordFingerprint.Of(settings.Sentinel.PeerPassword.Current);
         var isChanged = state.PeerPasswordMark is { } known ? mark.Length > 0 && mark != known : settings.IsFromFile(settings.Sentinel.PeerPassword);
         if (isChanged && state.Options is { } options && options.SentinelPassword != PeerOption)
         {

@@ -34,7 +34,7 @@ internal sealed record ClientAccepted(ConnectedSocket Socket);
 internal sealed record RequestsArrived(SentinelClientConnection Connection, IReadOnlyList<SentinelArguments> Requests, string? ProtocolError);
 
 /// <summary>A client has disconnected.</summary>
-internal sealed record ClientGone(SentinelClientConnection Connection);
+internal sealed record ClientDisconnected(SentinelClientConnection Connection);
 
 /// <summary>A reply arrived on the link of a monitor.</summary>
 internal sealed record LinkReply(int Link, CommandTag Tag, RespValue Value);

@@ -11,7 +11,7 @@ namespace AkkaKv.Node.SentinelNode;
 internal sealed class SentinelShards
 {
     private readonly SentinelProfile _profile;
-    private readonly ClusterPlaces? _places;
+    private readonly ShardAssignerHost? _assignments;
     private readonly ClusterGrowth _growth;
     private readonly ITurnScheduler _turns;
     private readonly IClock _clock;
@@ -20,21 +20,21 @@ internal sealed class SentinelShards
     public SentinelShards(NodeSettings settings, SentinelProfile profile, WatchedMasters masters, SentinelSlots slots, IClusterLinks links, ITurnScheduler turns, IClock clock, ILog log)
     {
         (_profile, Slots, _turns, _clock) = (profile, slots, turns, clock);
-        if (settings.FoundShards is { } found)
-            _places = new ClusterPlaces(settings, found, profile, masters, slots, links, log);
-        _growth = new ClusterGrowth(settings, profile, masters, _places, log);
+        if (settings.AutoShards is { } found)
+            _assignments = new ShardAssignerHost(settings, found, profile, masters, slots, links, log);
+        _growth = new ClusterGrowth(settings, profile, masters, _assignments, log);
     }
 
     /// <summary>The slot map and the shards.</summary>
     public SentinelSlots Slots { get; }
 
     /// <summary>The data nodes that have no shard.</summary>
-    public IReadOnlyList<ZonedNode> Spares => _places?.GetSpares(Now) ?? [];
+    public IReadOnlyList<ZonedNode> Spares => _assignments?.GetSpares(Now) ?? [];
 
     private long Now => _clock.SentinelMs();
 
     /// <summary>Describes the planned moves and assignments for an operator.</summary>
-    public IReadOnlyList<string> Explain() => [.. _growth.Explain(Slots.View, Now), .. _places?.Explain(Slots.View, Now) ?? []];
+    public IReadOnlyList<string> Explain() => [.. _growth.Explain(Slots.View, Now), .. _assignments?.Explain(Slots.View, Now) ?? []];
 
     /// <summary>Handles another sentinel's message about the slot map, or a timer if the message is null.</summary>
     public void Step(SlotMessage? message)
@@ -44,14 +44,14 @@ internal sealed class SentinelShards
     }
 
     /// <summary>A data node asks for a change of the slot map.</summary>
-    public void Hear(SlotChangeAsked asked)
+    public void Hear(SlotChangeRequest asked)
     {
         Slots.Change(asked.Change);
         ScheduleStep();
     }
 
     /// <summary>A data node sends its saved slot map.</summary>
-    public void Hear(SlotMapRecalled recalled)
+    public void Hear(SlotMapResponse recalled)
     {
         Slots.Hear(recalled);
         Step(null);
@@ -63,7 +63,7 @@ internal sealed class SentinelShards
         Slots.Hear(announcement, sender, _profile.ClusterId);
         foreach (var master in _growth.Hear(announcement, Slots.View))
             Slots.Learn(master);
-        _places?.Hear(announcement, node, Now);
+        _assignments?.Hear(announcement, node, Now);
         ScheduleStep();
     }
 
@@ -72,7 +72,7 @@ internal sealed class SentinelShards
     {
         _growth.Hear(status, Slots.View, Now);
         Slots.Learn(status);
-        _places?.Hear(status, Slots.View, Now);
+        _assignments?.Hear(status, Slots.View, Now);
     }
 
     /// <summary>A monitor's summary has changed.</summary>
@@ -83,10 +83,10 @@ internal sealed class SentinelShards
     }
 
     /// <summary>Handles a master's load report. Returns the move to request now, if any.</summary>
-    public ShareAsked? Hear(ShardLoadTold told) => _growth.Hear(told.Load, Slots.View, Now);
+    public RebalanceRequest? Hear(ShardLoadReport told) => _growth.Hear(told.Load, Slots.View, Now);
 
     /// <summary>Answers a node's request to stop. There is no answer if the shards are declared, or this sentinel cannot decide.</summary>
-    public LeaveAnswered? Hear(LeaveAsked asked) => _places?.Hear(asked, Slots.View, Now) is { } verdict ? new LeaveAnswered(verdict) : null;
+    public LeavePermissionResponse? Hear(LeavePermissionRequest asked) => _assignments?.Hear(asked, Slots.View, Now) is { } verdict ? new LeavePermissionResponse(verdict) : null;
 
     private void ScheduleStep() => _turns.SetDeadline(nameof(SentinelShards), Slots.NextDeadline, Now, () => Step(null));
 }

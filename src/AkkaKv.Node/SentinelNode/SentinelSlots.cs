@@ -14,7 +14,7 @@ namespace AkkaKv.Node.SentinelNode;
 /// <param name="clock">The time.</param>
 /// <param name="log">The node's log.</param>
 internal sealed class SentinelSlots(
-    SlotAgreement agreement, SentinelStateJournal journal, JournalWriter writer, SentinelPeers peers, IMailbox ownNode, IClock clock, ILog log)
+    SlotMapConsensus agreement, SentinelStateJournal journal, JournalWriter writer, SentinelPeers peers, IMailbox ownNode, IClock clock, ILog log)
 {
     /// <summary>How long the sentinel is without a map before it logs why, and how often it repeats that.</summary>
     private const long ExplainAfterMs = 5_000;
@@ -30,7 +30,7 @@ internal sealed class SentinelSlots(
     /// <summary>The view that this sentinel sends to the nodes.</summary>
     public ClusterView View { get; private set; } = ClusterView.Unknown;
 
-    /// <summary>See <see cref="SlotAgreement.AcceptedVersion"/>. Safe from any thread.</summary>
+    /// <summary>See <see cref="SlotMapConsensus.AcceptedVersion"/>. Safe from any thread.</summary>
     public long AcceptedVersion => Volatile.Read(ref _acceptedVersion);
 
     /// <summary>When <see cref="Step"/> has to be called again at the latest.</summary>
@@ -58,17 +58,17 @@ internal sealed class SentinelSlots(
     /// <param name="clusterId">The cluster id that this sentinel claims.</param>
     public void Hear(NodeAnnouncement announcement, IMailbox node, string clusterId)
     {
-        if (announcement.Testimony is not { } witness || agreement.Witnesses is not { } witnesses)
+        if (announcement.EffectiveWitness is not { } witness || agreement.Witnesses is not { } witnesses)
             return;
         witnesses.Hear(new ShardNode(announcement.Host, announcement.Port), witness, clock.SentinelMs());
         var isOwn = announcement.ClusterId == clusterId || announcement.ClusterId == ClusterIds.Pending;
         if (isOwn && witness.MapVersion > Math.Max(agreement.AcceptedVersion, witnesses.Newest?.Version ?? 0))
-            node.Post(new SlotMapAsked());
+            node.Post(new SlotMapRequest());
         agreement.WitnessesChanged(clock.SentinelMs());
     }
 
     /// <summary>Handles the slot map that a data node has saved.</summary>
-    public void Hear(SlotMapRecalled recalled)
+    public void Hear(SlotMapResponse recalled)
     {
         if (agreement.Chosen is null && recalled.Map.Version > Math.Max(agreement.AcceptedVersion, agreement.Witnesses?.Newest?.Version ?? 0))
             log.Info("A data node remembers slot map version {0}, which this sentinel does not have", recalled.Map.Version);
@@ -103,13 +103,13 @@ internal sealed class SentinelSlots(
     }
 
     /// <summary>The update for a node whose view has this digest; null if it is up to date.</summary>
-    public ShardsTold? NewsFor(long knows) => knows == View.Digest ? null : new ShardsTold(View.Map, View.Shards) { IsWhole = true };
+    public ShardsUpdate? UpdateFor(long knows) => knows == View.Digest ? null : new ShardsUpdate(View.Map, View.Shards) { IsWhole = true };
 
     /// <summary>Whether there has never been a slot map.</summary>
     public bool HasNone => agreement.HasNone;
 
     /// <summary>Proposes the cluster's first slot map. Does nothing if there already is one.</summary>
-    public void Found(SlotMap first)
+    public void Bootstrap(SlotMap first)
     {
         if (!agreement.MayPropose || !agreement.HasNone || agreement.IsProposing)
             return;
@@ -121,7 +121,7 @@ internal sealed class SentinelSlots(
     public void Forget(string masterName)
     {
         var view = View.Only([.. View.Shards.Where(shard => shard.Name != masterName)]);
-        Learn(view, new ShardsTold(view.Map, view.Shards) { IsWhole = true });
+        Learn(view, new ShardsUpdate(view.Map, view.Shards) { IsWhole = true });
 
         // The journal no longer has the master, and a restart must not bring it back.
         writer.Schedule();
@@ -132,10 +132,10 @@ internal sealed class SentinelSlots(
     {
         string[] hostnames = [.. shard.Nodes.Select(node => node.IsDown ? "" : _hostnames.GetValueOrDefault((node.Host, node.Port), ""))];
         var named = shard with { Hostnames = hostnames.Any(name => name.Length > 0) ? hostnames : [] };
-        Learn(View.With(named), new ShardsTold(null, [named]));
+        Learn(View.With(named), new ShardsUpdate(null, [named]));
     }
 
-    private void Learn(ClusterView view, ShardsTold news)
+    private void Learn(ClusterView view, ShardsUpdate news)
     {
         if (view == View)
             return;
@@ -149,28 +149,28 @@ internal sealed class SentinelSlots(
         {
             switch (effect)
             {
-                case RememberSlots remember:
+                case PersistSlotState remember:
                     _isWriting = true;
                     journal.Change(journal.State with { Slots = remember.Memory }, OnWritten);
                     writer.Schedule();
                     break;
-                case TellOfSlots { SentinelId: { } id } one:
+                case SendSlotMessage { SentinelId: { } id } one:
                     peers.Tell(id, one.Message);
                     break;
-                case TellOfSlots all:
+                case SendSlotMessage all:
                     peers.TellAll(all.Message);
                     break;
-                case SlotsLearned learned:
-                    Learn(View.With(learned.Map), new ShardsTold(learned.Map, []));
+                case SlotMapLearned learned:
+                    Learn(View.With(learned.Map), new ShardsUpdate(learned.Map, []));
                     log.Info("The slot map has {0}", learned.Map);
-                    Rehearse(learned.Map);
+                    WarmUp(learned.Map);
                     break;
             }
         }
     }
 
     /// <summary>Warms up the JIT by computing the map that completes the move, because requests are held during the real completion.</summary>
-    private static void Rehearse(SlotMap map)
+    private static void WarmUp(SlotMap map)
     {
         if (map.Moves is [var move, ..])
             _ = map.Complete(move.Id)?.ToString();

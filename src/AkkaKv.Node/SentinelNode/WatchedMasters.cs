@@ -122,24 +122,24 @@ internal sealed class WatchedMasters(SentinelProfile profile, SentinelPeers peer
     /// <param name="node">The node.</param>
     /// <param name="masterName">The node's shard; empty if it has none.</param>
     /// <param name="view">Provides the slot map. A shard that neither has nor awaits slots needs no new master, because it is about to be removed.</param>
-    public void Settle(HostPort node, string masterName, ClusterView view)
+    public void RecordShard(HostPort node, string masterName, ClusterView view)
     {
         _shardNames[node] = masterName;
         foreach (var name in NamesAt(node))
         {
             var entry = _entries[name];
             if (name != masterName && entry.Summary.ReplicaAddresses.Contains(node))
-                entry.Monitor.Post(new ReplicaDismissed(node, IsElsewhere: true));
+                entry.Monitor.Post(new ReplicaRemoved(node, IsElsewhere: true));
             if (entry.Summary.NodeAddress != node)
                 continue;
             if (name != masterName && view.HasOrAwaitsSlots(name))
             {
                 _withoutMaster.Add(name);
-                entry.Monitor.Post(new MasterPlaceHeard(node, IsElsewhere: true));
+                entry.Monitor.Post(new MasterAssignmentReported(node, IsElsewhere: true));
             }
             else if (_withoutMaster.Remove(name))
             {
-                entry.Monitor.Post(new MasterPlaceHeard(node, IsElsewhere: false));
+                entry.Monitor.Post(new MasterAssignmentReported(node, IsElsewhere: false));
             }
         }
     }

@@ -67,7 +67,7 @@ public sealed class AofDirectory(IDisk disk, string nodeDirectory, string direct
     }
 
     /// <summary>Deletes the history files, and the unfinished files that an earlier process left behind.</summary>
-    public void RemoveUseless()
+    public void RemoveObsoleteFiles()
     {
         lock (_gate)
         {
@@ -110,7 +110,7 @@ public sealed class AofDirectory(IDisk disk, string nodeDirectory, string direct
         lock (_gate)
         {
             Ensure();
-            return CreateAnew(PathOf(Names.TemporaryIncrement));
+            return Recreate(PathOf(Names.TemporaryIncrement));
         }
     }
 
@@ -146,7 +146,7 @@ public sealed class AofDirectory(IDisk disk, string nodeDirectory, string direct
             }
             catch
             {
-                GoBack(next);
+                RollBack(next);
                 throw;
             }
 
@@ -166,7 +166,7 @@ public sealed class AofDirectory(IDisk disk, string nodeDirectory, string direct
     {
         var next = _manifest.WithIncrement(Names);
         Ensure();
-        var file = CreateAnew(PathOf(next.Increments[^1].Name));
+        var file = Recreate(PathOf(next.Increments[^1].Name));
         try
         {
             Persist(next);
@@ -175,7 +175,7 @@ public sealed class AofDirectory(IDisk disk, string nodeDirectory, string direct
         catch
         {
             file.Dispose();
-            GoBack(next);
+            RollBack(next);
             throw;
         }
     }
@@ -232,12 +232,12 @@ public sealed class AofDirectory(IDisk disk, string nodeDirectory, string direct
     }
 
     /// <summary>Rolls back a failed change, whose manifest may already be on the disk. The current manifest is restored first, and only then are the files deleted that it does not name. If it cannot be restored, a start would read the failed change's manifest, which is also complete. Its files therefore stay until the next change replaces it.</summary>
-    private void GoBack(AofManifest failed)
+    private void RollBack(AofManifest failed)
     {
         try
         {
             if (disk.FileExists(ManifestPath) && disk.ReadAllBytes(ManifestPath).AsSpan().SequenceEqual(failed.ToBytes()))
-                PutBack();
+                RestoreManifest();
             foreach (var file in failed.Loaded.Except(_manifest.Loaded))
                 DurableFiles.TryDelete(disk, PathOf(file.Name));
         }
@@ -247,7 +247,7 @@ public sealed class AofDirectory(IDisk disk, string nodeDirectory, string direct
         }
     }
 
-    private void PutBack()
+    private void RestoreManifest()
     {
         if (_manifest.IsEmpty)
             disk.Delete(ManifestPath);
@@ -272,7 +272,7 @@ public sealed class AofDirectory(IDisk disk, string nodeDirectory, string direct
     }
 
     /// <summary>Deletes the file and creates a new one. Truncating is not enough, because an earlier writer may still have the old file open.</summary>
-    private AofFile CreateAnew(string path)
+    private AofFile Recreate(string path)
     {
         DurableFiles.TryDelete(disk, path);
         return AofFile.Create(disk, path);

@@ -121,7 +121,7 @@ public sealed record AofManifest
     {
         var text = new StringBuilder();
         foreach (var file in (IEnumerable<AofFileInfo>)[.. Base is null ? [] : (AofFileInfo[])[Base], .. History, .. Increments])
-            text.Append(CultureInfo.InvariantCulture, $"file {ManifestWords.Quote(file.Name)} seq {file.Sequence} type {file.Letter}\n");
+            text.Append(CultureInfo.InvariantCulture, $"file {ManifestTokenizer.Quote(file.Name)} seq {file.Sequence} type {file.Letter}\n");
         return text.ToString();
     }
 
@@ -160,7 +160,7 @@ public sealed record AofManifest
 
     private static AofFileInfo ParseLine(int number, string line)
     {
-        if (!ManifestWords.TrySplit(line, out var words) || words.Count < 6 || words.Count % 2 != 0)
+        if (!ManifestTokenizer.TrySplit(line, out var words) || words.Count < 6 || words.Count % 2 != 0)
             throw Wrong(number, "expected 'file NAME seq NUMBER type b|i|h'");
         string? name = null;
         long sequence = 0;

@@ -35,13 +35,13 @@ public sealed class RdbConversion(IDisk disk, IClock clock, IWorkers workers, in
             Load(source, loader);
             if (loader.SkippedModules is [var module, ..])
                 return $"{source}: it holds data of the module {module}, which would be lost";
-            if (!DropsIndexes && NewerKey.OfIndexes(loader.Indexes.Requests) is { } index)
-                return $"the search index {NewerKey.Quote(index.Key)} would be lost. Add --without-indexes, and create the indexes again at the other server";
+            if (!DropsIndexes && IncompatibleKey.OfIndexes(loader.Indexes.Requests) is { } index)
+                return $"the search index {IncompatibleKey.Quote(index.Key)} would be lost. Add --without-indexes, and create the indexes again at the other server";
             if (!DropsIndexes && loader.Indexes.Losses is [var loss, ..])
                 return $"{source}: {loss}. Add --without-indexes to accept that";
             if (FindObstacle(store, dialect) is { } obstacle)
                 return obstacle;
-            if (!dialect.Holds(ValueFeature.ValkeyLibrary) && NewerKey.OfLibraries(loader.FunctionLibraries) is { } library)
+            if (!dialect.Holds(ValueFeature.ValkeyLibrary) && IncompatibleKey.OfLibraries(loader.FunctionLibraries) is { } library)
                 return library.Reason;
             var preamble = new RdbPreamble(RdbPreamble.CompatibleVersion, clock.UnixMs() / 1000, store.UsedMemory, Replication: null)
             {
@@ -72,7 +72,7 @@ public sealed class RdbConversion(IDisk disk, IClock clock, IWorkers workers, in
                 var entry = new Entry(entries.Current);
                 var feature = Dialects.FeatureOf(entry);
                 if (!dialect.Holds(feature))
-                    return $"database {index}: {new NewerKey(entry.Key.ToArray(), feature).Reason}";
+                    return $"database {index}: {new IncompatibleKey(entry.Key.ToArray(), feature).Reason}";
             }
         }
 

@@ -56,7 +56,7 @@ public sealed class RdbFileWriter(IWorkers workers, RdbFile file, Action wantMor
         _worker?.Wake();
     }
 
-    private NextStep Step()
+    private WorkerNextStep Step()
     {
         string? error;
         try
@@ -70,11 +70,11 @@ public sealed class RdbFileWriter(IWorkers workers, RdbFile file, Action wantMor
             if (TakePiece(out var isOver) is { } piece)
             {
                 Write(piece);
-                return NextStep.Now;
+                return WorkerNextStep.Now;
             }
 
             if (!isOver)
-                return NextStep.WhenWoken;
+                return WorkerNextStep.WhenWoken;
             error = Finish();
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
@@ -90,7 +90,7 @@ public sealed class RdbFileWriter(IWorkers workers, RdbFile file, Action wantMor
         }
 
         finished(error);
-        return NextStep.Never;
+        return WorkerNextStep.Never;
     }
 
     private OutputBuffer? TakePiece(out bool isOver)

@@ -18,10 +18,10 @@ public sealed class SlotDump(StoreSnapshot snapshot, Func<ReadOnlySpan<byte>, bo
     private static readonly TimeSpan SliceTime = TimeSpan.FromMilliseconds(1);
 
     private const int PieceBytesMax = 256 * 1024;
-    private const int StepsBetweenLooks = 64;
+    private const int StepsPerClockCheck = 64;
 
     private readonly OutputBuffer _output = new();
-    private KeyCommands? _commands;
+    private KeyCommandWriter? _commands;
     private bool _isInside;
 
     /// <summary>Whether short strings are batched into MSET commands.</summary>
@@ -42,13 +42,13 @@ public sealed class SlotDump(StoreSnapshot snapshot, Func<ReadOnlySpan<byte>, bo
     /// <summary>Writes keys for about a millisecond and returns the piece, which may be empty.</summary>
     public OutputBuffer WritePiece()
     {
-        _commands ??= new KeyCommands(_output);
+        _commands ??= new KeyCommandWriter(_output);
         var start = clock.Nanoseconds;
         var dump = this;
         while (!IsComplete && _output.Length < PieceBytesMax && clock.Since(start) < SliceTime)
         {
             IsComplete = snapshot.Continue(
-                StepsBetweenLooks,
+                StepsPerClockCheck,
                 ref dump,
                 static (ref SlotDump it, int database, Entry entry) => it.Write(database, entry),
                 static (ref SlotDump it, int database, in SnapshotPart part) => it.Write(database, part));

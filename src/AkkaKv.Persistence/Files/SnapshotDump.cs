@@ -19,8 +19,8 @@ public sealed class SnapshotDump(StoreSnapshot snapshot, RdbPreamble preamble, R
     private const int PieceBytesMax = 1024 * 1024;
 
     /// <summary>The number of bytes, or steps of an abandoned snapshot, between two checks of the clock.</summary>
-    private const int BytesBetweenLooks = 8 * 1024;
-    private const int StepsBetweenLooks = 256;
+    private const int BytesPerClockCheck = 8 * 1024;
+    private const int StepsPerClockCheck = 256;
 
     private readonly OutputBuffer _output = new();
     private StoreDump? _dump;
@@ -32,7 +32,7 @@ public sealed class SnapshotDump(StoreSnapshot snapshot, RdbPreamble preamble, R
     public long KeyCount => _dump?.KeyCount ?? 0;
 
     /// <inheritdoc cref="StoreDump.NewerKeys"/>
-    public IReadOnlyList<NewerKey> NewerKeys => _dump?.NewerKeys ?? [];
+    public IReadOnlyList<IncompatibleKey> NewerKeys => _dump?.NewerKeys ?? [];
 
     /// <summary>Whether the written values need <see cref="RdbWriter.NewestFormatVersion"/>, which was not known when the header was written.</summary>
     public bool NeedsNewestVersion => _dump is not null && _dump.HasWritten(ValueFeature.StreamState);
@@ -45,7 +45,7 @@ public sealed class SnapshotDump(StoreSnapshot snapshot, RdbPreamble preamble, R
     {
         _dump ??= new StoreDump(snapshot, _output, preamble, format);
         var start = clock.Nanoseconds;
-        while (!_dump.Continue(BytesBetweenLooks) && _output.Length < PieceBytesMax && (isUrgent || clock.Since(start) < SliceTime))
+        while (!_dump.Continue(BytesPerClockCheck) && _output.Length < PieceBytesMax && (isUrgent || clock.Since(start) < SliceTime))
         {
             // The condition does the work.
         }
@@ -66,7 +66,7 @@ public sealed class SnapshotDump(StoreSnapshot snapshot, RdbPreamble preamble, R
     {
         var start = clock.Nanoseconds;
         var nothing = 0;
-        while (!snapshot.Continue(StepsBetweenLooks, ref nothing, static (ref int _, int _, Entry _) => { }, static (ref int _, int _, in SnapshotPart _) => { }))
+        while (!snapshot.Continue(StepsPerClockCheck, ref nothing, static (ref int _, int _, Entry _) => { }, static (ref int _, int _, in SnapshotPart _) => { }))
         {
             if (clock.Since(start) >= SliceTime)
                 return false;

@@ -75,7 +75,7 @@ public enum ValueFeature
 /// <summary>A key that not every server can hold.</summary>
 /// <param name="Key">The key, the first line of a library, or the name of a search index.</param>
 /// <param name="Feature">The feature that not every server supports.</param>
-public sealed record NewerKey(byte[] Key, ValueFeature Feature)
+public sealed record IncompatibleKey(byte[] Key, ValueFeature Feature)
 {
     private const int ShownLengthMax = 128;
 
@@ -95,13 +95,13 @@ public sealed record NewerKey(byte[] Key, ValueFeature Feature)
     };
 
     /// <summary>The first library that Redis cannot load or run, or null.</summary>
-    public static NewerKey? OfLibraries(IEnumerable<byte[]> sources) => sources
+    public static IncompatibleKey? OfLibraries(IEnumerable<byte[]> sources) => sources
         .Where(ValkeyGlobal.IsNeededBy)
-        .Select(source => new NewerKey([.. source.TakeWhile(next => next != '\n')], ValueFeature.ValkeyLibrary))
+        .Select(source => new IncompatibleKey([.. source.TakeWhile(next => next != '\n')], ValueFeature.ValkeyLibrary))
         .FirstOrDefault();
 
     /// <summary>The first index that these requests define, or null.</summary>
-    public static NewerKey? OfIndexes(IReadOnlyList<byte[][]> definitions) => definitions is [[_, var name, ..], ..] ? new NewerKey(name, ValueFeature.SearchIndex) : null;
+    public static IncompatibleKey? OfIndexes(IReadOnlyList<byte[][]> definitions) => definitions is [[_, var name, ..], ..] ? new IncompatibleKey(name, ValueFeature.SearchIndex) : null;
 
     /// <summary>A key in quotes, with every byte escaped that could break a log line or an error reply.</summary>
     public static string Quote(ReadOnlySpan<byte> key)
@@ -162,7 +162,7 @@ public static class Dialects
 
     /// <summary>Whether a server of this dialect reads a payload with these first <see cref="PayloadHeadLength"/> bytes.</summary>
     public static bool Reads(this Dialect dialect, ReadOnlySpan<byte> head) => dialect == Dialect.Valkey9
-        ? head[0] is <= ExpiringHashForms.ValkeyType and not RdbValueType.Module
+        ? head[0] is <= ExpiringHashWriter.ValkeyType and not RdbValueType.Module
         : dialect.Holds(FeatureOfPayload(head));
 
     /// <summary>Whether a server of this dialect reads a payload with this version in its footer. After 11, Valkey continues with 80.</summary>

@@ -36,8 +36,8 @@ public static class DumpPayload
     {
         var buffer = new ArrayBufferWriter<byte>();
         var output = new RdbOutput(buffer, checksum: true, compress: true);
-        output.Byte(ExpiringHashForms.ValkeyType);
-        ExpiringHashForms.WriteForValkey(entry, new ValueWriter(output));
+        output.Byte(ExpiringHashWriter.ValkeyType);
+        ExpiringHashWriter.WriteForValkey(entry, new ValueWriter(output));
         Finish(output, buffer, ValkeyVersion);
         return buffer.WrittenMemory;
     }
@@ -48,7 +48,7 @@ public static class DumpPayload
         var buffer = new ArrayBufferWriter<byte>();
         var output = new RdbOutput(buffer, checksum: true, compress: true);
         output.Byte(RdbValueType.Hash);
-        ExpiringHashForms.WriteWithoutExpiries(entry, new ValueWriter(output));
+        ExpiringHashWriter.WriteWithoutExpiries(entry, new ValueWriter(output));
         Finish(output, buffer, RdbWriter.FormatVersion);
         return buffer.WrittenMemory;
     }
@@ -105,7 +105,7 @@ public static class DumpPayload
         };
         try
         {
-            if (cursor.TryByte(out var type) && reader.TryBegin(type, key, RdbKeyFacts.Plain, ref cursor) && TryRest(reader, ref cursor)
+            if (cursor.TryByte(out var type) && reader.TryBegin(type, key, RdbKeyMetadata.Plain, ref cursor) && TryRest(reader, ref cursor)
                 && cursor.Position == payload.Length - FooterSize && database.Find(key).Exists)
                 return true;
         }

@@ -9,5 +9,5 @@ internal interface IModuleValueSink
     ModuleOperations? FindModule(string name);
 
     /// <summary>A key with all the fields of its value.</summary>
-    void OnModuleValue(ModuleOperations type, ReadOnlySpan<byte> key, ModuleFields fields, in RdbKeyFacts facts);
+    void OnModuleValue(ModuleOperations type, ReadOnlySpan<byte> key, ModuleFields fields, in RdbKeyMetadata facts);
 }

@@ -34,15 +34,15 @@ public interface IRdbSink : IRdbValueSink
 }
 
 /// <summary>The metadata of a key in an RDB: its expiry and its LRU or LFU data.</summary>
-/// <param name="ExpireAtMs">Unix time in milliseconds, or <see cref="RdbKeyFacts.None"/>.</param>
-/// <param name="IdleSeconds">Seconds since the last access (written under an LRU policy), or <see cref="RdbKeyFacts.None"/>.</param>
-/// <param name="Frequency">The logarithmic access counter 0-255 (written under an LFU policy), or <see cref="RdbKeyFacts.None"/>.</param>
-public readonly record struct RdbKeyFacts(long ExpireAtMs, long IdleSeconds, int Frequency)
+/// <param name="ExpireAtMs">Unix time in milliseconds, or <see cref="RdbKeyMetadata.None"/>.</param>
+/// <param name="IdleSeconds">Seconds since the last access (written under an LRU policy), or <see cref="RdbKeyMetadata.None"/>.</param>
+/// <param name="Frequency">The logarithmic access counter 0-255 (written under an LFU policy), or <see cref="RdbKeyMetadata.None"/>.</param>
+public readonly record struct RdbKeyMetadata(long ExpireAtMs, long IdleSeconds, int Frequency)
 {
     public const int None = -1;
 
     /// <summary>No expiry and nothing known about accesses.</summary>
-    public static RdbKeyFacts Plain => new(None, None, None);
+    public static RdbKeyMetadata Plain => new(None, None, None);
 }
 
 /// <summary>Thrown by a sink that cannot accept a record, for example because the server has fewer databases, and by the decoders for a damaged record.</summary>
@@ -53,4 +53,4 @@ public class RdbRefusedException(string problem) : Exception(problem)
 }
 
 /// <summary>The bytes hold a type that this version does not know. The file's format version shows which server does.</summary>
-public sealed class RdbUnknownException(string problem) : RdbRefusedException(problem);
+public sealed class RdbUnknownTypeException(string problem) : RdbRefusedException(problem);

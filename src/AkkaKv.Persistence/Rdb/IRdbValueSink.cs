@@ -5,10 +5,10 @@ namespace AkkaKv.Persistence.Rdb;
 public interface IRdbValueSink
 {
     /// <summary>A key with a string value.</summary>
-    void OnString(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, in RdbKeyFacts facts);
+    void OnString(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, in RdbKeyMetadata facts);
 
     /// <summary>A key with a list; <see cref="OnElement"/> and <see cref="OnElements"/> follow in the list's order. It may turn out empty.</summary>
-    void BeginList(ReadOnlySpan<byte> key, in RdbKeyFacts facts);
+    void BeginList(ReadOnlySpan<byte> key, in RdbKeyMetadata facts);
 
     /// <summary>The list's next element.</summary>
     void OnElement(ReadOnlySpan<byte> element);
@@ -17,7 +17,7 @@ public interface IRdbValueSink
     void OnElements(ReadOnlySpan<byte> listpack);
 
     /// <summary>A key with a set; <see cref="OnMember"/>, <see cref="OnMembers"/> or <see cref="OnIntegers"/> follow.</summary>
-    void BeginSet(ReadOnlySpan<byte> key, long count, in RdbKeyFacts facts);
+    void BeginSet(ReadOnlySpan<byte> key, long count, in RdbKeyMetadata facts);
 
     /// <summary>A member of the set.</summary>
     void OnMember(ReadOnlySpan<byte> member);
@@ -31,7 +31,7 @@ public interface IRdbValueSink
     /// <summary>
     /// A key with a hash; <see cref="OnField"/> and <see cref="OnExpiringField"/>, <see cref="OnFields"/>, or <see cref="OnExpiringFields"/> follow.
     /// </summary>
-    void BeginHash(ReadOnlySpan<byte> key, long count, in RdbKeyFacts facts);
+    void BeginHash(ReadOnlySpan<byte> key, long count, in RdbKeyMetadata facts);
 
     /// <summary>A field of the hash.</summary>
     void OnField(ReadOnlySpan<byte> field, ReadOnlySpan<byte> value);
@@ -46,7 +46,7 @@ public interface IRdbValueSink
     void OnExpiringFields(ReadOnlySpan<byte> listpack);
 
     /// <summary>A key with a sorted set; <see cref="OnScored"/> or <see cref="OnScoredMembers"/> follow.</summary>
-    void BeginSortedSet(ReadOnlySpan<byte> key, long count, in RdbKeyFacts facts);
+    void BeginSortedSet(ReadOnlySpan<byte> key, long count, in RdbKeyMetadata facts);
 
     /// <summary>A member of the sorted set; members come in any order. The score is a number.</summary>
     void OnScored(ReadOnlySpan<byte> member, double score);
@@ -58,7 +58,7 @@ public interface IRdbValueSink
     /// A key with a stream. Its nodes follow in the order of their ids, then its state, then each group: the group, its pending entries, and each
     /// of its consumers with the pending entries that are the consumer's.
     /// </summary>
-    void BeginStream(ReadOnlySpan<byte> key, in RdbKeyFacts facts);
+    void BeginStream(ReadOnlySpan<byte> key, in RdbKeyMetadata facts);
 
     /// <summary>A node of the stream.</summary>
     /// <param name="master">The id to which the ids in the node are relative.</param>

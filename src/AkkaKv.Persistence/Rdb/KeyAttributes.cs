@@ -98,7 +98,7 @@ public sealed class KeyAttributes
             return;
         var stream = database.EditStream(entry);
         if (stream.View.FindGroup(groupName) is { Exists: true } group && group.FindConsumer(name) is { Exists: true } consumer)
-            stream.Groups.Saw(group, consumer, seenAtMs);
+            stream.Groups.SetSeen(group, consumer, seenAtMs);
     }
 
     private static bool TryTakeName(scoped ref ReadOnlySpan<byte> rest, out ReadOnlySpan<byte> name)

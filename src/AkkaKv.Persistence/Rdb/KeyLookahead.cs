@@ -12,7 +12,7 @@ internal sealed class KeyLookahead(IRdbSink sink)
     private int _seen;
 
     /// <summary>Called at the start of each record, with the bytes from there on.</summary>
-    public void Look(ReadOnlySpan<byte> records)
+    public void Prefetch(ReadOnlySpan<byte> records)
     {
         if (--_seen > 0)
             return;

@@ -4,7 +4,7 @@ using AkkaKv.Keyspace.Values.Types;
 namespace AkkaKv.Persistence.Rdb;
 
 /// <summary>Reads one value of a module type a field at a time, and hands it to the sink when it is complete.</summary>
-internal sealed class ModuleValueReader(IModuleValueSink sink, ModuleOperations type, byte[] key, RdbKeyFacts facts, int version, StringReader strings)
+internal sealed class ModuleValueReader(IModuleValueSink sink, ModuleOperations type, byte[] key, RdbKeyMetadata facts, int version, StringReader strings)
 {
     private readonly ModuleFields _fields = new(version);
 

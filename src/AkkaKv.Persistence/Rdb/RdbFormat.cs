@@ -4,7 +4,7 @@ namespace AkkaKv.Persistence.Rdb;
 /// <param name="Compress">Long strings are compressed where that makes them shorter (<c>rdbcompression</c>): costs time, saves bytes.</param>
 /// <param name="Checksum">The file ends in the checksum of its content (<c>rdbchecksum</c>).</param>
 /// <param name="Use">Supplies the LRU or LFU data of keys; if null, none are written.</param>
-public sealed record RdbFormat(bool Compress, bool Checksum, IKeyUse? Use = null)
+public sealed record RdbFormat(bool Compress, bool Checksum, IAccessClockConverter? Use = null)
 {
     /// <summary>The format for a replica: uncompressed, because the bytes cross the network only once.</summary>
     public static RdbFormat Stream { get; } = new(Compress: false, Checksum: true);

@@ -9,7 +9,7 @@ namespace AkkaKv.Persistence.Rdb;
 /// <param name="CreatedAtSeconds">ctime: Unix time in seconds.</param>
 /// <param name="UsedMemory">used-mem: memory taken by the data, in bytes.</param>
 /// <param name="Replication">The replication position of the data; null if they have none.</param>
-public sealed record RdbPreamble(string ServerVersion, long CreatedAtSeconds, long UsedMemory, RdbReplicationFacts? Replication)
+public sealed record RdbPreamble(string ServerVersion, long CreatedAtSeconds, long UsedMemory, RdbReplicationPosition? Replication)
 {
     /// <summary>The version of Redis whose RDB format is written.</summary>
     public const string CompatibleVersion = "7.0.15";
@@ -63,4 +63,4 @@ public sealed record RdbPreamble(string ServerVersion, long CreatedAtSeconds, lo
 /// <param name="StreamDatabase">The database that the stream has selected at this point.</param>
 /// <param name="Id">The replication id, 40 hexadecimal digits.</param>
 /// <param name="Offset">The replication offset.</param>
-public sealed record RdbReplicationFacts(int StreamDatabase, string Id, long Offset);
+public sealed record RdbReplicationPosition(int StreamDatabase, string Id, long Offset);

@@ -35,7 +35,7 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
     private int _version;
     private string _writer = "";
     private Stage _stage = Stage.Header;
-    private RdbKeyFacts _facts = RdbKeyFacts.Plain;
+    private RdbKeyMetadata _facts = RdbKeyMetadata.Plain;
     private string _moduleType = "";
 
     private enum Stage
@@ -129,7 +129,7 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
             }
 
             if (LooksAhead && _stage == Stage.Records && !_values.IsInside && !_module.IsInside)
-                _lookahead.Look(bytes[consumed..]);
+                _lookahead.Prefetch(bytes[consumed..]);
             if (!TryReadRecord(bytes[consumed..], out var length))
                 break;
             consumed += length;
@@ -153,7 +153,7 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
                 _ => TryChecksum(ref cursor),
             };
         }
-        catch (RdbUnknownException unknown)
+        catch (RdbUnknownTypeException unknown)
         {
             // In a file of an older version an unknown type can only be damage.
             throw new RdbFormatException($"{unknown.Message}; the file has {_writer}'s format version {_version}", Position) { IsUnsupported = _version >= RdbWriter.NewestFormatVersion };
@@ -238,7 +238,7 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
             return true;
         if (!_values.TryBegin(type, key, _facts, ref cursor))
             return false;
-        _facts = RdbKeyFacts.Plain;
+        _facts = RdbKeyMetadata.Plain;
         KeyCount++;
         return true;
     }
@@ -252,7 +252,7 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
         cursor = ahead;
         indexes.SkipSuggestions(key);
         _module.BeginValue();
-        _facts = RdbKeyFacts.Plain;
+        _facts = RdbKeyMetadata.Plain;
         return true;
     }
 

@@ -41,10 +41,10 @@ internal sealed class RdbValueReader(IRdbValueSink sink, RdbLimits limits)
     /// <param name="key">The key.</param>
     /// <param name="facts">The key's expiry and LRU or LFU data.</param>
     /// <param name="cursor">The cursor, positioned after the key.</param>
-    public bool TryBegin(byte type, scoped ReadOnlySpan<byte> key, in RdbKeyFacts facts, ref RdbCursor cursor)
+    public bool TryBegin(byte type, scoped ReadOnlySpan<byte> key, in RdbKeyMetadata facts, ref RdbCursor cursor)
     {
         if (IsValkey && type > RdbValueType.StreamListpacks3)
-            type = type == RdbValueType.HashMetadataOld ? RdbValueType.ValkeyHash : throw new RdbUnknownException($"the key {NewerKey.Quote(key)} of value type {type} cannot be loaded");
+            type = type == RdbValueType.HashMetadataOld ? RdbValueType.ValkeyHash : throw new RdbUnknownTypeException($"the key {IncompatibleKey.Quote(key)} of value type {type} cannot be loaded");
         _type = type;
         switch (type)
         {
@@ -73,7 +73,7 @@ internal sealed class RdbValueReader(IRdbValueSink sink, RdbLimits limits)
             case RdbValueType.Module:
                 return TryBeginModule(key, facts, ref cursor);
             default:
-                throw new RdbUnknownException($"the key {NewerKey.Quote(key)} of value type {type} ({RdbValueType.NameOf(type)}) cannot be loaded");
+                throw new RdbUnknownTypeException($"the key {IncompatibleKey.Quote(key)} of value type {type} ({RdbValueType.NameOf(type)}) cannot be loaded");
         }
     }
 
@@ -111,7 +111,7 @@ internal sealed class RdbValueReader(IRdbValueSink sink, RdbLimits limits)
         sink.EndValue();
     }
 
-    private bool TryBeginModule(scoped ReadOnlySpan<byte> key, in RdbKeyFacts facts, ref RdbCursor cursor)
+    private bool TryBeginModule(scoped ReadOnlySpan<byte> key, in RdbKeyMetadata facts, ref RdbCursor cursor)
     {
         if (!cursor.TryNumber(out var id))
             return false;
@@ -125,9 +125,9 @@ internal sealed class RdbValueReader(IRdbValueSink sink, RdbLimits limits)
         return true;
     }
 
-    private static string Describe(ReadOnlySpan<byte> key, string module) => $"the key {NewerKey.Quote(key)} has a value of the module type \"{module}\"";
+    private static string Describe(ReadOnlySpan<byte> key, string module) => $"the key {IncompatibleKey.Quote(key)} has a value of the module type \"{module}\"";
 
-    private bool TryBeginCounted(scoped ReadOnlySpan<byte> key, in RdbKeyFacts facts, ref RdbCursor cursor)
+    private bool TryBeginCounted(scoped ReadOnlySpan<byte> key, in RdbKeyMetadata facts, ref RdbCursor cursor)
     {
         if (!cursor.TryNumber(out _remaining))
             return false;
@@ -158,7 +158,7 @@ internal sealed class RdbValueReader(IRdbValueSink sink, RdbLimits limits)
         return true;
     }
 
-    private bool TryPacked(scoped ReadOnlySpan<byte> key, in RdbKeyFacts facts, ref RdbCursor cursor)
+    private bool TryPacked(scoped ReadOnlySpan<byte> key, in RdbKeyMetadata facts, ref RdbCursor cursor)
     {
         if (!_first.TryRead(ref cursor, out var bytes))
             return false;

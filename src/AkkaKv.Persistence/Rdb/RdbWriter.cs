@@ -84,7 +84,7 @@ public sealed class RdbWriter(IBufferWriter<byte> output, bool checksum = true, 
     /// <param name="expireAtMs">Unix time in milliseconds, negative for none.</param>
     public void String(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, long expireAtMs)
     {
-        Key(RdbValueType.String, key, new RdbKeyFacts(expireAtMs, RdbKeyFacts.None, RdbKeyFacts.None));
+        Key(RdbValueType.String, key, new RdbKeyMetadata(expireAtMs, RdbKeyMetadata.None, RdbKeyMetadata.None));
         _output.String(value);
     }
 
@@ -103,7 +103,7 @@ public sealed class RdbWriter(IBufferWriter<byte> output, bool checksum = true, 
     }
 
     /// <summary>Writes a key's metadata, its type and its name. The value must follow.</summary>
-    internal void Key(byte type, ReadOnlySpan<byte> key, in RdbKeyFacts facts)
+    internal void Key(byte type, ReadOnlySpan<byte> key, in RdbKeyMetadata facts)
     {
         if (facts.ExpireAtMs >= 0)
         {

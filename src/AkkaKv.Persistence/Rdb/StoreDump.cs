@@ -13,9 +13,9 @@ public sealed class StoreDump
     private readonly StoreSnapshot _snapshot;
     private readonly RdbWriter _writer;
     private readonly ValueWriter _values;
-    private readonly IKeyUse? _use;
+    private readonly IAccessClockConverter? _use;
     private readonly HashSet<int> _begun = [];
-    private readonly List<NewerKey> _newerKeys = [];
+    private readonly List<IncompatibleKey> _newerKeys = [];
     private readonly bool _isForValkey;
 
     private int _database = -1;
@@ -35,9 +35,9 @@ public sealed class StoreDump
         _values = new ValueWriter(_writer.Output);
         preamble.WriteTo(_writer, snapshot.HashSeed, _isForValkey);
         _writer.Flush();
-        if (NewerKey.OfLibraries(preamble.FunctionLibraries) is { } library)
+        if (IncompatibleKey.OfLibraries(preamble.FunctionLibraries) is { } library)
             _newerKeys.Add(library);
-        if (NewerKey.OfIndexes(preamble.IndexDefinitions) is { } index)
+        if (IncompatibleKey.OfIndexes(preamble.IndexDefinitions) is { } index)
             _newerKeys.Add(index);
     }
 
@@ -48,7 +48,7 @@ public sealed class StoreDump
     public long KeyCount { get; private set; }
 
     /// <summary>For each <see cref="ValueFeature"/> written so far, the first key that has it.</summary>
-    public IReadOnlyList<NewerKey> NewerKeys => _newerKeys;
+    public IReadOnlyList<IncompatibleKey> NewerKeys => _newerKeys;
 
     /// <summary>Bytes of the RDB so far.</summary>
     public long Written => _writer.Written;
@@ -94,7 +94,7 @@ public sealed class StoreDump
     {
         BeginKey(database, ValueWriter.TypeOf(entry), entry);
         if (_isInValkeyHash)
-            ExpiringHashForms.WriteForValkey(entry, _values);
+            ExpiringHashWriter.WriteForValkey(entry, _values);
         else
             _values.Write(entry);
     }
@@ -104,7 +104,7 @@ public sealed class StoreDump
         if (part.Kind == SnapshotPartKind.Start)
             BeginKey(database, ValueWriter.TypeOf(part), part.Key);
         if (_isInValkeyHash)
-            ExpiringHashForms.WriteForValkey(part, _values);
+            ExpiringHashWriter.WriteForValkey(part, _values);
         else
             _values.Write(part);
     }
@@ -122,11 +122,11 @@ public sealed class StoreDump
 
         var feature = key.Type == DataType.VectorSet ? ValueFeature.VectorSet : Dialects.FeatureOf(type);
         if (feature != ValueFeature.None && !HasWritten(feature))
-            _newerKeys.Add(new NewerKey(key.Key.ToArray(), feature));
+            _newerKeys.Add(new IncompatibleKey(key.Key.ToArray(), feature));
         _isInValkeyHash = _isForValkey && feature == ValueFeature.FieldExpiry;
         if (_isInValkeyHash)
-            type = ExpiringHashForms.ValkeyType;
+            type = ExpiringHashWriter.ValkeyType;
         KeyCount++;
-        _writer.Key(type, key.Key, _use?.FactsOf(key.AccessClock, key.ExpireAtMs) ?? new RdbKeyFacts(key.ExpireAtMs, RdbKeyFacts.None, RdbKeyFacts.None));
+        _writer.Key(type, key.Key, _use?.FactsOf(key.AccessClock, key.ExpireAtMs) ?? new RdbKeyMetadata(key.ExpireAtMs, RdbKeyMetadata.None, RdbKeyMetadata.None));
     }
 }

@@ -9,7 +9,7 @@ namespace AkkaKv.Persistence.Rdb;
 /// <param name="store">An empty store.</param>
 /// <param name="dropExpiredAtMs">Unix time in milliseconds. Keys that expired before it are left out, unless the RDB has a replication history: replicas that resync partially have those keys too, and must receive their deletion. Null keeps them, as a replica does, which leaves expiry to its master.</param>
 /// <param name="use">Converts the RDB's LRU or LFU data into access clocks; if null, they are ignored.</param>
-public sealed class StoreLoader(Store store, long? dropExpiredAtMs = null, IKeyUse? use = null) : ValueLoader(store[0]), IRdbSink
+public sealed class StoreLoader(Store store, long? dropExpiredAtMs = null, IAccessClockConverter? use = null) : ValueLoader(store[0]), IRdbSink
 {
     private const long LargestReserve = 1 << 20;
 
@@ -89,16 +89,16 @@ public sealed class StoreLoader(Store store, long? dropExpiredAtMs = null, IKeyU
     public void OnFunctionLibrary(ReadOnlySpan<byte> source) => FunctionLibraries.Add(source.ToArray());
 
     /// <inheritdoc/>
-    protected override bool Skips(in RdbKeyFacts facts)
+    protected override bool Skips(in RdbKeyMetadata facts)
     {
-        if (ReplicationId is not null || facts.ExpireAtMs == RdbKeyFacts.None || !(facts.ExpireAtMs < dropExpiredAtMs))
+        if (ReplicationId is not null || facts.ExpireAtMs == RdbKeyMetadata.None || !(facts.ExpireAtMs < dropExpiredAtMs))
             return false;
         ExpiredCount++;
         return true;
     }
 
     /// <inheritdoc/>
-    protected override void OnLoaded(Entry entry, in RdbKeyFacts facts)
+    protected override void OnLoaded(Entry entry, in RdbKeyMetadata facts)
     {
         if (use is not null && use.TryGetClock(facts, out var clock))
             entry.AccessClock = clock;

@@ -7,17 +7,17 @@ namespace AkkaKv.Persistence.Rdb;
 internal sealed class StreamLoader
 {
     private readonly Dictionary<StreamId, (long DeliveredAtMs, long Deliveries)> _pending = [];
-    private ValuePlace _place;
+    private ValueLocation _location;
     private StreamGroup _group;
     private StreamConsumer _consumer;
     private bool _hasGroup;
 
-    private StreamEditor Editor => new(_place);
+    private StreamEditor Editor => new(_location);
 
     /// <summary>An empty stream begins.</summary>
-    public void Begin(ValuePlace place)
+    public void Begin(ValueLocation location)
     {
-        _place = place;
+        _location = location;
         _hasGroup = false;
         _pending.Clear();
     }

@@ -54,7 +54,7 @@ internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
     /// <summary>True when the whole stream has been read.</summary>
     public bool IsComplete => _unit == Unit.Nothing;
 
-    public bool TryBegin(byte type, scoped ReadOnlySpan<byte> key, in RdbKeyFacts facts, ref RdbCursor cursor)
+    public bool TryBegin(byte type, scoped ReadOnlySpan<byte> key, in RdbKeyMetadata facts, ref RdbCursor cursor)
     {
         if (!cursor.TryNumber(out _nodes))
             return false;

@@ -29,22 +29,22 @@ public abstract class StringOnlySink : IRdbSink
     }
 
     /// <inheritdoc/>
-    public abstract void OnString(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, in RdbKeyFacts facts);
+    public abstract void OnString(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, in RdbKeyMetadata facts);
 
     /// <inheritdoc/>
-    public void BeginList(ReadOnlySpan<byte> key, in RdbKeyFacts facts) => throw Refused("list");
+    public void BeginList(ReadOnlySpan<byte> key, in RdbKeyMetadata facts) => throw Refused("list");
 
     /// <inheritdoc/>
-    public void BeginSet(ReadOnlySpan<byte> key, long count, in RdbKeyFacts facts) => throw Refused("set");
+    public void BeginSet(ReadOnlySpan<byte> key, long count, in RdbKeyMetadata facts) => throw Refused("set");
 
     /// <inheritdoc/>
-    public void BeginHash(ReadOnlySpan<byte> key, long count, in RdbKeyFacts facts) => throw Refused("hash");
+    public void BeginHash(ReadOnlySpan<byte> key, long count, in RdbKeyMetadata facts) => throw Refused("hash");
 
     /// <inheritdoc/>
-    public void BeginSortedSet(ReadOnlySpan<byte> key, long count, in RdbKeyFacts facts) => throw Refused("sorted set");
+    public void BeginSortedSet(ReadOnlySpan<byte> key, long count, in RdbKeyMetadata facts) => throw Refused("sorted set");
 
     /// <inheritdoc/>
-    public void BeginStream(ReadOnlySpan<byte> key, in RdbKeyFacts facts) => throw Refused("stream");
+    public void BeginStream(ReadOnlySpan<byte> key, in RdbKeyMetadata facts) => throw Refused("stream");
 
     /// <inheritdoc/>
     public void OnElement(ReadOnlySpan<byte> element) => throw new UnreachableException();

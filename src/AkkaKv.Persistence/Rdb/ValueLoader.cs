@@ -18,16 +18,16 @@ public class ValueLoader(Database database) : IRdbValueSink, IModuleValueSink
     /// <summary>The most elements to reserve room for, because counts are untrusted. The structure grows by itself beyond that.</summary>
     private const long LargestReserve = 1 << 20;
 
-    private readonly DuplicateCheck _duplicates = new();
+    private readonly ListpackDuplicateCheck _duplicates = new();
     private readonly StreamLoader _stream = new();
     private byte[] _key = [];
     private int _keyLength;
-    private RdbKeyFacts _facts;
+    private RdbKeyMetadata _facts;
     private DataType _type;
     private long _count;
     private bool _isCreated;
     private bool _isSkipped;
-    private ValuePlace _place;
+    private ValueLocation _location;
 
     /// <summary>The database that keys are loaded into.</summary>
     protected Database Database { get; set; } = database;
@@ -37,7 +37,7 @@ public class ValueLoader(Database database) : IRdbValueSink, IModuleValueSink
     private ReadOnlySpan<byte> Key => _key.AsSpan(0, _keyLength);
 
     /// <inheritdoc/>
-    public void OnString(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, in RdbKeyFacts facts)
+    public void OnString(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, in RdbKeyMetadata facts)
     {
         if (Skips(facts))
             return;
@@ -49,7 +49,7 @@ public class ValueLoader(Database database) : IRdbValueSink, IModuleValueSink
     }
 
     /// <inheritdoc/>
-    public void BeginList(ReadOnlySpan<byte> key, in RdbKeyFacts facts) => Begin(DataType.List, key, 0, facts);
+    public void BeginList(ReadOnlySpan<byte> key, in RdbKeyMetadata facts) => Begin(DataType.List, key, 0, facts);
 
     /// <inheritdoc/>
     public void OnElement(ReadOnlySpan<byte> element)
@@ -57,7 +57,7 @@ public class ValueLoader(Database database) : IRdbValueSink, IModuleValueSink
         if (_isSkipped)
             return;
         Create();
-        new ListEditor(_place).PushLast(element);
+        new ListEditor(_location).PushLast(element);
     }
 
     /// <inheritdoc/>
@@ -66,11 +66,11 @@ public class ValueLoader(Database database) : IRdbValueSink, IModuleValueSink
         if (_isSkipped)
             return;
         Create();
-        new ListEditor(_place).Append(listpack);
+        new ListEditor(_location).Append(listpack);
     }
 
     /// <inheritdoc/>
-    public void BeginSet(ReadOnlySpan<byte> key, long count, in RdbKeyFacts facts) => Begin(DataType.Set, key, count, facts);
+    public void BeginSet(ReadOnlySpan<byte> key, long count, in RdbKeyMetadata facts) => Begin(DataType.Set, key, count, facts);
 
     /// <inheritdoc/>
     public void OnMember(ReadOnlySpan<byte> member)
@@ -78,7 +78,7 @@ public class ValueLoader(Database database) : IRdbValueSink, IModuleValueSink
         if (_isSkipped)
             return;
         Create();
-        if (!new SetEditor(_place).Add(member))
+        if (!new SetEditor(_location).Add(member))
             throw Twice("member of a set");
     }
 
@@ -103,11 +103,11 @@ public class ValueLoader(Database database) : IRdbValueSink, IModuleValueSink
 
         Create();
         for (var index = 0; index < _count; index++)
-            new SetEditor(_place).Add(new Element(Intset.Get(intset, index)));
+            new SetEditor(_location).Add(new Element(Intset.Get(intset, index)));
     }
 
     /// <inheritdoc/>
-    public void BeginHash(ReadOnlySpan<byte> key, long count, in RdbKeyFacts facts) => Begin(DataType.Hash, key, count, facts);
+    public void BeginHash(ReadOnlySpan<byte> key, long count, in RdbKeyMetadata facts) => Begin(DataType.Hash, key, count, facts);
 
     /// <inheritdoc/>
     public void OnField(ReadOnlySpan<byte> field, ReadOnlySpan<byte> value)
@@ -115,7 +115,7 @@ public class ValueLoader(Database database) : IRdbValueSink, IModuleValueSink
         if (_isSkipped)
             return;
         Create();
-        if (!new HashEditor(_place).Set(field, value))
+        if (!new HashEditor(_location).Set(field, value))
             throw Twice("field of a hash");
     }
 
@@ -146,7 +146,7 @@ public class ValueLoader(Database database) : IRdbValueSink, IModuleValueSink
         if (_isSkipped)
             return;
         OnField(field, value);
-        new HashEditor(_place).SetExpiry(field, expireAtMs);
+        new HashEditor(_location).SetExpiry(field, expireAtMs);
     }
 
     /// <inheritdoc/>
@@ -154,7 +154,7 @@ public class ValueLoader(Database database) : IRdbValueSink, IModuleValueSink
     {
         if (_isSkipped)
             return;
-        if (_count <= Limits.HashMaxListpackEntries && ExpiringPack.IsInOrder(listpack) && _duplicates.AreSoundExpiringFields(listpack, Limits.HashMaxListpackValue))
+        if (_count <= Limits.HashMaxListpackEntries && ExpiringListpack.IsInOrder(listpack) && _duplicates.AreSoundExpiringFields(listpack, Limits.HashMaxListpackValue))
         {
             Create(ValueLayout.ExpiringPacked, listpack);
             return;
@@ -167,15 +167,15 @@ public class ValueLoader(Database database) : IRdbValueSink, IModuleValueSink
             var field = Listpack.Get(listpack, at).AsBytes(fieldScratch);
             var valueAt = Listpack.Behind(listpack, at);
             OnField(field, Listpack.Get(listpack, valueAt).AsBytes(valueScratch));
-            var expireAtMs = ExpiringPack.ExpiryOf(listpack, at);
+            var expireAtMs = ExpiringListpack.ExpiryOf(listpack, at);
             if (expireAtMs != Database.NoExpiry)
-                new HashEditor(_place).SetExpiry(field, expireAtMs);
+                new HashEditor(_location).SetExpiry(field, expireAtMs);
             at = Listpack.Next(listpack, Listpack.Behind(listpack, valueAt));
         }
     }
 
     /// <inheritdoc/>
-    public void BeginSortedSet(ReadOnlySpan<byte> key, long count, in RdbKeyFacts facts) => Begin(DataType.ZSet, key, count, facts);
+    public void BeginSortedSet(ReadOnlySpan<byte> key, long count, in RdbKeyMetadata facts) => Begin(DataType.ZSet, key, count, facts);
 
     /// <inheritdoc/>
     public void OnScored(ReadOnlySpan<byte> member, double score)
@@ -183,7 +183,7 @@ public class ValueLoader(Database database) : IRdbValueSink, IModuleValueSink
         if (_isSkipped)
             return;
         Create();
-        var editor = new SortedSetEditor(_place);
+        var editor = new SortedSetEditor(_location);
         if (editor.Find(member).Exists)
             throw Twice("member of a sorted set");
         editor.Add(member, score);
@@ -196,7 +196,7 @@ public class ValueLoader(Database database) : IRdbValueSink, IModuleValueSink
     {
         if (_isSkipped)
             return;
-        if (_count <= Limits.ZsetMaxListpackEntries && ScoreOrder.IsKept(listpack)
+        if (_count <= Limits.ZsetMaxListpackEntries && ScoreOrder.IsSorted(listpack)
             && _duplicates.AreSoundMembers(listpack, Limits.ZsetMaxListpackValue))
         {
             Create(ValueLayout.Packed, listpack);
@@ -214,13 +214,13 @@ public class ValueLoader(Database database) : IRdbValueSink, IModuleValueSink
     }
 
     /// <inheritdoc/>
-    public void BeginStream(ReadOnlySpan<byte> key, in RdbKeyFacts facts)
+    public void BeginStream(ReadOnlySpan<byte> key, in RdbKeyMetadata facts)
     {
         Begin(DataType.Stream, key, 0, facts);
         if (_isSkipped)
             return;
         Create();
-        _stream.Begin(_place);
+        _stream.Begin(_location);
     }
 
     /// <inheritdoc/>
@@ -299,8 +299,8 @@ public class ValueLoader(Database database) : IRdbValueSink, IModuleValueSink
         if (_isCreated && _type == DataType.Stream)
             _stream.End();
         if (_isCreated)
-            OnLoaded(_place.Entry, _facts);
-        _place = default;
+            OnLoaded(_location.Entry, _facts);
+        _location = default;
         _isCreated = false;
         if (_key.Length > LargestReserve)
             _key = [];
@@ -308,7 +308,7 @@ public class ValueLoader(Database database) : IRdbValueSink, IModuleValueSink
 
     ModuleOperations? IModuleValueSink.FindModule(string name) => ValueTypes.FindModule(name);
 
-    void IModuleValueSink.OnModuleValue(ModuleOperations type, ReadOnlySpan<byte> key, ModuleFields fields, in RdbKeyFacts facts)
+    void IModuleValueSink.OnModuleValue(ModuleOperations type, ReadOnlySpan<byte> key, ModuleFields fields, in RdbKeyMetadata facts)
     {
         Begin(type.Type, key, 0, facts);
         if (_isSkipped)
@@ -325,23 +325,23 @@ public class ValueLoader(Database database) : IRdbValueSink, IModuleValueSink
             throw new RdbRefusedException($"a damaged value of the module type \"{type.ModuleName}\": {problem.Message}");
         }
 
-        _place = Database.PlaceOf(Database.Find(key));
+        _location = Database.LocationOf(Database.Find(key));
         OnCreated();
         EndValue();
     }
 
     /// <summary>Whether a key is left out.</summary>
-    protected virtual bool Skips(in RdbKeyFacts facts) => false;
+    protected virtual bool Skips(in RdbKeyMetadata facts) => false;
 
     /// <summary>A key is complete.</summary>
-    protected virtual void OnLoaded(Entry entry, in RdbKeyFacts facts)
+    protected virtual void OnLoaded(Entry entry, in RdbKeyMetadata facts)
     {
     }
 
     private static RdbRefusedException Twice(string what) => new($"a {what} that occurs twice");
 
     /// <summary>Begins a value. Its key is created when the first content arrives and the encoding is known.</summary>
-    private void Begin(DataType type, ReadOnlySpan<byte> key, long count, in RdbKeyFacts facts)
+    private void Begin(DataType type, ReadOnlySpan<byte> key, long count, in RdbKeyMetadata facts)
     {
         _isSkipped = Skips(facts);
         if (_isSkipped)
@@ -355,7 +355,7 @@ public class ValueLoader(Database database) : IRdbValueSink, IModuleValueSink
     private void Create(ValueLayout layout, ReadOnlySpan<byte> content)
     {
         CheckIsNew();
-        _place = Database.Create(Key, _type, layout, content);
+        _location = Database.Create(Key, _type, layout, content);
         OnCreated();
     }
 
@@ -368,10 +368,10 @@ public class ValueLoader(Database database) : IRdbValueSink, IModuleValueSink
     private void OnCreated()
     {
         _isCreated = true;
-        if (_facts.ExpireAtMs == RdbKeyFacts.None)
+        if (_facts.ExpireAtMs == RdbKeyMetadata.None)
             return;
         Database.SetExpiry(Key, _facts.ExpireAtMs);
-        _place = Database.PlaceOf(Database.Find(Key));
+        _location = Database.LocationOf(Database.Find(Key));
     }
 
     /// <summary>Creates an empty value of the right size when the first element arrives.</summary>
@@ -381,8 +381,8 @@ public class ValueLoader(Database database) : IRdbValueSink, IModuleValueSink
             return;
         CheckIsNew();
         var collection = (ICollectionOperations)ValueTypes.Of(_type);
-        _place = collection.CreateEmpty(Database, Key);
+        _location = collection.CreateEmpty(Database, Key);
         OnCreated();
-        collection.Reserve(_place, _count, Math.Min(_count, LargestReserve), Limits);
+        collection.Reserve(_location, _count, Math.Min(_count, LargestReserve), Limits);
     }
 }

@@ -8,7 +8,7 @@ public static class OverwriteRules
     /// <summary>Why the master has no right to replace the node's data; null if it has.</summary>
     /// <param name="own">The node's member state; null if it is not a member of a quorum.</param>
     /// <param name="master">The position of the master's snapshot. The epoch is 0 if the master leads no quorum.</param>
-    public static string? Refusal(QuorumStatement? own, DataPosition master)
+    public static string? Refusal(QuorumMemberHello? own, DataPosition master)
     {
         // A leader has every acknowledged write of earlier epochs, and every write of its own epoch.
         if (own is not { HasKeys: true, Position: { Epoch: > 0 } position } || master >= position)
@@ -22,7 +22,7 @@ public static class OverwriteRules
     /// <param name="own">The node.</param>
     /// <param name="masterEpoch">The master's epoch; 0 if it leads no quorum.</param>
     /// <param name="isSameHistory">Whether both have the same replication id.</param>
-    public static bool MayLoseWrites(QuorumStanding own, long masterEpoch, bool isSameHistory)
+    public static bool MayLoseWrites(QuorumMemberState own, long masterEpoch, bool isSameHistory)
     {
         if (masterEpoch == 0)
             return own.Epoch > 0;

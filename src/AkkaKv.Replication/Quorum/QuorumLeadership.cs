@@ -4,13 +4,13 @@ namespace AkkaKv.Replication;
 /// <remarks>A lease with a new epoch guarantees that no other master answers clients now. Every acknowledged write is on some majority of the members, so the master first collects the members' positions. If a majority that includes the master has no more data than the master, the master has every acknowledged write and appends a <see cref="QuorumMark"/> to its stream. Nothing may be appended before the mark, because the node would appear to have more data than it has. A member's position counts only if the member has seen the lease: this master answered its handshake, and it asked for the stream after that. A position sent earlier may have been overtaken by writes from the previous master. <para> A master bootstraps the shard when there are no acknowledged writes to preserve: at the first start, or after a user has accepted a data loss. Then every member's vote counts, even if it has lost writes, so the master must have the most data of all members that it can reach. A mark on any member proves an earlier quorum, whatever the sentinels remember. </para></remarks>
 /// <param name="standing">This node's member state.</param>
 /// <param name="declared">The members in the node's configuration. A shard without a quorum so far starts with them. Later changes are applied one member at a time.</param>
-public sealed class QuorumLeadership(QuorumStanding standing, IReadOnlyList<string> declared)
+public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<string> declared)
 {
     /// <summary>The error for a replica that asks for the stream before the first mark. The replica retries.</summary>
-    public const string NotYet = "NOMASTERLINK Can't SYNC before this master knows that it has everything";
+    public const string NotReadyError = "NOMASTERLINK Can't SYNC before this master knows that it has everything";
 
     /// <summary>How long a bootstrapping master that has a majority waits for the other members.</summary>
-    private const long FoundingWaitMs = 3_000;
+    private const long BootstrapWaitMs = 3_000;
 
     /// <summary>How long a bootstrapping master waits for the sentinels to promote a node that has more data but was only about to become a member.</summary>
     private const long NewcomerWaitMs = 15_000;
@@ -18,7 +18,7 @@ public sealed class QuorumLeadership(QuorumStanding standing, IReadOnlyList<stri
     /// <summary>The number of epochs to skip when the sentinels have lost their state. They may have granted epochs that only absent members have seen.</summary>
     private const long ForgottenEpochs = 1_000;
 
-    private readonly MemberContact _contact = new();
+    private readonly MemberLiveness _contact = new();
     private readonly SortedSet<string> _superiors = new(StringComparer.Ordinal);
     private readonly Dictionary<long, Follower> _followers = [];
     private readonly Dictionary<string, bool> _votes = new(StringComparer.Ordinal);
@@ -48,7 +48,7 @@ public sealed class QuorumLeadership(QuorumStanding standing, IReadOnlyList<stri
     public bool HasCommitted(long offset) => CommittedOffset >= offset && IsServing;
 
     /// <summary>A member that has more data than this master and may have to replace it; null if none is known.</summary>
-    public string? Superior => _superiors.Min;
+    public string? MemberAhead => _superiors.Min;
 
     /// <summary>Whether this node holds any key. That decides between nodes without a mark.</summary>
     public bool HasKeys { get; set; }
@@ -67,7 +67,7 @@ public sealed class QuorumLeadership(QuorumStanding standing, IReadOnlyList<stri
     public bool KeepsMembers { get; init; }
 
     /// <summary>The current members of the quorum.</summary>
-    public IReadOnlyList<string> Members => standing.IsOn && (KeepsMembers || IsMarked || !IsFounding) ? standing.Members : declared;
+    public IReadOnlyList<string> Members => standing.IsOn && (KeepsMembers || IsMarked || !IsBootstrapping) ? standing.Members : declared;
 
     /// <summary>The number of members that form a majority.</summary>
     public int Majority => (Members.Count / 2) + 1;
@@ -86,7 +86,7 @@ public sealed class QuorumLeadership(QuorumStanding standing, IReadOnlyList<stri
     }
 
     /// <summary>Whether the master bootstraps the shard, because there is no acknowledged write to preserve.</summary>
-    private bool IsFounding => !_hasPast && !IsPastForgotten;
+    private bool IsBootstrapping => !_hasPast && !IsPastForgotten;
 
     private long NewestEpoch => Math.Max(standing.Epoch, _newestHeard);
 
@@ -140,7 +140,7 @@ public sealed class QuorumLeadership(QuorumStanding standing, IReadOnlyList<stri
     /// <param name="handshake">The replica's handshake.</param>
     /// <param name="decision">The kind of resynchronisation that the replica would get.</param>
     /// <param name="offset">The offset of this master.</param>
-    public void Hear(ReplicaHandshake handshake, SyncDecision decision, long offset)
+    public void RecordPosition(ReplicaHandshake handshake, SyncDecision decision, long offset)
     {
         if (handshake.Member is not { } member)
             return;
@@ -165,7 +165,7 @@ public sealed class QuorumLeadership(QuorumStanding standing, IReadOnlyList<stri
     }
 
     /// <summary>Without marks, offsets may be of unrelated histories: keys beat no keys, and keys that were loaded without an offset (a restored file) yield only to a mark.</summary>
-    private bool HasMore(QuorumStatement member, DataPosition own)
+    private bool HasMore(QuorumMemberHello member, DataPosition own)
     {
         if (member.Position.Epoch > 0 || own.Epoch > 0)
             return member.Position > own;
@@ -291,14 +291,14 @@ public sealed class QuorumLeadership(QuorumStanding standing, IReadOnlyList<stri
     /// <summary>Whether the votes allow this master to lead.</summary>
     private bool IsElected()
     {
-        if (!IsFounding && CountVotes(needsWhole: true) >= Majority)
+        if (!IsBootstrapping && CountVotes(needsWhole: true) >= Majority)
             return true;
         if (_hasPast || _superiors.Any(IsAwaited))
             return false;
 
         // If no member has more data, there is nothing to wait for. This also completes a bootstrap that was interrupted after its first mark.
         var votes = CountVotes(needsWhole: false);
-        return votes == Members.Count || (IsFounding && votes >= Majority && _contact.ElapsedMs - _majoritySince >= FoundingWaitMs);
+        return votes == Members.Count || (IsBootstrapping && votes >= Majority && _contact.ElapsedMs - _majoritySince >= BootstrapWaitMs);
     }
 
     /// <summary>The sentinels promote only nodes that a mark names as members. Unless another node has a later mark, waiting for a newcomer would never end.</summary>

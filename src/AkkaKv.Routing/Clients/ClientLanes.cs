@@ -6,11 +6,11 @@ namespace AkkaKv.Routing.Clients;
 /// <summary>A client's lanes, one per shard that it uses. The home lane always has a dedicated connection, on which the client logs in, appears in CLIENT LIST, and runs commands without keys. Any shard can be the home; it changes transparently when that shard is down or has no slots.</summary>
 internal sealed class ClientLanes(RoutedClient client)
 {
-    private readonly List<Lane> _lanes = [];
-    private readonly Dictionary<int, Lane> _byShard = [];
+    private readonly List<ShardLane> _lanes = [];
+    private readonly Dictionary<int, ShardLane> _byShard = [];
 
     /// <summary>Null until a shard is known.</summary>
-    public Lane? Home { get; private set; }
+    public ShardLane? Home { get; private set; }
 
     /// <summary>Whether a master has accepted the client since its home connection was last lost. CLIENT KILL and ACL DELUSER look like such a loss, so nothing is sent until then.</summary>
     public bool IsAdmitted { get; private set; }
@@ -20,16 +20,16 @@ internal sealed class ClientLanes(RoutedClient client)
     /// <summary>The requests that masters have not answered yet.</summary>
     public int InFlight { get; set; }
 
-    public List<Lane> All => _lanes;
+    public List<ShardLane> All => _lanes;
 
     private ShardTable Shards => client.Loop.Shards;
 
-    public Lane Of(RoutedShard shard)
+    public ShardLane Of(RoutedShard shard)
     {
         if (Home?.Shard == shard)
             return Home;
         if (!_byShard.TryGetValue(shard.Index, out var lane))
-            _lanes.Add(_byShard[shard.Index] = lane = new Lane(client, shard));
+            _lanes.Add(_byShard[shard.Index] = lane = new ShardLane(client, shard));
         return lane;
     }
 
@@ -53,7 +53,7 @@ internal sealed class ClientLanes(RoutedClient client)
     }
 
     /// <summary>One of the client's own connections has closed unexpectedly.</summary>
-    public void OnEnded(OwnConnection connection)
+    public void OnEnded(DedicatedConnection connection)
     {
         var state = client.State;
         client.Review();
@@ -79,7 +79,7 @@ internal sealed class ClientLanes(RoutedClient client)
     }
 
     /// <summary>Closes all own connections but one.</summary>
-    public void Disconnect(OwnConnection? except = null)
+    public void Disconnect(DedicatedConnection? except = null)
     {
         foreach (var lane in _lanes)
         {

@@ -26,7 +26,7 @@ internal sealed class ClientLimits(RoutedClient client)
     /// <summary>Memory counts towards the router's total in steps of this size, so small clients never touch the shared counter.</summary>
     private const long CountedStep = 64 * 1024;
 
-    private OutputGuard _output;
+    private OutputLimitGuard _output;
     private int _window = WindowMin;
     private int _smallRepliesDue;
     private long _countedBytes;
@@ -59,7 +59,7 @@ internal sealed class ClientLimits(RoutedClient client)
     }
 
     /// <summary>Whether to stop reading replies from a connection. Replies that are smaller than their requests are always read, since that frees memory.</summary>
-    public bool MustPause(OwnConnection connection)
+    public bool MustPause(DedicatedConnection connection)
     {
         // Other clients wait for the few bytes that end this one's change.
         if (client.Turn.IsInLine)
@@ -111,7 +111,7 @@ internal sealed class ClientLimits(RoutedClient client)
     private void CheckOutput()
     {
         var limit = client.State.IsSubscribed ? Loop.Settings.PubSub : Loop.Settings.Normal;
-        if (_output.IsTooMuch(limit, client.UnsentBytes + client.Queue.ReplyBytes, Loop.NowMs))
+        if (_output.MustDisconnect(limit, client.UnsentBytes + client.Queue.ReplyBytes, Loop.NowMs))
             CloseFor(RouterErrorKind.OutputLimit, "it does not read its output, which is more than client-output-buffer-limit allows");
     }
 

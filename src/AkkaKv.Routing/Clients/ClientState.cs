@@ -82,7 +82,7 @@ internal sealed class ClientState
 
     /// <summary>The requests that replay the subscriptions.</summary>
     public IEnumerable<OwnedArguments> Subscriptions =>
-        _subscriptions.Zip(SubscribeCommands).Where(kind => kind.First.Count > 0).Select(kind => Words.Of([kind.Second, .. kind.First]));
+        _subscriptions.Zip(SubscribeCommands).Where(kind => kind.First.Count > 0).Select(kind => RouterRequestBuilder.Of([kind.Second, .. kind.First]));
 
     public void SetUser(string? user, bool hasPassword, long nowMs) => (IsUserKnown, User, HasPassword, LoggedInAtMs, _identity) = (true, user, hasPassword, nowMs, null);
 
@@ -146,13 +146,13 @@ internal sealed class ClientState
         if (hello.Count == 1)
             return [];
         IsResp3 = hello.Is(1, "3"u8);
-        List<OwnedArguments> changes = [_settings["hello"] = Words.Of("HELLO", hello.Text(1))];
+        List<OwnedArguments> changes = [_settings["hello"] = RouterRequestBuilder.Of("HELLO", hello.Text(1))];
         for (var i = 2; i + 1 < hello.Count; i += 2)
         {
             if (hello.Is(i, "AUTH"u8) && i + 2 < hello.Count)
-                Auth = Words.Of("AUTH", hello.Text(++i), hello.Text(i + 1));
+                Auth = RouterRequestBuilder.Of("AUTH", hello.Text(++i), hello.Text(i + 1));
             else
-                changes.Add(_settings["client|setname"] = Words.Of("CLIENT", "SETNAME", hello.Text(i + 1)));
+                changes.Add(_settings["client|setname"] = RouterRequestBuilder.Of("CLIENT", "SETNAME", hello.Text(i + 1)));
         }
 
         return changes;

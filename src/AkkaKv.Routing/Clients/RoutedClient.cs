@@ -257,7 +257,7 @@ internal sealed class RoutedClient : RouterEndpoint
     private void Take(in Arguments arguments)
     {
         // A web page that posts to this port must execute nothing.
-        if (WebRequest.Begins(arguments[0]))
+        if (HttpRequestDetector.Begins(arguments[0]))
         {
             _takesNoRequests = true;
             return;

@@ -10,28 +10,28 @@ internal static class BlockingRequests
 {
     /// <summary>Whether a request outside a transaction may block.</summary>
     public static bool Blocks(RoutedClient client, Request request) =>
-        request.Command.MayBlock && (request.Command.Name[0] != 'x' || BlockingTime.HasBlock(client.Loop.Requests.Parse(request)));
+        request.Command.MayBlock && (request.Command.Name[0] != 'x' || BlockingTimeout.HasBlock(client.Loop.Requests.Parse(request)));
 
     /// <summary>Whether the request means the same if it is sent again. An unresolved <c>$</c> in XREAD would mean a later entry.</summary>
     public static bool CanRepeat(RoutedClient client, Request request) =>
         request.Command.Name != "xread" || request.Details?.Resolved is not null || FindLastEntryIds(client.Loop.Requests.Parse(request)).Count == 0;
 
-    public static void Write(RoutedClient client, Request request, OwnConnection connection)
+    public static void Write(RoutedClient client, Request request, DedicatedConnection connection)
     {
         var (details, nowMs) = (request.EnsureDetails(), client.Loop.NowMs);
         var arguments = details.Resolved?.View ?? client.Loop.Requests.Parse(request);
 
         // The master must count the writes that came on shared connections.
         if (request.Command.Rule.To == RouteTo.WrittenShards && connection.IsTrusted)
-            connection.Ask(Words.Routed(Words.Number(client.Id)).View);
+            connection.Ask(RouterRequestBuilder.Routed(RouterRequestBuilder.Number(client.Id)).View);
         if (request.Command.Name == "xread" && details.Resolved is null && connection.IsTrusted)
             Resolve(details, arguments, connection);
-        if (details.WaitsUntilMs is { } untilMs and not BlockingTime.Endless)
-            BlockingTime.WriteRest(connection.Output, arguments, untilMs - nowMs);
+        if (details.WaitsUntilMs is { } untilMs and not BlockingTimeout.Endless)
+            BlockingTimeout.WriteRest(connection.Output, arguments, untilMs - nowMs);
         else
             RequestWriter.Write(connection.Output, arguments);
         details.SentAtMs = nowMs;
-        details.WaitsUntilMs ??= BlockingTime.EndOf(arguments, nowMs);
+        details.WaitsUntilMs ??= BlockingTimeout.EndOf(arguments, nowMs);
     }
 
     /// <summary>Unblocks the request of a client that is disconnecting.</summary>
@@ -49,13 +49,13 @@ internal static class BlockingRequests
     }
 
     /// <summary>Asks for each stream's last id just before the XREAD.</summary>
-    private static void Resolve(RequestDetails details, in Arguments arguments, OwnConnection connection)
+    private static void Resolve(RequestDetails details, in Arguments arguments, DedicatedConnection connection)
     {
         var places = FindLastEntryIds(arguments);
         var (words, left) = (arguments.ToList(), places.Count);
         foreach (var (key, id) in places)
         {
-            connection.Ask(Words.Routed("LASTID", arguments.Text(key)).View, reply =>
+            connection.Ask(RouterRequestBuilder.Routed("LASTID", arguments.Text(key)).View, reply =>
             {
                 if (reply.IsNull || reply.IsError)
                     return;

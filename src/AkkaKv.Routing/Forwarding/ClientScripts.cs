@@ -11,7 +11,7 @@ internal sealed class ClientScripts(RoutedClient client)
     private RouterScripts Scripts => client.Loop.Common.Scripts;
 
     /// <summary>Whether a script request must wait for all earlier requests: it may publish, or it names a script that one of them may define.</summary>
-    public bool MustWait(Request request, Lane lane)
+    public bool MustWait(Request request, ShardLane lane)
     {
         if (client.Lanes.InFlight == lane.InFlight)
             return false;
@@ -22,7 +22,7 @@ internal sealed class ClientScripts(RoutedClient client)
     }
 
     /// <summary>To be called before a request is written to a connection.</summary>
-    public void Prepare(OwnConnection connection, RoutedCommand command, in Arguments arguments)
+    public void Prepare(DedicatedConnection connection, RoutedCommand command, in Arguments arguments)
     {
         if (command.Action != RouterAction.NameScript)
             return;

@@ -62,24 +62,24 @@ internal sealed class ClientTransactions(RoutedClient client)
         return Request.NoSlot;
     }
 
-    public Lane LaneOf(RoutedTransaction transaction) => (transaction.Slot >= 0 ? transaction.Slot : transaction.ExpectedSlot) is >= 0 and var slot
+    public ShardLane LaneOf(RoutedTransaction transaction) => (transaction.Slot >= 0 ? transaction.Slot : transaction.ExpectedSlot) is >= 0 and var slot
         ? client.Lanes.Of(client.Loop.Shards.OwnerOf(slot))
         : transaction.Connection is { IsUsable: true } connection ? connection.Lane : client.Lanes.Home!;
 
     /// <summary>Whether a request can follow on a connection without its transaction being queued there again.</summary>
-    public static bool Continues(Request request, OwnConnection connection) => connection.OpenTransaction is var (open, length)
+    public static bool Continues(Request request, DedicatedConnection connection) => connection.OpenTransaction is var (open, length)
         ? open == request.Transaction && length == request.TransactionOffset
         : request.TransactionOffset == 0 || request.Transaction is null;
 
     /// <summary>Ends a transaction that is open on the connection, unless the request continues it.</summary>
-    public void DiscardOther(Request request, OwnConnection connection)
+    public void DiscardOther(Request request, DedicatedConnection connection)
     {
         if (!Continues(request, connection) && request.Command.Action != RouterAction.Reset)
             Discard(connection);
     }
 
     /// <summary>Replays the earlier commands of the request's transaction, unless the connection already has them.</summary>
-    public void Prepare(Request request, OwnConnection connection)
+    public void Prepare(Request request, DedicatedConnection connection)
     {
         if (request.Transaction is not { } transaction || Continues(request, connection))
             return;
@@ -97,7 +97,7 @@ internal sealed class ClientTransactions(RoutedClient client)
         }
     }
 
-    public static void OnSent(Request request, OwnConnection connection)
+    public static void OnSent(Request request, DedicatedConnection connection)
     {
         if (request.Transaction is not { } transaction)
             return;
@@ -108,7 +108,7 @@ internal sealed class ClientTransactions(RoutedClient client)
     }
 
     /// <summary>Answers an EXEC that must not reach a master. Returns false if EXEC can be sent.</summary>
-    public bool TryFailExec(Request exec, OwnConnection connection)
+    public bool TryFailExec(Request exec, DedicatedConnection connection)
     {
         var transaction = exec.Transaction!;
         var continues = Continues(exec, connection);
@@ -181,7 +181,7 @@ internal sealed class ClientTransactions(RoutedClient client)
             return;
         switch (request.Command.Action)
         {
-            case RouterAction.Watch when request.Lane?.Current is OwnConnection connection:
+            case RouterAction.Watch when request.Lane?.Current is DedicatedConnection connection:
                 if (Watch?.Connection != connection)
                     Watch = new Watch(connection, request.Slot) { IsLost = Unwatch(Watch) };
                 break;
@@ -189,7 +189,7 @@ internal sealed class ClientTransactions(RoutedClient client)
                 Watch = null;
                 break;
             case RouterAction.Reset:
-                (request.Lane?.Current as OwnConnection)?.OpenTransaction = null;
+                (request.Lane?.Current as DedicatedConnection)?.OpenTransaction = null;
                 (Open, Watch) = (null, null);
                 break;
         }
@@ -216,11 +216,11 @@ internal sealed class ClientTransactions(RoutedClient client)
     private static bool Unwatch(Watch? watch)
     {
         if (watch?.Connection is { State: ConnectionState.Ready, OpenTransaction: null } connection)
-            connection.Repeat(Words.Of("UNWATCH"));
+            connection.Repeat(RouterRequestBuilder.Of("UNWATCH"));
         return watch is not null;
     }
 
-    private void Discard(OwnConnection connection)
+    private void Discard(DedicatedConnection connection)
     {
         if (connection.OpenTransaction is not var (open, _))
             return;
@@ -229,6 +229,6 @@ internal sealed class ClientTransactions(RoutedClient client)
         if (Watch?.Connection == connection)
             Watch.IsLost = true;
         if (connection.State == ConnectionState.Ready)
-            connection.Repeat(Words.Of("DISCARD"));
+            connection.Repeat(RouterRequestBuilder.Of("DISCARD"));
     }
 }

@@ -85,10 +85,10 @@ internal sealed class FanOut(RoutedClient client)
 
     private static bool IsUnsent(Request part) => part.State == RequestState.Unsent;
 
-    private Rounds? BeginRounds(Request request) => request.Command.Rule switch
+    private MultiRoundRequest? BeginRounds(Request request) => request.Command.Rule switch
     {
         { To: RouteTo.Query } => new DistributedQuery(client, request),
-        { To: RouteTo.IndexDefinitions } => new DefinitionChange(client, request),
+        { To: RouteTo.IndexDefinitions } => new IndexDefinitionChange(client, request),
         { Merge: MergeBy.IndexInfo } => new IndexDescription(client, request),
         _ => null,
     };
@@ -123,13 +123,13 @@ internal sealed class FanOut(RoutedClient client)
         var arguments = Pool.Parse(request);
         var keys = Pool.FindKeys(request.Command.Row!, arguments);
         var step = keys[1].Position - keys[0].Position;
-        var isCounted = CountedPairs.Has(request.Command.Row!);
-        var end = request.Command.Row!.Keys[0].Find is KeyRange range ? arguments.Count + range.Last + 1 : CountedPairs.End(arguments);
+        var isCounted = MsetexArguments.Has(request.Command.Row!);
+        var end = request.Command.Row!.Keys[0].Find is KeyRange range ? arguments.Count + range.Last + 1 : MsetexArguments.End(arguments);
         if ((end - keys[0].Position) % step != 0)
         {
             // The last key has no value. Send only a key, so that a master produces the error.
             var wrong = AddPart(request, client.Lanes.Home!);
-            RequestWriter.Write(wrong.Bytes, Words.Of(arguments.Text(0), arguments.Text(1)).View);
+            RequestWriter.Write(wrong.Bytes, RouterRequestBuilder.Of(arguments.Text(0), arguments.Text(1)).View);
             wrong.Details!.KeyIndexes = [];
             return;
         }
@@ -175,7 +175,7 @@ internal sealed class FanOut(RoutedClient client)
         RequestWriter.Write(AddPart(request, client.Lanes.Of(Shards.All[cursor.Shard])).Bytes, new OwnedArguments([.. words]).View);
     }
 
-    public Request AddPart(Request request, Lane lane)
+    public Request AddPart(Request request, ShardLane lane)
     {
         var part = Pool.TakeEmpty();
         (part.Command, part.Lane, part.Blocks, part.HasCaching, part.EnsureDetails().Whole) = (request.Command, lane, request.Blocks, request.HasCaching, request);

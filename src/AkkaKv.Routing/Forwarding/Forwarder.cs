@@ -22,7 +22,7 @@ internal sealed class Forwarder
 
     /// <summary>The request that must be answered before another is sent.</summary>
     private Request? _barrier;
-    private OwnConnection? _checking;
+    private DedicatedConnection? _checking;
     private long _sentByVersion;
 
     /// <summary>Whether a write with keys may be in flight.</summary>
@@ -35,7 +35,7 @@ internal sealed class Forwarder
         (_client, _loop) = (client, client.Loop);
         Transactions = new ClientTransactions(client);
         Scripts = new ClientScripts(client);
-        Sync = new StateSync(client);
+        Sync = new ClientStateSync(client);
         FanOut = new FanOut(client);
         _planner = new RequestPlanner(client, Transactions);
         _sender = new RequestSender(client);
@@ -45,11 +45,11 @@ internal sealed class Forwarder
 
     public ClientScripts Scripts { get; }
 
-    public StateSync Sync { get; }
+    public ClientStateSync Sync { get; }
 
     public FanOut FanOut { get; }
 
-    /// <summary>A request was refused or lost. Nothing is sent until <see cref="Recovery"/> has run.</summary>
+    /// <summary>A request was refused or lost. Nothing is sent until <see cref="RequestRecovery"/> has run.</summary>
     public bool NeedsRecovery { get; set; }
 
     private ClientLanes Lanes => _client.Lanes;
@@ -98,7 +98,7 @@ internal sealed class Forwarder
         if (Lanes.InFlight > 0)
             return false;
         NeedsRecovery = false;
-        if (new Recovery(_client).Run())
+        if (new RequestRecovery(_client).Run())
             _pausedUntilMs = _loop.NowMs + RetryPauseMs;
         _barrier = Sync.Pending;
         return true;
@@ -240,7 +240,7 @@ internal sealed class Forwarder
         return true;
     }
 
-    private Lane ChooseLane(Request request)
+    private ShardLane ChooseLane(Request request)
     {
         if (request.Transaction is { } transaction)
             return Transactions.LaneOf(transaction);
@@ -254,7 +254,7 @@ internal sealed class Forwarder
         return request.Command.Rule.To == RouteTo.Keys && _loop.Shards.HasSlots && _loop.Shards.PickLive(0) is { } first ? Lanes.Of(first) : Lanes.Home!;
     }
 
-    private bool MustFollowOtherShards(Request request, Lane lane) => request.Command.Action switch
+    private bool MustFollowOtherShards(Request request, ShardLane lane) => request.Command.Action switch
     {
         // While slots move, an earlier write may be refused here and go to another shard.
         RouterAction.Publish => Lanes.InFlight > lane.InFlight || (_hasSentKeys && _loop.Shards.AreSlotsMoving),
@@ -274,7 +274,7 @@ internal sealed class Forwarder
         if (!home.IsTrusted)
             return true;
         var (details, generation) = (request.EnsureDetails(), request.Generation);
-        (_checking = home).Ask(Words.Routed("CHECK", _loop.Requests.Parse(request)).View, reply =>
+        (_checking = home).Ask(RouterRequestBuilder.Routed("CHECK", _loop.Requests.Parse(request)).View, reply =>
         {
             (_checking, details.IsChecked) = (null, true);
             if (reply.IsError && request.Generation == generation)
@@ -285,7 +285,7 @@ internal sealed class Forwarder
     }
 
     /// <summary>Handles a request without a connection. Returns true if it has timed out and been answered.</summary>
-    private bool WaitOrGiveUp(Request request, Lane? lane)
+    private bool WaitOrGiveUp(Request request, ShardLane? lane)
     {
         var sinceMs = Math.Max(request.ArrivedAtNanoseconds / 1_000_000, lane is null ? long.MinValue : lane.WaitingSinceMs ??= _loop.NowMs);
 

@@ -84,7 +84,7 @@ internal sealed class ReplyHandler(RoutedClient client)
     }
 
     /// <summary>Queues a complete push message. It must not overtake a reply from the same connection, or an invalidation could arrive before the value that it invalidates.</summary>
-    public void OnPush(OwnConnection? connection, ReadOnlySpan<byte> message)
+    public void OnPush(DedicatedConnection? connection, ReadOnlySpan<byte> message)
     {
         var sync = client.Forwarder.Sync;
         Push(message, behind: sync is { Pending: { } pending, HoldsMessages: true } ? pending : connection?.LastAnswered);
@@ -115,7 +115,7 @@ internal sealed class ReplyHandler(RoutedClient client)
     }
 
     /// <summary>The request's reply is final.</summary>
-    public void Finish(Request request, OwnConnection? origin)
+    public void Finish(Request request, DedicatedConnection? origin)
     {
         request.State = RequestState.Answered;
         if (request.Root != request)
@@ -176,7 +176,7 @@ internal sealed class ReplyHandler(RoutedClient client)
     private void OnComplete(MasterConnection connection, Request request)
     {
         var reply = request.IsStreaming ? default : request.Reply.Span;
-        var own = connection as OwnConnection;
+        var own = connection as DedicatedConnection;
         own?.LastAnswered = request.Root;
         if (RouterErrors.IsError(reply) && (RouterErrors.IsFromNonMaster(reply) || (client.Loop.Shards.HasSlots && RouterErrors.IsRedirection(reply))))
         {
@@ -216,7 +216,7 @@ internal sealed class ReplyHandler(RoutedClient client)
     private void OnExecuted(MasterConnection connection, Request request, int replyLength)
     {
         client.Limits.OnReply(replyLength, request.Count);
-        if (Recovery.MayWrite(request))
+        if (RequestRecovery.MayWrite(request))
             request.Lane!.OnWritten(connection);
     }
 

@@ -81,7 +81,7 @@ internal sealed class RequestPlanner(RoutedClient client, ClientTransactions tra
     }
 
     private bool MaySplit(Request request) =>
-        request.Command.Rule.To == RouteTo.SplitKeys && (!CountedPairs.Has(request.Command.Row!) || CountedPairs.MaySplit(client.Loop.Requests.Parse(request)));
+        request.Command.Rule.To == RouteTo.SplitKeys && (!MsetexArguments.Has(request.Command.Row!) || MsetexArguments.MaySplit(client.Loop.Requests.Parse(request)));
 
     /// <summary>Allows a client that only wants a snapshot, such as <c>redis-cli --rdb</c>. Refuses a real replica, which sends its listening port first.</summary>
     private RouterError? FindReplicationRefusal(Request request)

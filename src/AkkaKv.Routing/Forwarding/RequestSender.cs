@@ -8,13 +8,13 @@ namespace AkkaKv.Routing.Forwarding;
 /// <summary>Chooses the connection for a request whose shard is known, and writes the request with any setup commands that it needs.</summary>
 internal sealed class RequestSender(RoutedClient client)
 {
-    private OwnConnection? _tunnel;
+    private DedicatedConnection? _tunnel;
 
     private ClientTransactions Transactions => client.Forwarder.Transactions;
 
-    public bool MustDrain(Request request, Lane lane) => lane.MustDrain(request, MayShare(request));
+    public bool MustDrain(Request request, ShardLane lane) => lane.MustDrain(request, MayShare(request));
 
-    public MasterConnection? FindConnection(Request request, Lane lane) => lane.FindConnection(MayShare(request), request.Command.MayWrite);
+    public MasterConnection? FindConnection(Request request, ShardLane lane) => lane.FindConnection(MayShare(request), request.Command.MayWrite);
 
     /// <summary>After PSYNC, passes a request through without expecting a reply. Returns false before PSYNC.</summary>
     public bool TryTunnel(Request request)
@@ -26,10 +26,10 @@ internal sealed class RequestSender(RoutedClient client)
     }
 
     /// <summary>Returns false if the client's requests in flight must be answered first.</summary>
-    public bool TrySend(Request request, Lane lane, MasterConnection connection)
+    public bool TrySend(Request request, ShardLane lane, MasterConnection connection)
     {
         request.FramesLeft = 1;
-        if (connection is OwnConnection own)
+        if (connection is DedicatedConnection own)
             return TrySendOnOwn(request, lane, own);
         connection.Output.Write(request.Bytes.Span);
         lane.OnSent(connection, request);
@@ -39,7 +39,7 @@ internal sealed class RequestSender(RoutedClient client)
     private bool MayShare(Request request) =>
         request is { Command.IsPlain: true, Transaction: null, Bytes.Length: <= ClientLimits.SharedBytesMax } && client.Limits.MayShare && client.State.Identity is not null;
 
-    private bool TrySendOnOwn(Request request, Lane lane, OwnConnection own)
+    private bool TrySendOnOwn(Request request, ShardLane lane, DedicatedConnection own)
     {
         client.Queue.Split(request);
         var command = request.Command;
@@ -49,9 +49,9 @@ internal sealed class RequestSender(RoutedClient client)
             return false;
         if (request is { Transaction: not null, IsQueued: false } && Transactions.TryFailExec(request, own))
             return true;
-        if (request.Blocks && command.Rule.To == RouteTo.WrittenShards && !lane.TryVouch(own))
+        if (request.Blocks && command.Rule.To == RouteTo.WrittenShards && !lane.ConfirmHasAllWrites(own))
         {
-            client.Replies.Fail(request, RouterErrors.CannotVouch);
+            client.Replies.Fail(request, RouterErrors.WaitAfterMasterChange);
             return true;
         }
 
@@ -88,7 +88,7 @@ internal sealed class RequestSender(RoutedClient client)
     private bool ExpectsNoReply(Request request) =>
         request.Command.Name != "replconf" || (client.Loop.Requests.Parse(request) is var arguments && (arguments.Is(1, "ack"u8) || arguments.Is(1, "getack"u8)));
 
-    private void PassOn(Request request, OwnConnection own)
+    private void PassOn(Request request, DedicatedConnection own)
     {
         own.Output.Write(request.Bytes.Span);
         own.Schedule();
@@ -96,7 +96,7 @@ internal sealed class RequestSender(RoutedClient client)
     }
 
     /// <summary>CLIENT CACHING applies to the next command, on whichever shard, and must not stay set for a later one.</summary>
-    private void SetCaching(Request request, OwnConnection own)
+    private void SetCaching(Request request, DedicatedConnection own)
     {
         if (client.State.CachingWord is not { } word)
             return;
@@ -120,7 +120,7 @@ internal sealed class RequestSender(RoutedClient client)
         // Any command except CLIENT clears the caching flag, and every user may send HELLO.
         var wanted = request.Transaction?.HasCaching ?? request.HasCaching;
         if (wanted != own.HasCaching)
-            own.Ask((wanted ? Words.Of("CLIENT", "CACHING", word) : Words.Of("HELLO")).View);
+            own.Ask((wanted ? RouterRequestBuilder.Of("CLIENT", "CACHING", word) : RouterRequestBuilder.Of("HELLO")).View);
         own.HasCaching = wanted && (request.IsQueued || request.Command.Row?.Parent?.Name == "client");
     }
 }

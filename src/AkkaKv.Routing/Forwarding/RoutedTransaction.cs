@@ -5,9 +5,9 @@ using AkkaKv.Routing.Requests;
 namespace AkkaKv.Routing.Forwarding;
 
 /// <summary>A client's watched keys. Only the connection that was sent WATCH knows whether they have changed.</summary>
-internal sealed class Watch(OwnConnection connection, int slot)
+internal sealed class Watch(DedicatedConnection connection, int slot)
 {
-    public OwnConnection Connection => connection;
+    public DedicatedConnection Connection => connection;
 
     public int Slot => slot;
 
@@ -35,7 +35,7 @@ internal sealed class RoutedTransaction(Watch? watch)
     public int ExpectedSlot { get; set; } = Request.NoSlot;
 
     /// <summary>The connection that it was last queued on.</summary>
-    public OwnConnection? Connection { get; set; }
+    public DedicatedConnection? Connection { get; set; }
 
     /// <summary>CLIENT CACHING was given before its MULTI.</summary>
     public bool HasCaching { get; set; }

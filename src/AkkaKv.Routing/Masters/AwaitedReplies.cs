@@ -4,25 +4,25 @@ using AkkaKv.Routing.Requests;
 namespace AkkaKv.Routing.Masters;
 
 /// <summary>A request that awaits its reply: a client's, or the router's own with its callback.</summary>
-internal readonly record struct Awaited(Request? Request, Action<RespValue>? OnReply, int Frames);
+internal readonly record struct AwaitedReply(Request? Request, Action<RespValue>? OnReply, int Frames);
 
 /// <summary>The requests on a connection that the master has not answered, in order.</summary>
 internal sealed class AwaitedReplies
 {
-    private readonly Queue<Awaited> _sent = new();
+    private readonly Queue<AwaitedReply> _sent = new();
 
     /// <summary>The members of a group that was split at the head of the queue. They come before all other requests.</summary>
-    private readonly Queue<Awaited> _members = new();
+    private readonly Queue<AwaitedReply> _members = new();
 
     public int Count => _members.Count + _sent.Count;
 
-    private Queue<Awaited> Front => _members.Count > 0 ? _members : _sent;
+    private Queue<AwaitedReply> Front => _members.Count > 0 ? _members : _sent;
 
-    public void Enqueue(Awaited awaited) => _sent.Enqueue(awaited);
+    public void Enqueue(AwaitedReply awaited) => _sent.Enqueue(awaited);
 
-    public bool TryPeek(out Awaited next) => Front.TryPeek(out next);
+    public bool TryPeek(out AwaitedReply next) => Front.TryPeek(out next);
 
-    public Awaited Dequeue() => Front.Dequeue();
+    public AwaitedReply Dequeue() => Front.Dequeue();
 
     /// <summary>If the first is a <see cref="RequestGroup"/>, its members are awaited one by one from now on.</summary>
     public void SplitFirst()
@@ -32,6 +32,6 @@ internal sealed class AwaitedReplies
         _sent.Dequeue();
         member.Lane!.Client.Queue.Split(member);
         for (; count > 0; count--, member = member.Next!)
-            _members.Enqueue(new Awaited(member, null, 0));
+            _members.Enqueue(new AwaitedReply(member, null, 0));
     }
 }

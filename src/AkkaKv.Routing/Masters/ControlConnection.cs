@@ -17,14 +17,14 @@ internal sealed class ControlConnection(RoutedShard shard, MasterAddress address
     public void NoteActivity(long clientId, string command)
     {
         if (IsUsable && IsTrusted && IsIdle)
-            _activity.AddRange(Words.Number(clientId), command);
+            _activity.AddRange(RouterRequestBuilder.Number(clientId), command);
     }
 
     public void Report()
     {
         if (!IsUsable || !IsTrusted)
             return;
-        Ask(Words.Routed(["REPORT", .. _activity]).View, OnReport);
+        Ask(RouterRequestBuilder.Routed(["REPORT", .. _activity]).View, OnReport);
         _activity.Clear();
     }
 
@@ -42,7 +42,7 @@ internal sealed class ControlConnection(RoutedShard shard, MasterAddress address
     public void Unblock(long clientId)
     {
         if (IsUsable && IsTrusted)
-            Ask(Words.Routed("DO", "CLIENT", "UNBLOCK", Words.Number(clientId), "ERROR").View);
+            Ask(RouterRequestBuilder.Routed("DO", "CLIENT", "UNBLOCK", RouterRequestBuilder.Number(clientId), "ERROR").View);
     }
 
     protected override void Introduce()
@@ -61,6 +61,6 @@ internal sealed class ControlConnection(RoutedShard shard, MasterAddress address
     {
         (Loop.Settings, _reportedAtMs) = (MasterSettings.Read(reply) ?? Loop.Settings, Loop.NowMs);
         if (Shard.Control == this)
-            Shard.Condition = MasterCondition.Read(reply);
+            Shard.Condition = MasterServingState.Read(reply);
     }
 }

@@ -88,7 +88,7 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
     /// <summary>A client's request has been written to <see cref="Output"/>.</summary>
     public void Await(Request request)
     {
-        _awaited.Enqueue(new Awaited(request, null, 0));
+        _awaited.Enqueue(new AwaitedReply(request, null, 0));
         Schedule();
     }
 
@@ -99,7 +99,7 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
     public void Ask(in Arguments request, Action<RespValue>? onReply = null, int frames = 1)
     {
         RequestWriter.Write(Output, request);
-        _awaited.Enqueue(new Awaited(null, onReply, frames));
+        _awaited.Enqueue(new AwaitedReply(null, onReply, frames));
         _ownCount++;
         Schedule();
     }
@@ -156,7 +156,7 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
 
         (Socket, State) = (socket, ConnectionState.Greeting);
         var offersProof = Loop.Common.Secret.IsSet && OffersProof;
-        Ask(Words.Routed(Words.Number(Id)).View, reply => OnNamed(reply, offersProof));
+        Ask(RouterRequestBuilder.Routed(RouterRequestBuilder.Number(Id)).View, reply => OnNamed(reply, offersProof));
         if (offersProof)
             Prove(Loop.Common.Secret);
     }
@@ -230,7 +230,7 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
         for (var i = 0; i < group.Count; i++)
         {
             var start = end;
-            if (ShortFrames.FindReplyEnd(bytes, start) is var found and not ShortFrames.Unknown)
+            if (ShortFrameScanner.FindReplyEnd(bytes, start) is var found and not ShortFrameScanner.Unknown)
                 end = found;
             else if (_scanner.Scan(bytes, ref end) != ParseStatus.Ok || bytes[start] == '-')
                 return false;
@@ -313,14 +313,14 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
         }
     }
 
-    private void Prove(SecretPair secret) => Ask(Words.Routed("CHALLENGE").View, challenge => OnChallenge(challenge, secret));
+    private void Prove(SecretPair secret) => Ask(RouterRequestBuilder.Routed("CHALLENGE").View, challenge => OnChallenge(challenge, secret));
 
     private void OnChallenge(RespValue challenge, SecretPair secret)
     {
         RunId = challenge.IsError ? null : "";
         if (!challenge.IsError)
         {
-            var trust = Words.Routed(["TRUST", Commands.Sessions.RouterProof.Of(secret.Current, challenge.Text), Words.Number(Id), .. Origin]);
+            var trust = RouterRequestBuilder.Routed(["TRUST", Commands.Sessions.RouterProof.Of(secret.Current, challenge.Text), RouterRequestBuilder.Number(Id), .. Origin]);
             if (secret.Previous.Length > 0)
             {
                 Ask(trust.View, reply => OnFirstProofAnswered(reply, secret.Previous));

@@ -52,7 +52,7 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
     public ControlConnection? Control { get; private set; }
 
     /// <summary>The last report of this or a former master.</summary>
-    public MasterCondition Condition { get; set; }
+    public MasterServingState Condition { get; set; }
 
     /// <summary>The master has a different secret, so the router treats it like a plain Redis server.</summary>
     public bool RejectsProof { get; private set; }
@@ -196,10 +196,10 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
     {
         if (hasClients && Control is { IsIdle: true } control)
             control.Report();
-        if (RejectsProof && loop.NowMs >= _proofRetryAtMs && Control is { IsUsable: true } && !_connections.Any(connection => connection is ProofProbe))
+        if (RejectsProof && loop.NowMs >= _proofRetryAtMs && Control is { IsUsable: true } && !_connections.Any(connection => connection is SecretRetryConnection))
         {
             _proofRetryAtMs = loop.NowMs + ProofRetryMs;
-            new ProofProbe(this, Control.Address).Open();
+            new SecretRetryConnection(this, Control.Address).Open();
         }
 
         foreach (var (key, connection) in _shared.Where(entry => entry.Value.IsObsolete).ToArray())

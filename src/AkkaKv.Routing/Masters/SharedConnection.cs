@@ -39,7 +39,7 @@ internal sealed class SharedConnection(RoutedShard shard, MasterAddress address,
             return;
         }
 
-        Require(Words.LogIn(identity.User, identity.HasPassword, ageMs: 0));
+        Require(RouterRequestBuilder.LogIn(identity.User, identity.HasPassword, ageMs: 0));
         Require("DO", "HELLO", identity.IsResp3 ? "3" : "2");
         Require("DO", "SELECT", identity.Database);
         if (identity.IsNoTouch)
@@ -54,7 +54,7 @@ internal sealed class SharedConnection(RoutedShard shard, MasterAddress address,
         Shard.WakeWaiters();
     }
 
-    private void Require(params string[] words) => Require(Words.Routed(words));
+    private void Require(params string[] words) => Require(RouterRequestBuilder.Routed(words));
 
     private void Require(OwnedArguments request) => Ask(request.View, reply =>
     {

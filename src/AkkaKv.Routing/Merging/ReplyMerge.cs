@@ -56,7 +56,7 @@ internal static class ReplyMerge
                 WriteCommonElements(replies, output);
                 break;
             case (MergeBy.IndexInfo, '*' or '%'):
-                IndexInfoSum.Write(replies, output);
+                IndexInfoMerge.Write(replies, output);
                 break;
             case (MergeBy.Values, '*'):
                 WriteArray([.. parts.SelectMany(part => part.Details!.KeyIndexes!.Zip(Slices(part.Reply))).OrderBy(value => value.First).Select(value => value.Second)], output);
@@ -71,7 +71,7 @@ internal static class ReplyMerge
                 break;
             case (MergeBy.Info, '$' or '='):
                 var missing = shardCount - parts.Count(part => part.Lane?.Shard.HasSlots != false);
-                WriteText(replies[0], InfoSum.Of(replies.ConvertAll(ReadText)) + (missing > 0 ? $"\r\n# Router\r\nshards_missing:{missing}\r\n" : ""), output);
+                WriteText(replies[0], InfoMerge.Of(replies.ConvertAll(ReadText)) + (missing > 0 ? $"\r\n# Router\r\nshards_missing:{missing}\r\n" : ""), output);
                 break;
             case (MergeBy.Clients, '$' or '='):
                 WriteText(replies[0], ListClients(replies), output);
@@ -118,7 +118,7 @@ internal static class ReplyMerge
 
     private static long TimeOfSlowEntry(ReadOnlyMemory<byte> entry) => Elements(entry.Span) is [_, var time, ..] ? ReadInteger(entry.Span[time]) : 0;
 
-    private static void WriteHeader(ByteBuffer output, char type, long number) => output.Write(Encoding.ASCII.GetBytes($"{type}{Words.Number(number)}\r\n"));
+    private static void WriteHeader(ByteBuffer output, char type, long number) => output.Write(Encoding.ASCII.GetBytes($"{type}{RouterRequestBuilder.Number(number)}\r\n"));
 
     private static void WriteArray(List<ReadOnlyMemory<byte>> elements, ByteBuffer output)
     {

@@ -9,7 +9,7 @@ namespace AkkaKv.Routing.Requests;
 /// Unsent ──► Sent ──► Answered
 ///   ▲         │ │        ▲
 ///   │         │ └─► Syncing          the other shards have yet to learn the client's new state
-///   └─── Refused, Lost ──┘           <see cref="Recovery"/> decides
+///   └─── Refused, Lost ──┘           <see cref="RequestRecovery"/> decides
 /// </code>
 /// </summary>
 internal enum RequestState
@@ -65,7 +65,7 @@ internal sealed class Request(bool isForGroups = false)
     public long ArrivedAtNanoseconds { get; set; }
 
     /// <summary>The lane on which the request was last sent.</summary>
-    public Lane? Lane { get; set; }
+    public ShardLane? Lane { get; set; }
 
     /// <summary>Whether <see cref="RequestPlanner"/> has processed the request. Stays set on a retry.</summary>
     public bool IsPlanned { get; set; }
@@ -134,7 +134,7 @@ internal sealed class RequestDetails
     public Merging.ShardCursor? Cursor { get; set; }
 
     /// <summary>For a request that is sent in several rounds: its progress.</summary>
-    public Searching.Rounds? Rounds { get; set; }
+    public Searching.MultiRoundRequest? Rounds { get; set; }
 
     /// <summary>For a part: its bytes that count towards the client's memory.</summary>
     public int CountedBytes { get; set; }

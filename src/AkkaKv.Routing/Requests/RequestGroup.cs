@@ -21,7 +21,7 @@ internal readonly record struct RequestGroup(int Count, int Length, RoutedComman
         input = input[..Math.Min(input.Length, BytesMax)];
         var (count, length, leading, last) = (0, 0, RoutedCommand.Unknown, RoutedCommand.Unknown);
         ReadOnlySpan<byte> lastName = default;
-        while (count < CountMax && ShortFrames.FindRequestEnd(input, length, out var name, out var argumentCount) is var end and not ShortFrames.Unknown)
+        while (count < CountMax && ShortFrameScanner.FindRequestEnd(input, length, out var name, out var argumentCount) is var end and not ShortFrameScanner.Unknown)
         {
             // A lone request cannot form a group; stop before its command is looked up twice.
             if (count == 0 && end == input.Length)

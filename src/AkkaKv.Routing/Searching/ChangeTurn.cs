@@ -4,20 +4,20 @@ using AkkaKv.Routing.Requests;
 
 namespace AkkaKv.Routing.Searching;
 
-/// <summary>A client's place in the <see cref="ChangeLine"/>. It needs only one, because such requests run alone.</summary>
+/// <summary>A client's place in the <see cref="DefinitionChangeQueue"/>. It needs only one, because such requests run alone.</summary>
 internal sealed class ChangeTurn(RoutedClient client)
 {
-    private LinkedListNode<ChangeLine.Place>? _place;
+    private LinkedListNode<DefinitionChangeQueue.Place>? _node;
     private Request? _request;
     private int _generation;
     private long _joinedAtMs;
 
     /// <summary>Whether other clients may be waiting for this one.</summary>
-    public bool IsInLine => _place is not null;
+    public bool IsInLine => _node is not null;
 
     private RouterLoop Loop => client.Loop;
 
-    private ChangeLine Line => Loop.Common.Changes;
+    private DefinitionChangeQueue Line => Loop.Common.Changes;
 
     /// <summary>Whether a request's parts may be sent. If not, it is looked at again later, or is answered because the line does not move.</summary>
     public bool TryTake(Request request)
@@ -26,9 +26,9 @@ internal sealed class ChangeTurn(RoutedClient client)
         if (!isFlush && request.Command.Rule.To != RouteTo.IndexDefinitions)
             return true;
         LeaveIfDone();
-        if (_place is null)
-            (_place, _request, _generation, _joinedAtMs) = (Line.Join(new ChangeLine.Place(client, isFlush)), request, request.Generation, Loop.NowMs);
-        if (Line.HasTurn(_place))
+        if (_node is null)
+            (_node, _request, _generation, _joinedAtMs) = (Line.Join(new DefinitionChangeQueue.Place(client, isFlush)), request, request.Generation, Loop.NowMs);
+        if (Line.HasTurn(_node))
             return true;
         if (Loop.NowMs - Math.Max(_joinedAtMs, Line.MovedAtMs) < Math.Max(Loop.Limits.ParkTimeoutMs, Loop.Limits.HandoverTimeoutMs))
             Loop.ReviewAtTick(client);
@@ -40,12 +40,12 @@ internal sealed class ChangeTurn(RoutedClient client)
     /// <summary>Leaves the line if the request is answered or dropped, or the client is gone.</summary>
     public void LeaveIfDone()
     {
-        if (_place is null || (!client.IsGone && _request!.Generation == _generation && _request.State != RequestState.Answered))
+        if (_node is null || (!client.IsGone && _request!.Generation == _generation && _request.State != RequestState.Answered))
             return;
 
         // A client of another loop must not be touched from this thread. It finds its turn at its next tick.
-        if (Line.Leave(_place, Loop.NowMs) is { } next && next.Loop == Loop)
+        if (Line.Leave(_node, Loop.NowMs) is { } next && next.Loop == Loop)
             next.Review();
-        (_place, _request) = (null, null);
+        (_node, _request) = (null, null);
     }
 }

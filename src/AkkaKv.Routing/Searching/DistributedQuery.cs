@@ -14,7 +14,7 @@ namespace AkkaKv.Routing.Searching;
 /// </code>
 /// Each master reports the slots that it has searched, so a stale slot map at the router does no harm. Unless they cover each slot once, the query restarts.
 /// </remarks>
-internal sealed class DistributedQuery(RoutedClient client, Request request) : Rounds(client, request)
+internal sealed class DistributedQuery(RoutedClient client, Request request) : MultiRoundRequest(client, request)
 {
     /// <summary>The parts travel in one request, which is one array.</summary>
     private const long PartsBytesMax = 1024 * 1024 * 1024;
@@ -22,9 +22,9 @@ internal sealed class DistributedQuery(RoutedClient client, Request request) : R
     /// <summary>Upper bound on the size of the arguments before the inputs, excluding the index name.</summary>
     private const int HeadBytesMax = 256;
 
-    private string _stage = ShardQueryWords.Begin;
+    private string _stage = ShardQueryProtocol.Begin;
     private string _fingerprint = "";
-    private List<PartReply> _inputs = [];
+    private List<ShardQueryReply> _inputs = [];
 
     public override void OnAnswered(List<Request> parts)
     {
@@ -34,16 +34,16 @@ internal sealed class DistributedQuery(RoutedClient client, Request request) : R
         }
         else if (parts.Find(IsError) is { } refused)
         {
-            if (!TryFromStart(UsualPatienceMs))
+            if (!TryFromStart(RetryTimeoutMs))
                 Client.Replies.Answer(Request, RouterErrors.HidesReply(refused.Reply.Span) ? SearchErrors.Unconfirmed.Reply : refused.Reply.Span);
         }
-        else if (_stage == ShardQueryWords.Merge)
+        else if (_stage == ShardQueryProtocol.Merge)
         {
             Client.Replies.Answer(Request, parts[0].Reply.Span);
         }
         else
         {
-            List<PartReply> replies = [.. parts.Select(part => PartReply.Read(part.Reply)).OfType<PartReply>()];
+            List<ShardQueryReply> replies = [.. parts.Select(part => ShardQueryReply.Read(part.Reply)).OfType<ShardQueryReply>()];
             if (replies.Count == parts.Count)
                 OnReplies(replies);
             else
@@ -56,7 +56,7 @@ internal sealed class DistributedQuery(RoutedClient client, Request request) : R
     protected override void AddParts()
     {
         var owners = ListOwners();
-        if (_stage == ShardQueryWords.Merge)
+        if (_stage == ShardQueryProtocol.Merge)
             Write(owners.Find(shard => shard == Client.Lanes.Home!.Shard) ?? owners[0]);
         else
             owners.ForEach(Write);
@@ -68,7 +68,7 @@ internal sealed class DistributedQuery(RoutedClient client, Request request) : R
     /// <summary>Whether a master's error is transient. The router's own errors are not retried, because it has already waited.</summary>
     private static bool MayPass(Request part) => part.Lane is not null && (part.Reply.Span.StartsWith("-TRYAGAIN "u8) || RouterErrors.HidesReply(part.Reply.Span));
 
-    private void OnReplies(List<PartReply> replies)
+    private void OnReplies(List<ShardQueryReply> replies)
     {
         var first = replies[0];
         if (replies.FindIndex(reply => reply.Fingerprint != first.Fingerprint) is >= 0 and var other)
@@ -84,9 +84,9 @@ internal sealed class DistributedQuery(RoutedClient client, Request request) : R
         {
             Client.Replies.Fail(Request, SearchErrors.NotUnderstood);
         }
-        else if (!PartReply.CoverEachSlotOnce(replies))
+        else if (!ShardQueryReply.CoverEachSlotOnce(replies))
         {
-            RepeatOrFail(UsualPatienceMs, SearchErrors.NotCovered);
+            RepeatOrFail(RetryTimeoutMs, SearchErrors.NotCovered);
         }
         else if (replies.Sum(reply => (long)reply.Payload.Length) + (2L * Request.Bytes.Length) + HeadBytesMax > Math.Min(PartsBytesMax, Client.Loop.Settings.InputBytesMax))
         {
@@ -99,7 +99,7 @@ internal sealed class DistributedQuery(RoutedClient client, Request request) : R
         }
     }
 
-    private bool MayFollow(string stage) => stage == ShardQueryWords.Merge || (stage == ShardQueryWords.Score && _stage == ShardQueryWords.Begin);
+    private bool MayFollow(string stage) => stage == ShardQueryProtocol.Merge || (stage == ShardQueryProtocol.Score && _stage == ShardQueryProtocol.Begin);
 
     private void RepeatOrFail(long patienceMs, RouterError error)
     {
@@ -113,12 +113,12 @@ internal sealed class DistributedQuery(RoutedClient client, Request request) : R
         return TryAgain(patienceMs);
     }
 
-    private void Reset() => (_stage, _fingerprint, _inputs) = (ShardQueryWords.Begin, "", []);
+    private void Reset() => (_stage, _fingerprint, _inputs) = (ShardQueryProtocol.Begin, "", []);
 
     private void Write(RoutedShard shard)
     {
         var (output, arguments) = (AddPart(shard), Client.Loop.Requests.Parse(Request));
-        var head = Words.Of(arguments.Text(0), arguments.Text(1), ShardQueryWords.Marker, _stage, _fingerprint, Words.Number(_inputs.Count)).View;
+        var head = RouterRequestBuilder.Of(arguments.Text(0), arguments.Text(1), ShardQueryProtocol.Marker, _stage, _fingerprint, RouterRequestBuilder.Number(_inputs.Count)).View;
         RequestWriter.WriteHeader(output, head.Count + _inputs.Count + arguments.Count);
         WriteAll(output, head);
         _inputs.ForEach(input => output.Write(input.Payload.Span));

@@ -5,11 +5,11 @@ using AkkaKv.Routing.Requests;
 namespace AkkaKv.Routing.Searching;
 
 /// <summary>FT.INFO over all shards. Like a query, it fails if they keep defining the index differently.</summary>
-internal sealed class IndexDescription(RoutedClient client, Request request) : Rounds(client, request)
+internal sealed class IndexDescription(RoutedClient client, Request request) : MultiRoundRequest(client, request)
 {
     public override void OnAnswered(List<Request> parts)
     {
-        var other = parts.Exists(part => RouterErrors.IsError(part.Reply.Span)) ? -1 : parts.FindIndex(part => !IndexInfoSum.DefineAlike(parts[0].Reply, part.Reply));
+        var other = parts.Exists(part => RouterErrors.IsError(part.Reply.Span)) ? -1 : parts.FindIndex(part => !IndexInfoMerge.DefineAlike(parts[0].Reply, part.Reply));
         if (other < 0)
             Client.Forwarder.FanOut.Merge(Request);
         else if (!TryAgain(DisagreementMs))

@@ -115,7 +115,7 @@ internal sealed class Translator
                 _tokens.Advance();
                 if (_tokens.Skip(TokenKind.Function))
                 {
-                    _expressions.Scope.Declare(_expressions.Variable()).IsOwn = true;
+                    _expressions.Scope.Declare(_expressions.Variable()).IsDefinedByScript = true;
                     _expressions.Scope.Activate();
                     Body(isMethod: false, line);
                 }
@@ -256,7 +256,7 @@ internal sealed class Translator
         if (_tokens.Skip('='))
         {
             var names = _expressions.Scope;
-            first.IsOwn = IsOwnValue;
+            first.IsDefinedByScript = IsOwnValue;
             _expressions.ExpressionList();
             names.Activate();
             return;
@@ -297,7 +297,7 @@ internal sealed class Translator
     private static void NoteOwn(Variable? variable)
     {
         if (variable is not null)
-            variable.IsOwn = true;
+            variable.IsDefinedByScript = true;
     }
 
     /// <summary>Parses the values of a return statement. A single call is a tail call, unless <see cref="KeepFrames"/> prevents it.</summary>
@@ -320,7 +320,7 @@ internal sealed class Translator
     {
         foreach ((int start, int end, Variable? callee) in _returnedCalls)
         {
-            if (callee is { IsOwn: true })
+            if (callee is { IsDefinedByScript: true })
                 continue;
 
             _edits.InsertOutside(start, Select + "(1,");
@@ -350,7 +350,7 @@ internal sealed class Translator
 
         var scope = new Scope(_expressions.Scope, isVariadic);
         if (isMethod)
-            scope.Declare("self").IsOwn = true;
+            scope.Declare("self").IsDefinedByScript = true;
 
         names.ForEach(name => scope.Declare(name));
         _tokens.Require(')');

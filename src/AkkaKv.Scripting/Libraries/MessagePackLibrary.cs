@@ -83,7 +83,7 @@ internal static unsafe class MessagePackLibrary
 
         bool all = limit == 0 && offset == 0;
         var reader = new MessagePackReader(state, input.AsSpan((int)offset));
-        int place = GetTop(state) + 1;
+        int position = GetTop(state) + 1;
         int count = 0;
         while (reader.Left > 0 && (all || count < limit))
         {
@@ -97,7 +97,7 @@ internal static unsafe class MessagePackLibrary
         }
 
         PushNumber(state, reader.Left == 0 ? -1 : input.Length - reader.Left);
-        Rotate(state, place, 1);
+        Rotate(state, position, 1);
         return count + 1;
     }
 }

@@ -71,28 +71,28 @@ public sealed class AggregateRequest : IQueryRequest
     }
 
     /// <inheritdoc/>
-    public IEnumerable<Step> Answer(SearchIndex index, QueryScope scope) =>
+    public IEnumerable<WorkStep> Answer(SearchIndex index, QueryScope scope) =>
         Run(scope, run => run.Collect(index, Query, scope, _scorer), run => run.Finish(), run => Write(run, scope));
 
     /// <inheritdoc/>
-    public IEnumerable<Step> AnswerPart(SearchIndex index, QueryScope scope, IBufferWriter<byte> part) =>
+    public IEnumerable<WorkStep> AnswerPart(SearchIndex index, QueryScope scope, IBufferWriter<byte> part) =>
         Run(scope, run => run.Collect(index, Query, scope, _scorer), run => run.Export(part));
 
     /// <inheritdoc/>
-    public IEnumerable<Step> Merge(IReadOnlyList<ReadOnlyMemory<byte>> parts, QueryScope scope) =>
+    public IEnumerable<WorkStep> Merge(IReadOnlyList<ReadOnlyMemory<byte>> parts, QueryScope scope) =>
         Run(scope, run => parts.SelectMany(run.Import), run => run.Finish(), run => Write(run, scope));
 
-    private IEnumerable<Step> Run(QueryScope scope, params Func<PipelineRun, IEnumerable<Step>>[] phases)
+    private IEnumerable<WorkStep> Run(QueryScope scope, params Func<PipelineRun, IEnumerable<WorkStep>>[] phases)
     {
         using var memory = new QueryMemory.Share(scope.Memory);
         var run = new PipelineRun(Pipeline, new QueryBudget(BytesMax, memory));
-        foreach (Step step in phases.SelectMany(phase => phase(run)))
+        foreach (WorkStep step in phases.SelectMany(phase => phase(run)))
         {
             yield return step;
         }
     }
 
-    private IEnumerable<Step> Write(PipelineRun run, QueryScope scope)
+    private IEnumerable<WorkStep> Write(PipelineRun run, QueryScope scope)
     {
         var result = new AggregateResult(Pipeline, run.Rows, run.Total, _isCounted);
         return _cursor is null ? result.Write(scope.Reply, 0, result.Count) : _cursors.Open(result, _cursor, scope);

@@ -18,7 +18,7 @@ internal sealed class AggregateResult(Pipeline pipeline, RowSorter rows, long to
 {
     private const int ValueUnits = 4;
 
-    private readonly Output[] _outputs = pipeline.Outputs;
+    private readonly PipelineOutput[] _outputs = pipeline.Outputs;
     private readonly int _width = pipeline.Stages[^1].Width;
 
     public int Count => rows.Count;
@@ -26,7 +26,7 @@ internal sealed class AggregateResult(Pipeline pipeline, RowSorter rows, long to
     public long Bytes { get; } = rows.Bytes + pipeline.Outputs.Sum(output => (output.Name?.Length ?? 0) + QueryBudget.ArrayOverheadBytes);
 
     /// <summary>Writes the rows from <paramref name="start"/> up to <paramref name="end"/> as one reply.</summary>
-    public IEnumerable<Step> Write(ReplyWriter reply, int start, int end)
+    public IEnumerable<WorkStep> Write(ReplyWriter reply, int start, int end)
     {
         bool hasMaps = reply.RespVersion >= 3;
         long reported = isCounted ? (start == 0 ? total : 0) : !hasMaps ? Math.Min(total, 1) : end - start == Count ? total : end - start;
@@ -49,7 +49,7 @@ internal sealed class AggregateResult(Pipeline pipeline, RowSorter rows, long to
             rows.Read(position, row);
             reply.Literal(hasMaps ? "%2\r\n+extra_attributes\r\n"u8 : []);
             reply.Map(CountProperties(row));
-            foreach (Output output in _outputs)
+            foreach (PipelineOutput output in _outputs)
             {
                 Value value = row[output.Column];
                 if (value.Kind != ValueKind.Missing && output.Name is not null)
@@ -112,7 +112,7 @@ internal sealed class AggregateResult(Pipeline pipeline, RowSorter rows, long to
     private long CountProperties(Value[] row)
     {
         long properties = 0, bytes = 0;
-        foreach (Output output in _outputs)
+        foreach (PipelineOutput output in _outputs)
         {
             Value value = row[output.Column];
             bytes += value.Length;

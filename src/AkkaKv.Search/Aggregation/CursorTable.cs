@@ -49,7 +49,7 @@ public sealed class CursorTable(ulong randomSeed)
     /// <param name="user">The client's user. Only the one that has opened a cursor finds it.</param>
     /// <param name="reply">Where the reply goes.</param>
     /// <exception cref="SearchException">The request is wrong. The steps throw it if there is no such cursor.</exception>
-    public IEnumerable<Step> Read(in Arguments arguments, string indexName, string user, ReplyWriter reply)
+    public IEnumerable<WorkStep> Read(in Arguments arguments, string indexName, string user, ReplyWriter reply)
     {
         long id = ReadId(arguments), count = 0;
         if (arguments.Count > 4 && (arguments.Count != 6 || !Ascii.EqualsIgnoreCase(arguments[4], "COUNT"u8)))
@@ -102,12 +102,12 @@ public sealed class CursorTable(ulong randomSeed)
     }
 
     /// <summary>Writes the first batch. The cursor is opened in the last step, so a query that is given up leaves none behind.</summary>
-    internal IEnumerable<Step> Open(AggregateResult result, CursorOptions options, QueryScope scope)
+    internal IEnumerable<WorkStep> Open(AggregateResult result, CursorOptions options, QueryScope scope)
     {
         ReplyWriter reply = scope.Reply;
         int end = Math.Min(options.BatchSize, result.Count);
         reply.Array(2);
-        foreach (Step step in result.Write(reply, 0, end))
+        foreach (WorkStep step in result.Write(reply, 0, end))
         {
             yield return step;
         }
@@ -141,7 +141,7 @@ public sealed class CursorTable(ulong randomSeed)
         return id;
     }
 
-    private IEnumerable<Step> ReadBatch(long id, int count, string indexName, string user, ReplyWriter reply)
+    private IEnumerable<WorkStep> ReadBatch(long id, int count, string indexName, string user, ReplyWriter reply)
     {
         Cursor cursor = Find(id, indexName, user) ?? throw new SearchException($"Cursor not found, id: {id}");
 
@@ -154,7 +154,7 @@ public sealed class CursorTable(ulong randomSeed)
         try
         {
             reply.Array(2);
-            foreach (Step step in cursor.Result.Write(reply, start, end))
+            foreach (WorkStep step in cursor.Result.Write(reply, start, end))
             {
                 yield return step;
             }

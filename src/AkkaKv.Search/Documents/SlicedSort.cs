@@ -9,7 +9,7 @@ internal static class SlicedSort
     /// <param name="items">The list.</param>
     /// <param name="compare">The order. If it compares long values, it adds their bytes to <paramref name="meter"/>.</param>
     /// <param name="meter">Ends the steps; null for a new one.</param>
-    public static IEnumerable<Step> Sort<T>(List<T> items, Comparison<T> compare, StepMeter? meter = null)
+    public static IEnumerable<WorkStep> Sort<T>(List<T> items, Comparison<T> compare, StepMeter? meter = null)
     {
         meter ??= new StepMeter();
         var firstRun = new List<T>();

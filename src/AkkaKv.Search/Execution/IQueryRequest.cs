@@ -17,11 +17,11 @@ public interface IQueryRequest
     long? TimeoutMs { get; }
 
     /// <summary>Writes the whole reply to <see cref="QueryScope.Reply"/>.</summary>
-    IEnumerable<Step> Answer(SearchIndex index, QueryScope scope);
+    IEnumerable<WorkStep> Answer(SearchIndex index, QueryScope scope);
 
     /// <summary>Writes one shard's share of the result, for <see cref="Merge"/>.</summary>
-    IEnumerable<Step> AnswerPart(SearchIndex index, QueryScope scope, IBufferWriter<byte> part);
+    IEnumerable<WorkStep> AnswerPart(SearchIndex index, QueryScope scope, IBufferWriter<byte> part);
 
     /// <summary>Writes the whole reply from the parts of all shards.</summary>
-    IEnumerable<Step> Merge(IReadOnlyList<ReadOnlyMemory<byte>> parts, QueryScope scope);
+    IEnumerable<WorkStep> Merge(IReadOnlyList<ReadOnlyMemory<byte>> parts, QueryScope scope);
 }

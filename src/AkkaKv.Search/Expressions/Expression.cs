@@ -6,50 +6,50 @@ namespace AkkaKv.Search.Expressions;
 internal abstract class Expression
 {
     /// <summary>The value for the current row; never a missing one.</summary>
-    public abstract Value Evaluate(Evaluation evaluation);
+    public abstract Value Evaluate(RowEvaluation evaluation);
 }
 
 /// <summary>A number, a string, NULL or a parameter.</summary>
 internal sealed class Literal(Value value) : Expression
 {
-    public override Value Evaluate(Evaluation evaluation) => value;
+    public override Value Evaluate(RowEvaluation evaluation) => value;
 }
 
 /// <summary><c>@name</c>.</summary>
-internal sealed class Property(string name, int column) : Expression
+internal sealed class PropertyExpression(string name, int column) : Expression
 {
     private string? _missing;
 
     public int Column => column;
 
-    public override Value Evaluate(Evaluation evaluation) => evaluation.Row[column] is { Kind: not ValueKind.Missing } value
+    public override Value Evaluate(RowEvaluation evaluation) => evaluation.Row[column] is { Kind: not ValueKind.Missing } value
         ? value
         : evaluation.Fail(_missing ??= $"Could not find the value for a parameter name, consider using EXISTS if applicable for {name}");
 }
 
 /// <summary><c>exists(operand)</c>, the only expression in which a property may be missing.</summary>
-internal sealed class Existence(Expression operand) : Expression
+internal sealed class ExistsExpression(Expression operand) : Expression
 {
-    public override Value Evaluate(Evaluation evaluation) =>
-        Value.Of(!(operand is Property property ? evaluation.Row[property.Column] : operand.Evaluate(evaluation)).IsNullOrMissing);
+    public override Value Evaluate(RowEvaluation evaluation) =>
+        Value.Of(!(operand is PropertyExpression property ? evaluation.Row[property.Column] : operand.Evaluate(evaluation)).IsNullOrMissing);
 }
 
 /// <summary><c>!operand</c>.</summary>
 internal sealed class Negation(Expression operand) : Expression
 {
-    public override Value Evaluate(Evaluation evaluation) => Value.Of(!operand.Evaluate(evaluation).IsTrue);
+    public override Value Evaluate(RowEvaluation evaluation) => Value.Of(!operand.Evaluate(evaluation).IsTrue);
 }
 
 /// <summary><c>case(condition, a, b)</c>, which evaluates only the branch that it takes.</summary>
-internal sealed class Choice(Expression condition, Expression ifTrue, Expression ifFalse) : Expression
+internal sealed class CaseExpression(Expression condition, Expression ifTrue, Expression ifFalse) : Expression
 {
-    public override Value Evaluate(Evaluation evaluation) => (condition.Evaluate(evaluation).IsTrue ? ifTrue : ifFalse).Evaluate(evaluation);
+    public override Value Evaluate(RowEvaluation evaluation) => (condition.Evaluate(evaluation).IsTrue ? ifTrue : ifFalse).Evaluate(evaluation);
 }
 
 /// <summary>Operators of one precedence, applied from the left. They are a list, so that a long chain is not a deep tree.</summary>
 internal sealed class OperatorChain(Expression first, (Operator Operator, Expression Operand)[] rest) : Expression
 {
-    public override Value Evaluate(Evaluation evaluation)
+    public override Value Evaluate(RowEvaluation evaluation)
     {
         Value result = first.Evaluate(evaluation);
         foreach ((Operator sign, Expression operand) in rest)
@@ -67,19 +67,19 @@ internal sealed class OperatorChain(Expression first, (Operator Operator, Expres
 }
 
 /// <summary>A function whose arguments are all evaluated first.</summary>
-internal sealed class Call(Function function, Expression[] arguments) : Expression
+internal sealed class CallExpression(Function function, Expression[] arguments) : Expression
 {
     private const int ArgumentsOnStack = 8;
 
-    public override Value Evaluate(Evaluation evaluation)
+    public override Value Evaluate(RowEvaluation evaluation)
     {
         var few = default(FewValues);
         Span<Value> values = arguments.Length <= ArgumentsOnStack ? few[..arguments.Length] : new Value[arguments.Length];
-        long bytes = Evaluation.OperationBytes;
+        long bytes = RowEvaluation.OperationBytes;
         for (int i = 0; i < values.Length; i++)
         {
             values[i] = arguments[i].Evaluate(evaluation);
-            bytes += Evaluation.OperationBytes + values[i].Length;
+            bytes += RowEvaluation.OperationBytes + values[i].Length;
         }
 
         return evaluation.TrySpend(bytes) ? function(values, evaluation) : Value.Null;

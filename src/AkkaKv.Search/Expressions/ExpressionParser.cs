@@ -123,7 +123,7 @@ internal sealed class ExpressionParser
         if (TryTake("@"))
         {
             string name = ReadName(start);
-            return new Property(name, _columnOf(name));
+            return new PropertyExpression(name, _columnOf(name));
         }
 
         if (TryTake("$"))

@@ -3,7 +3,7 @@ using AkkaKv.Keyspace.Geo;
 namespace AkkaKv.Search.Expressions;
 
 /// <summary>A function of expressions. The bytes of its arguments have been counted as work; it counts any more by itself.</summary>
-internal delegate Value Function(ReadOnlySpan<Value> arguments, Evaluation evaluation);
+internal delegate Value Function(ReadOnlySpan<Value> arguments, RowEvaluation evaluation);
 
 /// <summary>The functions by their names, in any case.</summary>
 internal static class FunctionTable
@@ -20,8 +20,8 @@ internal static class FunctionTable
         ["log2"] = OfNumber(Math.Log2),
         ["sqrt"] = OfNumber(Math.Sqrt),
         ["geodistance"] = Of(2, 4, GeoDistance),
-        ["exists"] = new(1, 1, arguments => new Existence(arguments[0])),
-        ["case"] = new(3, 3, arguments => new Choice(arguments[0], arguments[1], arguments[2])),
+        ["exists"] = new(1, 1, arguments => new ExistsExpression(arguments[0])),
+        ["case"] = new(3, 3, arguments => new CaseExpression(arguments[0], arguments[1], arguments[2])),
         ["contains"] = Of(2, 2, TextFunctions.Contains),
         ["format"] = Of(1, FormatArgumentsMax, TextFunctions.Format),
         ["lower"] = Of(1, 1, TextFunctions.Lower),
@@ -68,7 +68,7 @@ internal static class FunctionTable
     }
 
     private static Row Of(int argumentsMin, int argumentsMax, Function function) =>
-        new(argumentsMin, argumentsMax, arguments => new Call(function, arguments));
+        new(argumentsMin, argumentsMax, arguments => new CallExpression(function, arguments));
 
     private static Row OfNumber(Func<double, double> compute) =>
         Of(1, 1, (arguments, _) => Value.Of(arguments[0].TryGetNumber(out double number) ? compute(number) : double.NaN));
@@ -77,7 +77,7 @@ internal static class FunctionTable
         UnixTime.TryRead(arguments[0], out DateTime time) && time >= DateTime.UnixEpoch ? Value.Of(compute(time)) : Value.Null);
 
     /// <summary>Meters, rounded to centimeters. Each point is one text "longitude,latitude" or two numbers.</summary>
-    private static Value GeoDistance(ReadOnlySpan<Value> arguments, Evaluation evaluation)
+    private static Value GeoDistance(ReadOnlySpan<Value> arguments, RowEvaluation evaluation)
     {
         int split = arguments.Length == 4 || (arguments.Length == 3 && arguments[0].TryGetNumber(out _)) ? 2 : 1;
         return Value.Of(ReadPoint(arguments[..split]) is { } from && ReadPoint(arguments[split..]) is { } to

@@ -18,7 +18,7 @@ internal enum FieldPart
 }
 
 /// <summary>The end offset of one part's data, which starts at the end of the previous part.</summary>
-internal readonly record struct PartPlace(int Key, int End)
+internal readonly record struct PartBoundary(int Key, int End)
 {
     public static int KeyOf(int field, FieldPart part) => (field * 3) + (int)part;
 }
@@ -50,7 +50,7 @@ internal readonly unsafe struct DocumentRecord
 
     public ReadOnlySpan<ulong> Occurrences => Exists ? new(_head + 1, _head->OccurrenceCount) : default;
 
-    public ReadOnlySpan<PartPlace> Parts => Exists ? new((ulong*)(_head + 1) + _head->OccurrenceCount, _head->PartCount) : default;
+    public ReadOnlySpan<PartBoundary> Parts => Exists ? new((ulong*)(_head + 1) + _head->OccurrenceCount, _head->PartCount) : default;
 
     public long Bytes => Exists ? NativeHeap.CostOf((byte*)_head, _head->SizeClass) : 0;
 
@@ -66,7 +66,7 @@ internal readonly unsafe struct DocumentRecord
         var next = (ulong*)(head + 1);
         occurrences.CopyTo(new Span<ulong>(next, occurrences.Length));
         next += occurrences.Length;
-        values.Parts.CopyTo(new Span<PartPlace>(next, values.Parts.Length));
+        values.Parts.CopyTo(new Span<PartBoundary>(next, values.Parts.Length));
         values.Data.CopyTo(new Span<byte>(next + values.Parts.Length, values.Data.Length));
         return new DocumentRecord(head);
     }
@@ -84,8 +84,8 @@ internal readonly unsafe struct DocumentRecord
 
     public bool TryGet(int field, FieldPart part, out ReadOnlySpan<byte> data)
     {
-        ReadOnlySpan<PartPlace> parts = Parts;
-        int key = PartPlace.KeyOf(field, part);
+        ReadOnlySpan<PartBoundary> parts = Parts;
+        int key = PartBoundary.KeyOf(field, part);
         for (int low = 0, high = parts.Length; low < high;)
         {
             int middle = (low + high) >> 1;

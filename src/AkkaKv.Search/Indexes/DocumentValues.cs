@@ -11,7 +11,7 @@ internal sealed unsafe class DocumentValues(IndexDefinition definition)
     private const int MissingLength = -1;
 
     // A field has an expiry, numbers and a sort text at most.
-    private readonly PartPlace[] _parts = new PartPlace[definition.Fields.Count * 3];
+    private readonly PartBoundary[] _parts = new PartBoundary[definition.Fields.Count * 3];
     private readonly int[] _vectorStarts = new int[definition.Fields.Count];
     private readonly ScratchBuffer _data = new();
     private readonly ScratchBuffer _texts = new();
@@ -22,7 +22,7 @@ internal sealed unsafe class DocumentValues(IndexDefinition definition)
 
     public bool HasExpiringFields { get; private set; }
 
-    public ReadOnlySpan<PartPlace> Parts => _parts.AsSpan(0, _partCount);
+    public ReadOnlySpan<PartBoundary> Parts => _parts.AsSpan(0, _partCount);
 
     public ReadOnlySpan<byte> Data => new(_data.Start, _data.Length);
 
@@ -99,9 +99,9 @@ internal sealed unsafe class DocumentValues(IndexDefinition definition)
 
     private void EndPart(FieldDefinition field, FieldPart part)
     {
-        int key = PartPlace.KeyOf(field.Number, part);
+        int key = PartBoundary.KeyOf(field.Number, part);
         bool isNew = _partCount == 0 || _parts[_partCount - 1].Key != key;
-        _parts[isNew ? _partCount++ : _partCount - 1] = new PartPlace(key, _data.Length);
+        _parts[isNew ? _partCount++ : _partCount - 1] = new PartBoundary(key, _data.Length);
     }
 
     private readonly record struct TextHead(int Field, int Length);

@@ -50,8 +50,8 @@ internal sealed class InvertedIndex(IndexDefinition definition, NativeHeap heap,
 
         while (!before.IsEmpty || !after.IsEmpty)
         {
-            int oldTerm = before.IsEmpty ? int.MaxValue : Occurrence.TermOf(before[0]);
-            int newTerm = after.IsEmpty ? int.MaxValue : Occurrence.TermOf(after[0]);
+            int oldTerm = before.IsEmpty ? int.MaxValue : TermOccurrence.TermOf(before[0]);
+            int newTerm = after.IsEmpty ? int.MaxValue : TermOccurrence.TermOf(after[0]);
             if (oldTerm < newTerm)
             {
                 Terms.Remove(oldTerm, document);
@@ -61,8 +61,8 @@ internal sealed class InvertedIndex(IndexDefinition definition, NativeHeap heap,
                 Terms.Add(newTerm, document);
             }
 
-            before = oldTerm <= newTerm ? before[Occurrence.OfFirstTerm(before).Length..] : before;
-            after = newTerm <= oldTerm ? after[Occurrence.OfFirstTerm(after).Length..] : after;
+            before = oldTerm <= newTerm ? before[TermOccurrence.OfFirstTerm(before).Length..] : before;
+            after = newTerm <= oldTerm ? after[TermOccurrence.OfFirstTerm(after).Length..] : after;
         }
     }
 }

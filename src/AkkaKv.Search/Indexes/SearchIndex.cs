@@ -67,12 +67,12 @@ public sealed class SearchIndex : IDisposable
     public DocumentTable Documents { get; }
 
     /// <summary>Counts and sizes, as they are now.</summary>
-    public IndexFigures Figures
+    public IndexStatistics Figures
     {
         get
         {
             FieldFailures[] failures = [.. _failures.Select(ofField => ofField?.Figures ?? default)];
-            return new IndexFigures
+            return new IndexStatistics
             {
                 Documents = Documents.Count,
                 DocumentIdMax = Documents.IdEnd,
@@ -238,7 +238,7 @@ public sealed class SearchIndex : IDisposable
         {
             foreach (ulong occurrence in _collector.Occurrences)
             {
-                Inverted.Terms.Remove(Occurrence.TermOf(occurrence), document);
+                Inverted.Terms.Remove(TermOccurrence.TermOf(occurrence), document);
             }
 
             Inverted.Replace(document, after, default);

@@ -95,7 +95,7 @@ internal sealed unsafe class TermCollector(IndexDefinition definition, TextField
     {
         // Reserve first, so that running out of memory leaves no new term unrecorded.
         byte* room = _occurrences.Reserve(sizeof(ulong));
-        Unsafe.WriteUnaligned(room, Occurrence.Of(terms.Intern(TermName.Write(kind, field, text, _name)), position, textField));
+        Unsafe.WriteUnaligned(room, TermOccurrence.Of(terms.Intern(TermName.Write(kind, field, text, _name)), position, textField));
         _occurrences.Length += sizeof(ulong);
     }
 
@@ -104,8 +104,8 @@ internal sealed unsafe class TermCollector(IndexDefinition definition, TextField
         int max = 0;
         for (ReadOnlySpan<ulong> rest = Occurrences; !rest.IsEmpty;)
         {
-            ReadOnlySpan<ulong> ofTerm = Occurrence.OfFirstTerm(rest);
-            max = Math.Max(max, Occurrence.IsInText(ofTerm[0]) ? textFields.FrequencyOf(ofTerm) : 0);
+            ReadOnlySpan<ulong> ofTerm = TermOccurrence.OfFirstTerm(rest);
+            max = Math.Max(max, TermOccurrence.IsInText(ofTerm[0]) ? textFields.FrequencyOf(ofTerm) : 0);
             rest = rest[ofTerm.Length..];
         }
 

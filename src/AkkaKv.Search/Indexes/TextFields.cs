@@ -41,7 +41,7 @@ internal sealed class TextFields
         long frequency = 0;
         foreach (ulong occurrence in occurrences)
         {
-            frequency += _countsPerWord[Occurrence.TextFieldOf(occurrence)];
+            frequency += _countsPerWord[TermOccurrence.TextFieldOf(occurrence)];
         }
 
         return int.CreateSaturating(frequency);

@@ -44,7 +44,7 @@ internal sealed record CandidateSource(long Count, IEnumerable<int> Documents, b
     }
 
     /// <summary>The documents that a sliced search reports.</summary>
-    public static CandidateSource OfSearch(long count, Func<Action<int>, IEnumerable<Step>> search) => new(count, ReadSearch(search));
+    public static CandidateSource OfSearch(long count, Func<Action<int>, IEnumerable<WorkStep>> search) => new(count, ReadSearch(search));
 
     /// <summary>One entry more than expected shows where they end.</summary>
     private static int BatchLengthFor(long count) => (int)Math.Min(count + 1, BatchLengthMax);
@@ -96,10 +96,10 @@ internal sealed record CandidateSource(long Count, IEnumerable<int> Documents, b
         }
     }
 
-    private static IEnumerable<int> ReadSearch(Func<Action<int>, IEnumerable<Step>> search)
+    private static IEnumerable<int> ReadSearch(Func<Action<int>, IEnumerable<WorkStep>> search)
     {
         Queue<int> found = [];
-        using IEnumerator<Step> steps = search(found.Enqueue).GetEnumerator();
+        using IEnumerator<WorkStep> steps = search(found.Enqueue).GetEnumerator();
         for (bool hasMore = true; hasMore;)
         {
             hasMore = steps.MoveNext();

@@ -52,7 +52,7 @@ internal sealed class MatchContext
     /// <summary>Whether a word is in one of some text fields, and that field has not expired.</summary>
     public bool IsIn(UInt128 fields, ulong occurrence)
     {
-        int bit = Occurrence.TextFieldOf(occurrence);
+        int bit = TermOccurrence.TextFieldOf(occurrence);
         return ((ulong)(fields >> bit) & 1) != 0 && !HasExpired(Index.TextFields.NumberOf(bit));
     }
 
@@ -75,7 +75,7 @@ internal sealed class MatchContext
         {
             if (IsIn(fields, occurrence))
             {
-                positions.Add(Occurrence.PositionOf(occurrence));
+                positions.Add(TermOccurrence.PositionOf(occurrence));
             }
         }
     }

@@ -65,20 +65,20 @@ public sealed class QueryMatcher : IDisposable
     /// Gives each visible match once to <paramref name="accept"/>, until that returns false. The document matches at the time of the call. With KNN, those that
     /// have not changed come by distance and then by key; otherwise there is no order. A caller that needs more than a microsecond reports it by <see cref="Charge"/>.
     /// </summary>
-    public IEnumerable<Step> Run(Func<Match, bool> accept)
+    public IEnumerable<WorkStep> Run(Func<Match, bool> accept)
     {
-        IEnumerable<Step> statistics = _hasStatistics || _context.Scoring.Scorer == Scorer.None ? [] : _context.Statistics.Read(_scope.Statistics, Meter);
+        IEnumerable<WorkStep> statistics = _hasStatistics || _context.Scoring.Scorer == Scorer.None ? [] : _context.Statistics.Read(_scope.Statistics, Meter);
         _hasStatistics = true;
-        foreach (Step step in statistics.Concat(_filter.Plan(long.MaxValue)))
+        foreach (WorkStep step in statistics.Concat(_filter.Plan(long.MaxValue)))
         {
             yield return step;
         }
 
         CandidateSource candidates = _filter.Candidates ?? CandidateSource.Everything(_documents);
-        IEnumerable<Step> search = _query.Nearest is { } nearest
+        IEnumerable<WorkStep> search = _query.Nearest is { } nearest
             ? RunNearest(nearest, candidates, accept)
             : Scan(candidates, document => !Recheck(document, out Match match) || Deliver(match, accept));
-        foreach (Step step in search)
+        foreach (WorkStep step in search)
         {
             yield return step;
         }
@@ -180,7 +180,7 @@ public sealed class QueryMatcher : IDisposable
     }
 
     /// <summary>Shows each candidate and each written document once, until <paramref name="visit"/> returns false.</summary>
-    private IEnumerable<Step> Scan(CandidateSource candidates, Func<int, bool> visit)
+    private IEnumerable<WorkStep> Scan(CandidateSource candidates, Func<int, bool> visit)
     {
         DocumentSet? seen = candidates.IsEverything ? null : new DocumentSet();
         foreach (int document in candidates.IsEverything ? candidates.Documents : candidates.Documents.Concat(_written.Members()))
@@ -198,7 +198,7 @@ public sealed class QueryMatcher : IDisposable
     }
 
     /// <summary>If a hit no longer matches when it is reached, another search finds a replacement.</summary>
-    private IEnumerable<Step> RunNearest(NearestClause clause, CandidateSource candidates, Func<Match, bool> accept)
+    private IEnumerable<WorkStep> RunNearest(NearestClause clause, CandidateSource candidates, Func<Match, bool> accept)
     {
         var delivered = new DocumentSet();
         List<int> hits = [];
@@ -209,7 +209,7 @@ public sealed class QueryMatcher : IDisposable
                 Written = _written.Members(),
             };
             hits.Clear();
-            foreach (Step step in FindNearest(request, candidates, document => !delivered.Contains(document) && Passes(document), hits))
+            foreach (WorkStep step in FindNearest(request, candidates, document => !delivered.Contains(document) && Passes(document), hits))
             {
                 yield return step;
             }
@@ -240,7 +240,7 @@ public sealed class QueryMatcher : IDisposable
     }
 
     /// <summary>Tests the filter inside the vector search if it is cheap and leaves many documents. Otherwise it finds those that pass first.</summary>
-    private IEnumerable<Step> FindNearest(NearestRequest request, CandidateSource candidates, Func<int, bool> passes, List<int> hits)
+    private IEnumerable<WorkStep> FindNearest(NearestRequest request, CandidateSource candidates, Func<int, bool> passes, List<int> hits)
     {
         VectorQuery query = _vector!;
         bool Collect(VectorHit hit)
@@ -259,7 +259,7 @@ public sealed class QueryMatcher : IDisposable
                 return isMatch;
             }
 
-            foreach (Step step in query.Nearest(request, PassesInTime, Collect).TakeWhile(_ => units <= FilterUnitsPerStepMax))
+            foreach (WorkStep step in query.Nearest(request, PassesInTime, Collect).TakeWhile(_ => units <= FilterUnitsPerStepMax))
             {
                 units = 0;
                 yield return step;
@@ -286,13 +286,13 @@ public sealed class QueryMatcher : IDisposable
             return true;
         }
 
-        foreach (Step step in Scan(candidates, Note))
+        foreach (WorkStep step in Scan(candidates, Note))
         {
             yield return step;
         }
 
         bool areFew = few.Count <= FewCandidatesMax && query.Index.PrefersCandidates(few.Count, request);
-        foreach (Step step in areFew ? query.NearestAmong(request, few, Collect) : query.Nearest(request, passed.Contains, Collect))
+        foreach (WorkStep step in areFew ? query.NearestAmong(request, few, Collect) : query.Nearest(request, passed.Contains, Collect))
         {
             yield return step;
         }

@@ -39,7 +39,7 @@ internal sealed class TermExpansion
     };
 
     /// <summary>Shows each term that might match to <paramref name="visit"/>, with whether it does, until that returns false.</summary>
-    public IEnumerable<Step> Run(TermIndex terms, StepMeter meter, Func<int, bool, bool> visit)
+    public IEnumerable<WorkStep> Run(TermIndex terms, StepMeter meter, Func<int, bool, bool> visit)
     {
         for (byte[]? from = _prefix; from is not null;)
         {

@@ -35,7 +35,7 @@ public sealed class TextStatistics
     internal double AverageLength => Documents == 0 ? 0 : (double)_totalLength / Documents;
 
     /// <summary>Writes one shard's statistics for a query, for <see cref="QueryScope.Statistics"/>.</summary>
-    public static IEnumerable<Step> Collect(SearchIndex index, Query query, IBufferWriter<byte> output)
+    public static IEnumerable<WorkStep> Collect(SearchIndex index, Query query, IBufferWriter<byte> output)
     {
         BinaryPrimitives.WriteInt64LittleEndian(output.GetSpan(HeadLength), index.Documents.Count);
         output.Advance(sizeof(long));
@@ -64,7 +64,7 @@ public sealed class TextStatistics
     }
 
     /// <summary>Replaces this index's figures with the sums over all shards, if any are given.</summary>
-    internal IEnumerable<Step> Read(IReadOnlyList<ReadOnlyMemory<byte>> shards, StepMeter meter)
+    internal IEnumerable<WorkStep> Read(IReadOnlyList<ReadOnlyMemory<byte>> shards, StepMeter meter)
     {
         if (shards.Count > 0)
         {

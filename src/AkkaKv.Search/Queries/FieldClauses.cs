@@ -36,9 +36,9 @@ internal static class FieldClauses
             byte[] tag = TagSplitter.Normalize(first.Pattern == PatternKind.Wildcard ? text : QueryLexer.Unescape(text), field, buffer).ToArray();
             if (first.Kind != TokenKind.Pattern)
             {
-                patterns.Add(tag.Length > 0 || field.IndexesEmpty ? new TermPattern(PatternKind.Exact, tag) : throw Patterns.EmptyIsNotIndexed());
+                patterns.Add(tag.Length > 0 || field.IndexesEmpty ? new TermPattern(PatternKind.Exact, tag) : throw TermPatterns.EmptyIsNotIndexed());
             }
-            else if (Patterns.Of(first, tag) is { } pattern)
+            else if (TermPatterns.Of(first, tag) is { } pattern)
             {
                 patterns.Add(pattern);
             }

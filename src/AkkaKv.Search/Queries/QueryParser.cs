@@ -7,7 +7,7 @@ namespace AkkaKv.Search.Queries;
 public sealed class QueryParser
 {
     private readonly QueryReader _reader;
-    private readonly Precedence _ranks;
+    private readonly QueryPrecedence _ranks;
     private readonly TextClauses _text;
     private readonly VectorClauses _vectors;
     private int _depth;
@@ -15,7 +15,7 @@ public sealed class QueryParser
     private QueryParser(QueryReader reader)
     {
         _reader = reader;
-        _ranks = reader.IsDialect1 ? Precedence.Dialect1 : Precedence.Dialect2;
+        _ranks = reader.IsDialect1 ? QueryPrecedence.Dialect1 : QueryPrecedence.Dialect2;
         _text = new TextClauses(reader);
         _vectors = new VectorClauses(reader);
     }
@@ -26,7 +26,7 @@ public sealed class QueryParser
 
     private Query ReadQuery()
     {
-        QueryNode? filter = AcceptStar() ? new AllNode() : _reader.Next.Kind == TokenKind.End ? null : ReadExpression(Precedence.Lowest, null);
+        QueryNode? filter = AcceptStar() ? new AllNode() : _reader.Next.Kind == TokenKind.End ? null : ReadExpression(QueryPrecedence.Lowest, null);
         Query query = !_reader.IsDialect1 && _reader.IsAtArrow('[')
             ? _vectors.ReadNearest(filter ?? new AllNode())
             : new Query(filter ?? new NothingNode(), null);
@@ -150,7 +150,7 @@ public sealed class QueryParser
             return _text.Read(fields);
         }
 
-        QueryNode? group = ReadNested(Precedence.Lowest, fields);
+        QueryNode? group = ReadNested(QueryPrecedence.Lowest, fields);
         _reader.Expect(')');
         return group;
     }

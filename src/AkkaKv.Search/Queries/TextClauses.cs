@@ -57,7 +57,7 @@ internal sealed class TextClauses
         if (token.Kind == TokenKind.Pattern)
         {
             _reader.Take();
-            return Patterns.Of(token, WordOf(token, keepsEscapes: token.Pattern == PatternKind.Wildcard)) is { } pattern
+            return TermPatterns.Of(token, WordOf(token, keepsEscapes: token.Pattern == PatternKind.Wildcard)) is { } pattern
                 ? Node(fields, pattern)
                 : new NothingNode();
         }
@@ -152,7 +152,7 @@ internal sealed class TextClauses
         var pattern = new TermPattern(PatternKind.Exact, word);
         if (word.Length == 0)
         {
-            return fields is null || (fields & _withEmpty) != 0 ? Node((fields ?? _searched) & _withEmpty, pattern) : throw Patterns.EmptyIsNotIndexed();
+            return fields is null || (fields & _withEmpty) != 0 ? Node((fields ?? _searched) & _withEmpty, pattern) : throw TermPatterns.EmptyIsNotIndexed();
         }
 
         if (!token.NamesParameter && IsStopWord(word))

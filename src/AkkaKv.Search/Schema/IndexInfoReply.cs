@@ -39,7 +39,7 @@ public static class IndexInfoReply
     /// <param name="figures">The counts and sizes.</param>
     /// <param name="builtShare">How much of the index is built, from 0 to 1.</param>
     /// <param name="usage">Its queries and cursors.</param>
-    public static void Write(ReplyWriter reply, IndexDefinition index, IndexFigures figures, double builtShare, IndexUsage usage = default) =>
+    public static void Write(ReplyWriter reply, IndexDefinition index, IndexStatistics figures, double builtShare, IndexUsage usage = default) =>
         WriteValue(reply, new Map(
         [
             ("index_name", index.Name),
@@ -97,7 +97,7 @@ public static class IndexInfoReply
         ? [("M", field.M), ("ef_construction", field.EfConstruction), ("ef_runtime", field.EfRuntime)]
         : [];
 
-    private static (string, object?)[] Sizes(IndexFigures figures) =>
+    private static (string, object?)[] Sizes(IndexStatistics figures) =>
     [
         ("num_docs", figures.Documents),
         ("max_doc_id", figures.DocumentIdMax),
@@ -122,7 +122,7 @@ public static class IndexInfoReply
 
     private static double Average(long sum, long count) => count == 0 ? 0 : (double)sum / count;
 
-    private static Map Statistics(FieldDefinition field, IndexFigures figures) => new(
+    private static Map Statistics(FieldDefinition field, IndexStatistics figures) => new(
         [("identifier", field.Identifier), ("attribute", field.Name), ("Index Errors", new Map(Errors(figures.Fields.ElementAtOrDefault(field.Number))))]);
 
     private static (string, object?)[] Errors(FieldFailures failures) =>

@@ -5,7 +5,7 @@ using AkkaKv.Search.Matching;
 namespace AkkaKv.Search.Searching;
 
 /// <summary>A match whose fields are not loaded yet, with the version that its document had then.</summary>
-internal readonly record struct Candidate(ResultRow Row, Match Match, uint Version);
+internal readonly record struct SearchCandidate(ResultRow Row, Match Match, uint Version);
 
 /// <summary>Keeps the first <paramref name="capacity"/> matches of an order, in a heap that has the last of them on top.</summary>
 internal sealed class BestMatches(int capacity, ResultOrder order, QueryMemory.Share memory)
@@ -19,11 +19,11 @@ internal sealed class BestMatches(int capacity, ResultOrder order, QueryMemory.S
     private long _bytes;
 
     /// <summary>Whether a match of this rank belongs to the best so far.</summary>
-    public bool Admits(in Rank rank) =>
+    public bool Admits(in ResultSortKey rank) =>
         _heap.Count < capacity || (_heap.TryPeek(out _, out ResultRow? last) && order.Compare(rank, last.Rank) < 0);
 
     /// <summary>Adds a match that <see cref="Admits"/> has admitted.</summary>
-    public void Add(in Rank rank, Match match, uint version)
+    public void Add(in ResultSortKey rank, Match match, uint version)
     {
         if (_heap.Count == capacity && _heap.TryDequeue(out _, out ResultRow? last))
         {
@@ -38,11 +38,11 @@ internal sealed class BestMatches(int capacity, ResultOrder order, QueryMemory.S
     }
 
     /// <summary>Moves all but the first <paramref name="skipped"/> to <paramref name="target"/>, from which they are then popped in their order.</summary>
-    public IEnumerable<Step> MoveTo(Stack<Candidate> target, int skipped, StepMeter meter)
+    public IEnumerable<WorkStep> MoveTo(Stack<SearchCandidate> target, int skipped, StepMeter meter)
     {
         while (_heap.Count > skipped && _heap.TryDequeue(out (Match Match, uint Version) found, out ResultRow? row))
         {
-            target.Push(new Candidate(row, found.Match, found.Version));
+            target.Push(new SearchCandidate(row, found.Match, found.Version));
             if (meter.EndsStep())
             {
                 yield return default;

@@ -41,7 +41,7 @@ internal sealed class PageSearch
     /// <summary>The page, in its order.</summary>
     public List<ResultRow> Rows { get; } = [];
 
-    public IEnumerable<Step> Run(int offset, int count)
+    public IEnumerable<WorkStep> Run(int offset, int count)
     {
         for (int attempt = 1; attempt <= AttemptsMax; attempt++)
         {
@@ -49,14 +49,14 @@ internal sealed class PageSearch
             Rows.Clear();
             _memory.Clear();
             using var matcher = new QueryMatcher(_index, _plan.Query, _scope, _plan.Scorer);
-            var candidates = new Stack<Candidate>();
-            foreach (Step step in count == 0 ? matcher.Run(CountMatch) : Choose(matcher, offset, count, candidates))
+            var candidates = new Stack<SearchCandidate>();
+            foreach (WorkStep step in count == 0 ? matcher.Run(CountMatch) : Choose(matcher, offset, count, candidates))
             {
                 yield return step;
             }
 
             long matches = Total;
-            foreach (Step step in Load(matcher, candidates, count))
+            foreach (WorkStep step in Load(matcher, candidates, count))
             {
                 yield return step;
             }
@@ -76,7 +76,7 @@ internal sealed class PageSearch
         return true;
     }
 
-    private IEnumerable<Step> Choose(QueryMatcher matcher, int offset, int count, Stack<Candidate> candidates)
+    private IEnumerable<WorkStep> Choose(QueryMatcher matcher, int offset, int count, Stack<SearchCandidate> candidates)
     {
         var best = new BestMatches((int)Math.Min((long)offset + count + Spares, int.MaxValue), _order, _memory);
         return matcher.Run(Offer).Concat(best.MoveTo(candidates, offset, _meter));
@@ -84,7 +84,7 @@ internal sealed class PageSearch
         bool Offer(Match match)
         {
             Total++;
-            Rank rank = _loader.RankOf(match);
+            ResultSortKey rank = _loader.RankOf(match);
             if (best.Admits(rank))
             {
                 best.Add(rank, match, _index.Documents.VersionOf(match.Document));
@@ -100,14 +100,14 @@ internal sealed class PageSearch
         }
     }
 
-    private IEnumerable<Step> Load(QueryMatcher matcher, Stack<Candidate> candidates, int count)
+    private IEnumerable<WorkStep> Load(QueryMatcher matcher, Stack<SearchCandidate> candidates, int count)
     {
         long bytes = 0;
         bool hasChanges = false;
 
         // A row that has fallen back in the order may now belong behind the page, so one more candidate competes with it.
         int fallen = 0;
-        while (Rows.Count - fallen < count && candidates.TryPop(out Candidate candidate))
+        while (Rows.Count - fallen < count && candidates.TryPop(out SearchCandidate candidate))
         {
             (ResultRow row, Match match, uint version) = candidate;
             bool isChanged = _index.Documents.VersionOf(match.Document) != version;
@@ -140,7 +140,7 @@ internal sealed class PageSearch
 
         if (hasChanges)
         {
-            foreach (Step step in SlicedSort.Sort(Rows, _order.Compare, _meter))
+            foreach (WorkStep step in SlicedSort.Sort(Rows, _order.Compare, _meter))
             {
                 yield return step;
             }

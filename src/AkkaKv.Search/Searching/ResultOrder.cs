@@ -13,7 +13,7 @@ internal sealed class ResultOrder(SearchPlan plan, StepMeter meter)
 
     public int Compare(ResultRow left, ResultRow right) => Compare(left.Rank, right.Rank);
 
-    public int Compare(in Rank left, in Rank right)
+    public int Compare(in ResultSortKey left, in ResultSortKey right)
     {
         meter.Add(1);
         int order = _isByValue ? CompareValues(left, right) : CompareRelevance(left, right);
@@ -27,13 +27,13 @@ internal sealed class ResultOrder(SearchPlan plan, StepMeter meter)
         return order != 0 ? order : CompareKeys(left.Key.Span, right.Key.Span);
     }
 
-    private static int CompareRelevance(in Rank left, in Rank right)
+    private static int CompareRelevance(in ResultSortKey left, in ResultSortKey right)
     {
         int order = right.Score.CompareTo(left.Score);
         return order != 0 ? order : left.Nearness.CompareTo(right.Nearness);
     }
 
-    private int CompareValues(in Rank left, in Rank right)
+    private int CompareValues(in ResultSortKey left, in ResultSortKey right)
     {
         if (left.Kind != right.Kind)
         {

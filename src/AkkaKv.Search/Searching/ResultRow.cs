@@ -3,7 +3,7 @@ using AkkaKv.Search.Documents;
 namespace AkkaKv.Search.Searching;
 
 /// <summary>A view of a document's sort values, so that a match that does not reach the page costs no copy.</summary>
-internal readonly ref struct Rank
+internal readonly ref struct ResultSortKey
 {
     public required ReadOnlySpan<byte> Key { get; init; }
 
@@ -30,10 +30,10 @@ internal sealed class ResultRow
 
     public required double Score { get; init; }
 
-    /// <inheritdoc cref="Rank.Nearness"/>
+    /// <inheritdoc cref="ResultSortKey.Nearness"/>
     public required double Nearness { get; init; }
 
-    /// <inheritdoc cref="Rank.Kind"/>
+    /// <inheritdoc cref="ResultSortKey.Kind"/>
     public required FieldValueKind Kind { get; init; }
 
     public required double Number { get; init; }
@@ -46,11 +46,11 @@ internal sealed class ResultRow
     /// <summary>The fields, as <see cref="RowLoader"/> packs them.</summary>
     public ReadOnlyMemory<byte> Content { get; set; }
 
-    public Rank Rank => new() { Key = Key.Span, Score = Score, Nearness = Nearness, Kind = Kind, Number = Number, Text = Text.Span };
+    public ResultSortKey Rank => new() { Key = Key.Span, Score = Score, Nearness = Nearness, Kind = Kind, Number = Number, Text = Text.Span };
 
     public long Bytes => (long)OverheadBytes + Key.Length + Text.Length + SortKey.Length + Content.Length;
 
-    public static ResultRow CopyOf(in Rank rank) => new()
+    public static ResultRow CopyOf(in ResultSortKey rank) => new()
     {
         Key = rank.Key.ToArray(),
         Score = rank.Score,

@@ -17,9 +17,9 @@ internal sealed class RowLoader(SearchPlan plan, SearchIndex index, long nowMs, 
     private readonly ArrayBufferWriter<byte> _packed = new();
 
     /// <summary>Valid until the next step. Distances, numbers and SORTABLE fields come from the index, any other field from the key.</summary>
-    public Rank RankOf(Match match)
+    public ResultSortKey RankOf(Match match)
     {
-        var rank = new Rank
+        var rank = new ResultSortKey
         {
             Key = index.Documents.KeyOf(match.Document),
             Score = match.Score,
@@ -70,7 +70,7 @@ internal sealed class RowLoader(SearchPlan plan, SearchIndex index, long nowMs, 
         return true;
     }
 
-    private FieldValue ValueOf(Column column, Match match) =>
+    private FieldValue ValueOf(ResultColumn column, Match match) =>
         column.Source is { } source ? _reader.Read(source)
         : double.IsNaN(match.Distances[column.Distance]) ? default
         : FieldValue.Of(match.Distances[column.Distance]);
@@ -78,7 +78,7 @@ internal sealed class RowLoader(SearchPlan plan, SearchIndex index, long nowMs, 
     private void ReadFields(Match match)
     {
         _fields.Clear();
-        foreach (Column column in plan.Columns)
+        foreach (ResultColumn column in plan.Columns)
         {
             if (ValueOf(column, match) is { Kind: not FieldValueKind.Missing } value)
             {

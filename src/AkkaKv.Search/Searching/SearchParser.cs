@@ -189,7 +189,7 @@ internal sealed class SearchParser(IndexDefinition definition, int defaultDialec
     }
 
     /// <summary>As in Redis, distances come first, then the field that is sorted by, and then the others in the order of RETURN. The first of one name counts.</summary>
-    private Column[] ColumnsOf(List<string> distances)
+    private ResultColumn[] ColumnsOf(List<string> distances)
     {
         List<string> leading = _sortName is null ? distances : [.. distances, _sortName];
         return [.. (_returned ?? leading.Select(name => (Source: name, Name: name)))
@@ -198,9 +198,9 @@ internal sealed class SearchParser(IndexDefinition definition, int defaultDialec
             .Select(field => ColumnOf(field.Source, field.Name, distances))];
     }
 
-    private Column ColumnOf(string source, string name, List<string> distances)
+    private ResultColumn ColumnOf(string source, string name, List<string> distances)
     {
         int distance = distances.IndexOf(source);
-        return new Column(Encoding.Latin1.GetBytes(name), distance < 0 ? new FieldSource(definition, source) : null, distance);
+        return new ResultColumn(Encoding.Latin1.GetBytes(name), distance < 0 ? new FieldSource(definition, source) : null, distance);
     }
 }

@@ -9,7 +9,7 @@ namespace AkkaKv.Search.Searching;
 /// <param name="Name">What the reply calls it.</param>
 /// <param name="Source">Where a document has it; null for a distance.</param>
 /// <param name="Distance">The position in <see cref="Match.Distances"/>; -1 for a field.</param>
-internal sealed record Column(byte[] Name, FieldSource? Source, int Distance = -1);
+internal sealed record ResultColumn(byte[] Name, FieldSource? Source, int Distance = -1);
 
 /// <summary>A parsed FT.SEARCH with all names resolved.</summary>
 internal sealed record SearchPlan
@@ -29,7 +29,7 @@ internal sealed record SearchPlan
     public required int Count { get; init; }
 
     /// <summary>SORTBY; null to sort by score.</summary>
-    public required Column? SortBy { get; init; }
+    public required ResultColumn? SortBy { get; init; }
 
     public required bool IsDescending { get; init; }
 
@@ -41,7 +41,7 @@ internal sealed record SearchPlan
     public required bool WithContent { get; init; }
 
     /// <summary>The values that a row starts with, in the order of the reply.</summary>
-    public required IReadOnlyList<Column> Columns { get; init; }
+    public required IReadOnlyList<ResultColumn> Columns { get; init; }
 
     /// <summary>Whether the whole document follows the columns, as it does without RETURN.</summary>
     public required bool ReturnsDocument { get; init; }

@@ -9,7 +9,7 @@ internal static class SearchReply
 {
     private const int FieldUnits = 2;
 
-    public static IEnumerable<Step> Write(ReplyWriter reply, SearchPlan plan, long total, List<ResultRow> rows)
+    public static IEnumerable<WorkStep> Write(ReplyWriter reply, SearchPlan plan, long total, List<ResultRow> rows)
     {
         var meter = new StepMeter();
         bool hasMaps = reply.RespVersion >= 3;
@@ -37,7 +37,7 @@ internal static class SearchReply
             if (plan.WithContent)
             {
                 Label(reply, "extra_attributes"u8);
-                var content = new PartReader(row.Content);
+                var content = new ShardPartReader(row.Content);
                 int count = content.ReadCount();
                 reply.Map(count);
                 for (int i = 0; i < count; i++)
@@ -96,7 +96,7 @@ internal static class SearchReply
     }
 
     /// <summary>Returns the bytes of the field.</summary>
-    private static long WriteField(ReplyWriter reply, PartReader content)
+    private static long WriteField(ReplyWriter reply, ShardPartReader content)
     {
         ReadOnlySpan<byte> name = content.ReadBytes().Span;
         reply.Bulk(name);

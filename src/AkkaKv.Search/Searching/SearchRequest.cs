@@ -30,26 +30,26 @@ public sealed class SearchRequest : IQueryRequest
         new SearchRequest(new SearchParser(definition, defaultDialect).Parse(arguments));
 
     /// <inheritdoc/>
-    public IEnumerable<Step> Answer(SearchIndex index, QueryScope scope) =>
+    public IEnumerable<WorkStep> Answer(SearchIndex index, QueryScope scope) =>
         Search(index, scope, _plan.Offset, _plan.Count, page => SearchReply.Write(scope.Reply, _plan, page.Total, page.Rows));
 
     /// <inheritdoc/>
-    public IEnumerable<Step> AnswerPart(SearchIndex index, QueryScope scope, IBufferWriter<byte> part) =>
-        Search(index, scope, 0, _plan.RowsOfPart, page => SearchParts.Write(part, page.Total, page.Rows));
+    public IEnumerable<WorkStep> AnswerPart(SearchIndex index, QueryScope scope, IBufferWriter<byte> part) =>
+        Search(index, scope, 0, _plan.RowsOfPart, page => SearchShardParts.Write(part, page.Total, page.Rows));
 
     /// <inheritdoc/>
-    public IEnumerable<Step> Merge(IReadOnlyList<ReadOnlyMemory<byte>> parts, QueryScope scope) => SearchParts.Merge(parts, _plan, scope);
+    public IEnumerable<WorkStep> Merge(IReadOnlyList<ReadOnlyMemory<byte>> parts, QueryScope scope) => SearchShardParts.Merge(parts, _plan, scope);
 
-    private IEnumerable<Step> Search(SearchIndex index, QueryScope scope, int offset, int count, Func<PageSearch, IEnumerable<Step>> write)
+    private IEnumerable<WorkStep> Search(SearchIndex index, QueryScope scope, int offset, int count, Func<PageSearch, IEnumerable<WorkStep>> write)
     {
         using var memory = new QueryMemory.Share(scope.Memory);
         var page = new PageSearch(_plan, index, scope, memory);
-        foreach (Step step in page.Run(offset, count))
+        foreach (WorkStep step in page.Run(offset, count))
         {
             yield return step;
         }
 
-        foreach (Step step in write(page))
+        foreach (WorkStep step in write(page))
         {
             yield return step;
         }

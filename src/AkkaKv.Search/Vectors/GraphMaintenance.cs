@@ -21,7 +21,7 @@ internal sealed unsafe class GraphMaintenance
     private readonly long[] _candidates;
 
     // One endless iterator for all nodes, so that none of them allocates.
-    private readonly IEnumerator<Step> _work;
+    private readonly IEnumerator<WorkStep> _work;
     private bool _isRemoval;
     private int _budget;
     private int _layer;
@@ -75,7 +75,7 @@ internal sealed unsafe class GraphMaintenance
         budget = _budget;
     }
 
-    private IEnumerator<Step> Work()
+    private IEnumerator<WorkStep> Work()
     {
         while (true)
         {
@@ -128,7 +128,7 @@ internal sealed unsafe class GraphMaintenance
         var count = 0;
         for (var index = 0; index < _candidateCount && count < VectorCopies.LinkedMax; index++)
         {
-            if (Candidate.DistanceOf(_candidates[index]) == distance && _graph->VectorOf(_graph->Nodes[Candidate.IdOf(_candidates[index])]).SequenceEqual(_graph->VectorOf(Node)))
+            if (GraphCandidate.DistanceOf(_candidates[index]) == distance && _graph->VectorOf(_graph->Nodes[GraphCandidate.IdOf(_candidates[index])]).SequenceEqual(_graph->VectorOf(Node)))
                 count++;
         }
 
@@ -141,7 +141,7 @@ internal sealed unsafe class GraphMaintenance
     private void RankOtherOrphans(int orphan)
     {
         _subject = _graph->Nodes[_orphans[orphan]];
-        (_candidateCount, _triedCount) = (Linker.RankStrangers(_subject, _orphans.AsSpan(0, _orphanCount), _candidates), 0);
+        (_candidateCount, _triedCount) = (Linker.RankUnlinked(_subject, _orphans.AsSpan(0, _orphanCount), _candidates), 0);
         _budget -= _candidateCount;
     }
 

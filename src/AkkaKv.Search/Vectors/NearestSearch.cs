@@ -16,7 +16,7 @@ internal sealed class NearestSearch(VectorQuery query, NearestRequest request, F
     private bool _filtersWalk;
     private bool _hasRefused;
 
-    public IEnumerable<Step> Run(Func<VectorHit, bool> accept)
+    public IEnumerable<WorkStep> Run(Func<VectorHit, bool> accept)
     {
         if (request.Count == 0)
             yield break;
@@ -56,7 +56,7 @@ internal sealed class NearestSearch(VectorQuery query, NearestRequest request, F
     public unsafe int LabelOf(GraphRoot* graph, GraphNode* node, float distance) =>
         VectorIndex.DocumentOf(node) is >= 0 and var document && (!_filtersWalk || Passes(document)) ? document : -1;
 
-    private IEnumerable<Step> Collect(int count)
+    private IEnumerable<WorkStep> Collect(int count)
     {
         using var memory = _memory = SearchMemory.Take(_index);
         if (candidates is null && _index.SuitsGraph(request with { Count = count }))
@@ -79,7 +79,7 @@ internal sealed class NearestSearch(VectorQuery query, NearestRequest request, F
         }
     }
 
-    private IEnumerable<Step> SearchGraph(int ef)
+    private IEnumerable<WorkStep> SearchGraph(int ef)
     {
         for (var position = _index.UnlinkedCount; position >= 0; position--)
         {
@@ -99,7 +99,7 @@ internal sealed class NearestSearch(VectorQuery query, NearestRequest request, F
             yield return step;
     }
 
-    private IEnumerable<Step> ConsiderAll(IEnumerable<int> documents)
+    private IEnumerable<WorkStep> ConsiderAll(IEnumerable<int> documents)
     {
         foreach (var document in documents)
         {
@@ -109,7 +109,7 @@ internal sealed class NearestSearch(VectorQuery query, NearestRequest request, F
         }
     }
 
-    private IEnumerable<Step> Walk(int ef)
+    private IEnumerable<WorkStep> Walk(int ef)
     {
         var walk = _memory.Walk;
         foreach (var step in query.Walk(walk, ef, float.NegativeInfinity, this))
@@ -118,15 +118,15 @@ internal sealed class NearestSearch(VectorQuery query, NearestRequest request, F
         {
             // The distance is computed anew: that of the graph has 32 bits, and the vector may have changed.
             var found = walk.FoundAt(position);
-            if (Candidate.DistanceOf(found) <= (float)_hits.DistanceMax)
-                Consider(Candidate.IdOf(found));
+            if (GraphCandidate.DistanceOf(found) <= (float)_hits.DistanceMax)
+                Consider(GraphCandidate.IdOf(found));
             if (_budget.IsSpent())
                 yield return default;
         }
     }
 
     /// <summary>Drops the hits that are gone, and those that have moved beyond documents that were left out.</summary>
-    private IEnumerable<Step> KeepCurrentHits()
+    private IEnumerable<WorkStep> KeepCurrentHits()
     {
         var old = _hits;
         _hits = new NearestHits(request.Count, old.Count, request.TieOrder);

@@ -17,7 +17,7 @@ internal sealed class RangeSearch(VectorQuery query, double radius, Func<int, bo
     private IdSet _seen = null!;
     private bool _isStopped;
 
-    public IEnumerable<Step> Run(double epsilon)
+    public IEnumerable<WorkStep> Run(double epsilon)
     {
         using var memory = SearchMemory.Take(_index);
         _seen = memory.Seen;

@@ -35,15 +35,15 @@ internal sealed unsafe class VectorQuery
     }
 
     /// <summary>The k nearest documents that pass the filter, the nearest first. Fewer only if fewer pass; approximate if the graph is used.</summary>
-    public IEnumerable<Step> Nearest(NearestRequest request, Func<int, bool>? filter, Func<VectorHit, bool> accept) =>
+    public IEnumerable<WorkStep> Nearest(NearestRequest request, Func<int, bool>? filter, Func<VectorHit, bool> accept) =>
         new NearestSearch(this, request, filter, candidates: null).Run(accept);
 
     /// <summary>Exactly the k nearest of some documents, the nearest first. See <see cref="VectorIndex.PrefersCandidates"/>.</summary>
-    public IEnumerable<Step> NearestAmong(NearestRequest request, IReadOnlyList<int> candidates, Func<VectorHit, bool> accept) =>
+    public IEnumerable<WorkStep> NearestAmong(NearestRequest request, IReadOnlyList<int> candidates, Func<VectorHit, bool> accept) =>
         new NearestSearch(this, request, filter: null, candidates).Run(accept);
 
     /// <summary>The documents within a distance that pass the filter, in no order; approximate if the graph is used. A null epsilon is the field's.</summary>
-    public IEnumerable<Step> Within(double radius, double? epsilon, Func<int, bool>? filter, Func<VectorHit, bool> accept) =>
+    public IEnumerable<WorkStep> Within(double radius, double? epsilon, Func<int, bool>? filter, Func<VectorHit, bool> accept) =>
         new RangeSearch(this, radius, filter, accept).Run(epsilon ?? Index.Field.Epsilon);
 
     /// <summary>The documents in those groups of <see cref="VectorIndex.Copies"/> that are within a distance, which may shrink meanwhile.</summary>
@@ -63,7 +63,7 @@ internal sealed unsafe class VectorQuery
     /// Walks through the graph. Afterwards the walk has <paramref name="ef"/> nodes, or else all documents must be compared: the graph did not lead to enough of
     /// them, or the walk has given up because few nodes pass its filter or many are in its range.
     /// </summary>
-    public IEnumerable<Step> Walk(GraphWalk walk, int ef, float radius, INodeLabels labels)
+    public IEnumerable<WorkStep> Walk(GraphWalk walk, int ef, float radius, INodeLabels labels)
     {
         const long comparisonsPerKeptNodeMax = 32;
         for (Begin(walk, ef, radius); !Advance(walk, labels);)

@@ -5,7 +5,7 @@ namespace AkkaKv.Sentinel;
 internal sealed class SteadyClock(long now)
 {
     /// <summary>The shortest delay that counts as a pause. Shorter delays are normal on a busy machine.</summary>
-    private const long StandstillMinMs = 100;
+    private const long PauseMinMs = 100;
 
     private long _last = now;
     private long _expectedAt = now;
@@ -14,8 +14,8 @@ internal sealed class SteadyClock(long now)
     /// <summary>Whether the last reading was smaller than the one before.</summary>
     public bool WentBack { get; private set; }
 
-    /// <summary>How long this process was paused before the last reading, in milliseconds; 0 for less than <see cref="StandstillMinMs"/>.</summary>
-    public long StoodStillMs { get; private set; }
+    /// <summary>How long this process was paused before the last reading, in milliseconds; 0 for less than <see cref="PauseMinMs"/>.</summary>
+    public long PausedMs { get; private set; }
 
     /// <summary>By how much the steady time is ahead of the host's, in milliseconds.</summary>
     public long AheadMs => _differenceMs;
@@ -26,8 +26,8 @@ internal sealed class SteadyClock(long now)
         WentBack = now < _last;
         if (WentBack)
             _differenceMs += _last - now;
-        StoodStillMs = now - _expectedAt >= StandstillMinMs ? now - _expectedAt : 0;
-        _differenceMs -= StoodStillMs;
+        PausedMs = now - _expectedAt >= PauseMinMs ? now - _expectedAt : 0;
+        _differenceMs -= PausedMs;
         _last = now;
         return now + _differenceMs;
     }

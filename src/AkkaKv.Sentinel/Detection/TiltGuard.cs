@@ -10,7 +10,7 @@ internal sealed class TiltGuard(MonitorState monitor)
     /// <summary>Call first in every step, right after reading the clock.</summary>
     public void Observe(SteadyClock clock)
     {
-        var irregular = clock.WentBack || clock.StoodStillMs > monitor.Timings.TiltTriggerMs;
+        var irregular = clock.WentBack || clock.PausedMs > monitor.Timings.TiltTriggerMs;
         if (irregular)
         {
             _since = monitor.Now;

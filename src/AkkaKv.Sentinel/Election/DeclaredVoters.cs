@@ -27,7 +27,7 @@ public sealed class DeclaredVoters : IVoters
     public int Majority => (_ids.Count / 2) + 1;
 
     /// <inheritdoc/>
-    bool IVoters.AreFound => false;
+    bool IVoters.AreDiscovered => false;
 
     /// <summary>Whether any voter is a Redis Sentinel.</summary>
     public bool HasRedisSentinels => _redisSentinels.Count > 0;

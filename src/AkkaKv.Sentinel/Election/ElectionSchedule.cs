@@ -1,12 +1,12 @@
 namespace AkkaKv.Sentinel;
 
 /// <summary>Decides when this sentinel becomes a candidate. Redis waits a random second to avoid split votes. Here the live voters are ranked by id: the smallest starts at once, each next one a stagger interval later, and none while another leads. A lost election is retried with a short, growing back-off.</summary>
-internal sealed class ElectionSchedule(MonitorState monitor, VoteBook votes)
+internal sealed class ElectionSchedule(MonitorState monitor, VoterState votes)
 {
     private long? _candidateAt;
     private long _notBefore;
     private long _replicasNotBefore;
-    private readonly FutileFailovers _futile = new(monitor);
+    private readonly FailoverBackOff _futile = new(monitor);
     private (long Epoch, long Until) _redisLeader;
 
     /// <summary>The next time at which <see cref="IsDue"/> may change without an input.</summary>
@@ -16,11 +16,11 @@ internal sealed class ElectionSchedule(MonitorState monitor, VoteBook votes)
     public bool IsDue()
     {
         // The back-off starts when the current leader's attempt has ended, however long that takes.
-        if (LeaderAtWork() is not null)
+        if (ActiveLeader() is not null)
             _notBefore = Math.Max(_notBefore, monitor.Now + _futile.PauseMs);
-        if (_futile.HaveChancesRisen() && _notBefore > monitor.Now + monitor.Timings.ElectionTimeoutMs)
+        if (_futile.HaveConditionsImproved() && _notBefore > monitor.Now + monitor.Timings.ElectionTimeoutMs)
             (_notBefore, _candidateAt) = (monitor.Now + monitor.Timings.ElectionTimeoutMs, null);
-        if (!CanWin() || MayOthersBeBound() || LeaderAtWork() is not null || IsAnotherCandidate() || !votes.MayVote || IsWaitingForReplica() || IsRedisLeaderAtWork() || IsMasterStarting() || IsScriptBeingKilled())
+        if (!CanWin() || MayPeersHaveLeaseGrants() || ActiveLeader() is not null || IsAnotherCandidate() || !votes.MayVote || IsWaitingForReplica() || IsRedisLeaderAtWork() || IsMasterStarting() || IsScriptBeingKilled())
         {
             _candidateAt = null;
             return false;
@@ -30,9 +30,9 @@ internal sealed class ElectionSchedule(MonitorState monitor, VoteBook votes)
     }
 
     /// <summary>The elected peer that has recently reported leading a failover; null if there is none.</summary>
-    public PeerSentinel? LeaderAtWork() => monitor.Peers.Find(peer => !peer.IsDown
+    public PeerSentinel? ActiveLeader() => monitor.Peers.Find(peer => !peer.IsDown
         && peer.Hello is { Phase: FailoverPhase.Leading }
-        && monitor.Now - peer.HelloAt <= Math.Max(5 * PeerBook.LeadingHelloPeriodMs, monitor.HelloPeriodMs));
+        && monitor.Now - peer.HelloAt <= Math.Max(5 * PeerTracker.LeadingHelloPeriodMs, monitor.HelloPeriodMs));
 
     /// <summary>Clears the back-off, because the master is not objectively down or has been replaced.</summary>
     public void Reset()
@@ -50,14 +50,14 @@ internal sealed class ElectionSchedule(MonitorState monitor, VoteBook votes)
         _futile.Count();
         _notBefore = Math.Max(_notBefore, monitor.Now + Math.Max(monitor.Timings.ElectionTimeoutMs, _futile.PauseMs));
         if (!ReplicaSelection.IsAnyEligible(monitor))
-            _replicasNotBefore = monitor.Now + _futile.CountWantOfReplica();
+            _replicasNotBefore = monitor.Now + _futile.CountNoReplica();
         if (monitor.Voters.IsRedisSentinel(candidate))
             LostTo(monitor.LeaderEpoch);
     }
 
     /// <summary>Another sentinel has won this epoch, and will report no progress until its replica is promoted.</summary>
     public void LostTo(long epoch) =>
-        _redisLeader = (epoch, monitor.Now + Math.Min(monitor.Timings.RedisLeaderPatienceMs, monitor.Settings.FailoverTimeoutMs));
+        _redisLeader = (epoch, monitor.Now + Math.Min(monitor.Timings.RedisLeaderTimeoutMs, monitor.Settings.FailoverTimeoutMs));
 
     /// <summary>This sentinel's candidacy, or the failover after it, has failed.</summary>
     public void Failed(bool forWantOfReplica)
@@ -66,7 +66,7 @@ internal sealed class ElectionSchedule(MonitorState monitor, VoteBook votes)
         _futile.Count();
         _notBefore = monitor.Now + _futile.PauseMs + monitor.Jitter(monitor.Timings.ElectionStaggerMs);
         if (forWantOfReplica)
-            _replicasNotBefore = monitor.Now + _futile.CountWantOfReplica();
+            _replicasNotBefore = monitor.Now + _futile.CountNoReplica();
     }
 
     /// <summary>Whether another sentinel is asking for votes. It gets half of the election timeout.</summary>
@@ -88,7 +88,7 @@ internal sealed class ElectionSchedule(MonitorState monitor, VoteBook votes)
     private bool CanWin() => monitor.Voters.Includes(monitor.Identity.Id) && monitor.LiveVotingPeers + 1 >= monitor.NeededVotes;
 
     /// <summary>With a quorum, a master that refuses connections is down before its lease expires. Voters agree that it is down only when their lease grants have expired, so an earlier election would only waste an epoch.</summary>
-    private bool MayOthersBeBound() => monitor.MasterEpoch.Number > 0
+    private bool MayPeersHaveLeaseGrants() => monitor.MasterEpoch.Number > 0
         && monitor.Master.Link.IsRefusedAfterLoss
         && monitor.Now - monitor.Master.DownSince < monitor.Timings.LeaseMaxMs
         && monitor.Peers.Count(peer => peer.IsVoter && peer.SeesMasterDown) + 1 < monitor.NeededVotes;

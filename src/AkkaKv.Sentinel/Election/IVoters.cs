@@ -10,7 +10,7 @@ internal interface IVoters
     int Majority { get; }
 
     /// <summary>Whether voters are discovered rather than configured: every sentinel that sends a hello becomes one.</summary>
-    bool AreFound { get; }
+    bool AreDiscovered { get; }
 
     /// <summary>Whether any voter is reached over RESP.</summary>
     bool HasRedisSentinels { get; }

@@ -1,23 +1,23 @@
 namespace AkkaKv.Sentinel;
 
-/// <summary>The state machine of the failover that this sentinel runs, if any. <see cref="Campaign"/>, <see cref="Promotion"/> and <see cref="Reconfigurator"/> handle the states; this class drives them.</summary>
+/// <summary>The state machine of the failover that this sentinel runs, if any. <see cref="ElectionCampaign"/>, <see cref="Promotion"/> and <see cref="ReplicaReconfigurator"/> handle the states; this class drives them.</summary>
 internal sealed class FailoverMachine
 {
     private readonly MonitorState _monitor;
     private readonly ElectionSchedule _schedule;
-    private readonly Campaign _campaign;
+    private readonly ElectionCampaign _campaign;
     private readonly Promotion _promotion;
-    private readonly Reconfigurator _reconfigurator;
+    private readonly ReplicaReconfigurator _reconfigurator;
     private readonly ConfigurationSwitch _configuration;
 
-    public FailoverMachine(MonitorState monitor, VoteBook votes, ElectionSchedule schedule, ConfigurationSwitch configuration)
+    public FailoverMachine(MonitorState monitor, VoterState votes, ElectionSchedule schedule, ConfigurationSwitch configuration)
     {
         _monitor = monitor;
         _schedule = schedule;
         _configuration = configuration;
-        _campaign = new Campaign(monitor, votes, this, schedule);
+        _campaign = new ElectionCampaign(monitor, votes, this, schedule);
         _promotion = new Promotion(monitor, this);
-        _reconfigurator = new Reconfigurator(monitor, this);
+        _reconfigurator = new ReplicaReconfigurator(monitor, this);
     }
 
     public FailoverState State { get; private set; }
@@ -45,7 +45,7 @@ internal sealed class FailoverMachine
 
     public WatchedReplica? Promoted { get; set; }
 
-    public FailoverClock Clock { get; private set; } = new();
+    public FailoverTimestamps Clock { get; private set; } = new();
 
     public FailoverPhase Phase => State switch
     {
@@ -65,7 +65,7 @@ internal sealed class FailoverMachine
         StartedAt = _monitor.Now;
         Promoted = null;
         var master = _monitor.Master;
-        Clock = new FailoverClock
+        Clock = new FailoverTimestamps
         {
             LastReplyAt = master.Link.LastOkReplyAt,
             DetectedAt = master.IsDown ? master.DownSince : null,

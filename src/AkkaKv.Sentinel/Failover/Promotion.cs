@@ -21,12 +21,12 @@ internal sealed class Promotion(MonitorState monitor, FailoverMachine failover)
                 return end;
             return failover.State == FailoverState.SendReplicaOfNoOne
                 ? failover.StateSince + monitor.Timings.HandoverNoticeMs
-                : Math.Min(end, monitor.Now + monitor.Timings.HandoverLookMs);
+                : Math.Min(end, monitor.Now + monitor.Timings.HandoverPollMs);
         }
     }
 
     /// <summary>The deadline while a replica is being chosen. After the wait for the replicas' offsets, only the wait for the cluster id remains.</summary>
-    public long SelectionDeadline => failover.StateSince + monitor.Timings.SelectionWaitMs is var end && end > monitor.Now ? end : monitor.Now + monitor.Timings.HandoverLookMs;
+    public long SelectionDeadline => failover.StateSince + monitor.Timings.SelectionWaitMs is var end && end > monitor.Now ? end : monitor.Now + monitor.Timings.HandoverPollMs;
 
     /// <summary>Chooses the replica once every candidate has reported its offset since the failover started, or the wait has timed out.</summary>
     public void Select()
@@ -46,13 +46,13 @@ internal sealed class Promotion(MonitorState monitor, FailoverMachine failover)
         if (fresh.Count > 0 && (chosen is { MayDiffer: true } || !fresh[0].MayDiffer))
             chosen = fresh[0];
         // A coordinated handover needs no quorum check: the master waits until its successor has caught up.
-        if (QuorumChoice.IsNeeded(monitor) && !failover.IsCoordinated)
+        if (QuorumReplicaSelection.IsNeeded(monitor) && !failover.IsCoordinated)
         {
-            var best = QuorumChoice.Choose(monitor, failover.StartedAt, out var problem);
+            var best = QuorumReplicaSelection.Choose(monitor, failover.StartedAt, out var problem);
             if (best is null)
                 monitor.Outbox.Add(new WriteLog(EventLevel.Warning, $"No replica of '{monitor.Settings.Name}' is promoted: {problem}"));
             if (best is WatchedMaster { ReportedRole: InstanceRole.Replica } master)
-                RoleOrder.BecomeMaster(master.Link);
+                RoleChangeCommands.BecomeMaster(master.Link);
             chosen = best as WatchedReplica;
         }
 
@@ -64,7 +64,7 @@ internal sealed class Promotion(MonitorState monitor, FailoverMachine failover)
         if (WaitsForClusterId(chosen))
         {
             foreach (var instance in monitor.Instances.Where(instance => !instance.Link.SharesClusterId))
-                Look(instance.Link);
+                PollInfo(instance.Link);
             return;
         }
         monitor.Event(EventLevel.Warning, "+selected-slave", chosen.Details);
@@ -98,15 +98,15 @@ internal sealed class Promotion(MonitorState monitor, FailoverMachine failover)
                 return;
             }
             (_askedProcess, _masterGoneSince) = (monitor.Master.RunId, null);
-            RoleOrder.HandOver(addressee, promoted.Address, monitor.Timings.HandoverPauseMaxMs);
+            RoleChangeCommands.HandOver(addressee, promoted.Address, monitor.Timings.HandoverPauseMaxMs);
         }
-        else if (promoted is { ReportedRole: InstanceRole.Master, TellsItsState: true })
+        else if (promoted is { ReportedRole: InstanceRole.Master, PushesStatus: true })
         {
-            RoleOrder.RemainMaster(addressee);
+            RoleChangeCommands.RemainMaster(addressee);
         }
         else
         {
-            RoleOrder.BecomeMaster(addressee);
+            RoleChangeCommands.BecomeMaster(addressee);
         }
         monitor.Event(EventLevel.Notice, "+failover-state-wait-promotion", promoted.Details);
         failover.Enter(FailoverState.WaitPromotion);
@@ -124,8 +124,8 @@ internal sealed class Promotion(MonitorState monitor, FailoverMachine failover)
                 return;
             }
 
-            Look(promoted.Link);
-            Look(monitor.Master.Link);
+            PollInfo(promoted.Link);
+            PollInfo(monitor.Master.Link);
             if (IsMasterGone())
             {
                 failover.Abort("-failover-abort-master-gone");
@@ -152,13 +152,13 @@ internal sealed class Promotion(MonitorState monitor, FailoverMachine failover)
         monitor.Announce(promoted.Address);
         // A node that pushes its status also disconnects its own clients, after it has answered them.
         if (monitor.Master is { Link.IsUp: true, ReportedRole: InstanceRole.Replica, StatusAt: null })
-            RoleOrder.DisconnectClients(monitor.Master.Link);
+            RoleChangeCommands.DisconnectClients(monitor.Master.Link);
     }
 
     /// <summary>Whether the selection still waits for this instance's INFO. With a quorum it also waits for a live master.</summary>
     private bool IsUnheard(WatchedInstance instance) => instance.Link.IsUp
         && !(instance.RefreshAskedAt >= failover.StartedAt)
-        && (instance is WatchedReplica ? !instance.IsDown : QuorumChoice.IsNeeded(monitor) && !IsMasterDispensable);
+        && (instance is WatchedReplica ? !instance.IsDown : QuorumReplicaSelection.IsNeeded(monitor) && !IsMasterDispensable);
 
     /// <summary>A frozen master still accepts connections. Once the quorum is established, any majority of the members is enough for the choice, so do not wait for the master.</summary>
     private bool IsMasterDispensable => monitor.Master.Link.IsSilent && monitor.MasterEpoch.IsEstablished;
@@ -177,9 +177,9 @@ internal sealed class Promotion(MonitorState monitor, FailoverMachine failover)
     private WatchedReplica Chosen() =>
         failover.Promoted ?? throw new InvalidOperationException($"No replica is chosen in state {failover.State.Name()}.");
 
-    private void Look(InstanceLink link)
+    private void PollInfo(InstanceLink link)
     {
-        if (monitor.Now - (link.InfoRequestedAt ?? 0) >= monitor.Timings.HandoverLookMs)
+        if (monitor.Now - (link.InfoRequestedAt ?? 0) >= monitor.Timings.HandoverPollMs)
             link.RequestInfoSoon();
     }
 

@@ -36,7 +36,7 @@ internal static class ReplicaSelection
             return false;
         // A master that no known sentinel promoted has a diverged history. The exception is one that the configured master follows: then all nodes restarted with their roles from before the last failover.
         if (replica.ReportedRole == InstanceRole.Master && replica.CameBack)
-            return master.ReportedRole == InstanceRole.Replica && master.RefersTo == replica.Address;
+            return master.ReportedRole == InstanceRole.Replica && master.FollowedAddress == replica.Address;
         // While the configured master is alive and still a master, a second master cannot be its successor.
         if (replica.ReportedRole == InstanceRole.Master && master is { IsDown: false, ReportedRole: InstanceRole.Master })
             return false;
@@ -45,7 +45,7 @@ internal static class ReplicaSelection
             return true;
 
         // The replica has none of the master's data. If promoted, it would serve an empty keyspace and make the old master discard its files, so the master gets time to return. With a quorum, the members' reports decide instead.
-        if (replica is { ReportedRole: InstanceRole.Replica, Offset: 0, HasSynchronized: false } && !QuorumChoice.IsNeeded(monitor)
+        if (replica is { ReportedRole: InstanceRole.Replica, Offset: 0, HasSynchronized: false } && !QuorumReplicaSelection.IsNeeded(monitor)
             && !(master.IsDown && now - master.DownSince >= monitor.Settings.FailoverTimeoutMs))
         {
             return false;
@@ -71,7 +71,7 @@ internal static class ReplicaSelection
 
     /// <summary>Of two replicas that have already taken over, the one that the master follows has its data. The other may have taken over from an earlier process of that master, and lack later writes. Their offsets belong to different histories and cannot be compared.</summary>
     public static int RankOfRole(WatchedMaster master, WatchedReplica replica) =>
-        replica.ReportedRole != InstanceRole.Master ? 0 : master.RefersTo == replica.Address ? 2 : 1;
+        replica.ReportedRole != InstanceRole.Master ? 0 : master.FollowedAddress == replica.Address ? 2 : 1;
 
     /// <summary>Instances without a run id (very old Redis) come last.</summary>
     private static int CompareRunIds(string left, string right) => (left.Length == 0, right.Length == 0) switch

@@ -24,7 +24,7 @@ public sealed record LeaseRequest(string MasterName, string RunId, int Term, lon
     /// <summary>Marks the quorum as established: a majority of the data nodes has the data that this master is about to acknowledge, so every later master must check their data before it serves.</summary>
     public bool Establishes { get; init; }
 
-    /// <summary>The beacon of the master's process (see <see cref="ExitWitness"/>); empty: it has none.</summary>
+    /// <summary>The beacon of the master's process (see <see cref="ProcessExitDetector"/>); empty: it has none.</summary>
     public string Beacon { get; init; } = "";
 
     /// <summary>Lets a sentinel refuse a master of another cluster before that master has announced itself. Empty if it has no id or runs an earlier release.</summary>

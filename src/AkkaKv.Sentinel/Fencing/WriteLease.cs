@@ -13,10 +13,10 @@ namespace AkkaKv.Sentinel;
 public sealed class WriteLease(string masterName, string runId, int term, HostPort address, long now, long epoch = 0)
 {
     /// <summary>How long writes wait for a lost lease before they are refused.</summary>
-    public const long PatienceMs = 1_000;
+    public const long WriteWaitMs = 1_000;
 
     /// <summary>How long writes wait for the first lease. Sentinels that start at the same time must find each other first.</summary>
-    public const long FirstPatienceMs = 5_000;
+    public const long FirstWriteWaitMs = 5_000;
 
     private const long RetryMs = 100;
 
@@ -69,10 +69,10 @@ public sealed class WriteLease(string masterName, string runId, int term, HostPo
         if (now < _askAt)
             return null;
         if (now >= HeldUntil && RefusesFrom == long.MaxValue)
-            RefusesFrom = now + (HeldUntil == long.MinValue ? FirstPatienceMs : PatienceMs);
+            RefusesFrom = now + (HeldUntil == long.MinValue ? FirstWriteWaitMs : WriteWaitMs);
 
         // Align renewals to the beat. Counted from now, they would drift off it when they are as frequent as retries.
-        _askAt = now < HeldUntil ? Beat.After(now, RetryMs) : now + RetryMs;
+        _askAt = now < HeldUntil ? AlignedPeriod.After(now, RetryMs) : now + RetryMs;
         return new LeaseRequest(masterName, runId, term, now, address, IsDirect) { Epoch = Epoch, Establishes = Establishes };
     }
 
@@ -83,7 +83,7 @@ public sealed class WriteLease(string masterName, string runId, int term, HostPo
             return;
         if (grant.LengthMs == 0)
         {
-            Overbid(grant.Epoch, now);
+            ClaimHigherEpoch(grant.Epoch, now);
             return;
         }
 
@@ -94,7 +94,7 @@ public sealed class WriteLease(string masterName, string runId, int term, HostPo
             return;
         _grants[grant.SentinelId] = (until, grant.Needed, grant.IsEstablished, grant.SlotMap, grant.AskedAt);
         SlotMap = _grants.Values.Where(promise => promise.Until > now).Select(promise => promise.SlotMap).DefaultIfEmpty(0).Max();
-        var end = MajoritysEnd(now);
+        var end = MajorityExpiry(now);
         if (SlotMap > 0 && now >= HeldUntil && end > now)
         {
             // Until now another master may have held the lease, and changed the slot map after some of these grants. So a majority must grant the lease once more.
@@ -104,18 +104,18 @@ public sealed class WriteLease(string masterName, string runId, int term, HostPo
                 return;
             }
 
-            end = MajoritysEnd(now, _confirmedFrom.Value);
+            end = MajorityExpiry(now, _confirmedFrom.Value);
         }
 
         if (end <= now)
             return;
         (HeldUntil, _confirmedFrom) = (end, null);
         RefusesFrom = long.MaxValue;
-        _askAt = Math.Max(_askAt, Math.Min(Beat.After(grant.AskedAt, Math.Max(1, grant.LengthMs / 4)), HeldUntil));
+        _askAt = Math.Max(_askAt, Math.Min(AlignedPeriod.After(grant.AskedAt, Math.Max(1, grant.LengthMs / 4)), HeldUntil));
     }
 
     /// <summary>Claims a higher epoch, because another master has had this one or a later one. Not needed while this master holds the lease: the other master then had no majority.</summary>
-    private void Overbid(long taken, long now)
+    private void ClaimHigherEpoch(long taken, long now)
     {
         if (Epoch == 0 || taken < Epoch || now < HeldUntil)
             return;
@@ -129,7 +129,7 @@ public sealed class WriteLease(string masterName, string runId, int term, HostPo
     private int CountEstablished(long now) => _grants.Values.Count(grant => grant.IsEstablished && grant.Until > now);
 
     /// <summary>The time at which fewer than a majority of the grants remain valid.</summary>
-    private long MajoritysEnd(long now, long askedFrom = long.MinValue)
+    private long MajorityExpiry(long now, long askedFrom = long.MinValue)
     {
         var alive = _grants.Values.Where(grant => grant.Until > now && grant.AskedAt >= askedFrom).ToList();
         if (alive.Count == 0)

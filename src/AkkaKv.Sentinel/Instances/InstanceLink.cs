@@ -3,7 +3,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Sentinel;
 
-/// <summary>A RESP connection to an instance, which sends PING and INFO and reconnects. It records when replies arrived; <see cref="SubjectiveDetector"/> decides whether the instance is down.</summary>
+/// <summary>A RESP connection to an instance, which sends PING and INFO and reconnects. It records when replies arrived; <see cref="SubjectiveDownDetector"/> decides whether the instance is down.</summary>
 /// <remarks>An unanswered PING keeps its timestamp across reconnections, so a process that accepts connections but never answers (stopped, hung, half-open) counts as silent. After half of down-after the connection is replaced, because the connection may be broken rather than the instance.</remarks>
 internal sealed class InstanceLink
 {
@@ -52,7 +52,7 @@ internal sealed class InstanceLink
     public bool IsInScript => !IsRefusedAfterLoss && _lastError.StartsWith("BUSY", StringComparison.Ordinal);
 
     /// <summary>The instance answers NOAUTH: the password is wrong or missing. Redis Sentinel shows such an instance as disconnected.</summary>
-    public bool IsShutOut => _lastError.StartsWith("NOAUTH", StringComparison.Ordinal);
+    public bool IsLoginRefused => _lastError.StartsWith("NOAUTH", StringComparison.Ordinal);
 
     /// <summary>When the present connection was established; meaningful while <see cref="IsUp"/>.</summary>
     public long UpSince => _stateSince;
@@ -68,8 +68,8 @@ internal sealed class InstanceLink
     /// <summary>Since when the instance has sent neither a reply nor a busy notice; null if the last PING got a valid reply.</summary>
     public long? SilentSince => (PingPendingSince ?? (IsUp ? null : LastOkReplyAt)) is { } since ? Math.Max(since, _atWorkAt) : null;
 
-    /// <summary>Whether the instance has been silent for longer than the timeout of <see cref="Patience"/>.</summary>
-    public bool IsSilent => SilentSince is { } since && _monitor.Now - since > _monitor.Patience.LimitMs;
+    /// <summary>Whether the instance has been silent for longer than the timeout of <see cref="AdaptiveDownTimeout"/>.</summary>
+    public bool IsSilent => SilentSince is { } since && _monitor.Now - since > _monitor.DownTimeout.LimitMs;
 
     public long? LastPingSentAt { get; private set; }
 
@@ -239,7 +239,7 @@ internal sealed class InstanceLink
     }
 
     /// <summary>Records a busy notice: the instance is alive, but too busy to answer PING.</summary>
-    public void IsAtWork()
+    public void OnBusyNotice()
     {
         // A master that is busy most of the time answers few PINGs: these messages are all that shows how overloaded its machine is.
         NoteLateness();
@@ -265,7 +265,7 @@ internal sealed class InstanceLink
 
     private long PingPeriodMs => _monitor.PingPeriodMs;
 
-    private long ConnectTimeoutMs => Math.Clamp(_monitor.Patience.LimitMs / 2, 50, _monitor.Timings.ConnectTimeoutMs);
+    private long ConnectTimeoutMs => Math.Clamp(_monitor.DownTimeout.LimitMs / 2, 50, _monitor.Timings.ConnectTimeoutMs);
 
     private long ReconnectPauseMaxMs => Math.Clamp(_monitor.Settings.DownAfterMs / 4, 50, _monitor.Timings.ReconnectPauseMaxMs);
 
@@ -277,14 +277,14 @@ internal sealed class InstanceLink
         : Math.Min(_infoWantedAt, (InfoRequestedAt ?? _stateSince) + (_unmatchedSince is null ? infoPeriodMs : Math.Min(infoPeriodMs, PingPeriodMs)));
 
     private long HalfOpenAt => PingPendingSince is not null && SilentSince is { } since
-        ? Math.Max(since, _stateSince) + Math.Max(1, _monitor.Patience.LimitMs / 2) + 1
+        ? Math.Max(since, _stateSince) + Math.Max(1, _monitor.DownTimeout.LimitMs / 2) + 1
         : long.MaxValue;
 
     /// <summary>Records the length of the silence that has just ended as a delay, unless the process was gone in between.</summary>
     private void NoteLateness()
     {
         if (LastOkReplyAt is not null && !IsRefusedAfterLoss && SilentSince is { } since)
-            _monitor.Patience.Note(_monitor.Now - since);
+            _monitor.DownTimeout.RecordDelay(_monitor.Now - since);
     }
 
     private bool IsHalfOpen(long now) => now >= HalfOpenAt;

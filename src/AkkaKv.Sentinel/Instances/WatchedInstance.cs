@@ -40,7 +40,7 @@ internal abstract class WatchedInstance
     public long? StatusAt { get; set; }
 
     /// <summary>Whether the instance has recently pushed its status.</summary>
-    public bool TellsItsState => StatusAt is { } at && Monitor.Now - at <= 3 * Monitor.Timings.StatusPeriodMs;
+    public bool PushesStatus => StatusAt is { } at && Monitor.Now - at <= 3 * Monitor.Timings.StatusPeriodMs;
 
     /// <summary>The latest state was requested at this time or later. It decides whether an offset is fresh enough to compare.</summary>
     public long? RefreshAskedAt { get; set; }

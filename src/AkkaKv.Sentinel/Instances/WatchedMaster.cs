@@ -33,7 +33,7 @@ internal sealed class WatchedMaster : WatchedInstance
     /// <summary>The node at the master's address reports that it does not belong to this shard.</summary>
     public bool IsElsewhere { get; set; }
 
-    /// <summary>The master answers, but counts as down (<see cref="UnfitMaster"/>).</summary>
+    /// <summary>The master answers, but counts as down (<see cref="UnfitMasterDetector"/>).</summary>
     public bool IsDeposed { get; set; }
 
     /// <summary>The master is deposed because it is cut off from the data nodes or the sentinels, so it cannot be its own successor.</summary>
@@ -52,7 +52,7 @@ internal sealed class WatchedMaster : WatchedInstance
         && Monitor.Now - since > Monitor.Settings.DownAfterMs + Monitor.Settings.MasterRebootDownAfterMs;
 
     /// <summary>If the master is actually a replica with its link up, the master that it follows; otherwise null.</summary>
-    public HostPort? RefersTo { get; set; }
+    public HostPort? FollowedAddress { get; set; }
 
     /// <inheritdoc/>
     public override string Details => $"master {Monitor.Settings.Name} {ShownAddress.Host} {ShownAddress.Port}";

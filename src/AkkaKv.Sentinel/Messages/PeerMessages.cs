@@ -49,7 +49,7 @@ public sealed record SentinelHello(
     /// <summary>The replica that the sender, an elected leader, is making the master; null before it has chosen one.</summary>
     public HostPort? Successor { get; init; }
 
-    /// <summary>A master whose process is proven to have ended (see <see cref="ExitWitness"/>); empty: none.</summary>
+    /// <summary>A master whose process is proven to have ended (see <see cref="ProcessExitDetector"/>); empty: none.</summary>
     public string EndedRunId { get; init; } = "";
 
     /// <summary>The replicas that the sender is connected to. A sentinel that lost its state learns of them here if the master is gone or lists others.</summary>

@@ -64,14 +64,14 @@ public sealed record PeerMessageArrived(PeerMessage Message) : SentinelInput;
 /// A Redis Sentinel's greeting: a message of the channel <c>__sentinel__:hello</c> of an instance, or of this sentinel's own port.
 /// </summary>
 /// <param name="Payload">The message as it was published.</param>
-public sealed record HelloHeard(string Payload) : SentinelInput;
+public sealed record RedisHelloArrived(string Payload) : SentinelInput;
 
 /// <summary>The reply to the oldest unanswered <see cref="CommandTag.Opinion"/> of that link.</summary>
 /// <param name="Link">The link.</param>
 /// <param name="IsDown">Whether the other sentinel sees the master down.</param>
 /// <param name="Leader">The candidate that it last voted for; empty for none.</param>
 /// <param name="LeaderEpoch">The epoch of that vote.</param>
-public sealed record OpinionArrived(int Link, bool IsDown, string Leader, long LeaderEpoch) : SentinelInput;
+public sealed record MasterDownReplyArrived(int Link, bool IsDown, string Leader, long LeaderEpoch) : SentinelInput;
 
 /// <summary>A user accepts that acknowledged writes are lost: the next master need not prove that it has them.</summary>
 public sealed record LossAccepted : SentinelInput
@@ -82,12 +82,12 @@ public sealed record LossAccepted : SentinelInput
 /// <summary>A replica no longer belongs to this master: SENTINEL FORGET named it, or it reports that it belongs to another shard.</summary>
 /// <param name="Address">The replica.</param>
 /// <param name="IsElsewhere">The replica itself has reported another shard, and may be alive.</param>
-public sealed record ReplicaDismissed(HostPort Address, bool IsElsewhere = false) : SentinelInput;
+public sealed record ReplicaRemoved(HostPort Address, bool IsElsewhere = false) : SentinelInput;
 
 /// <summary>The node at the master's address says which shard it belongs to.</summary>
 /// <param name="Address">The node.</param>
 /// <param name="IsElsewhere">It belongs to another shard or to none, as after the loss of its disk.</param>
-public sealed record MasterPlaceHeard(HostPort Address, bool IsElsewhere) : SentinelInput;
+public sealed record MasterAssignmentReported(HostPort Address, bool IsElsewhere) : SentinelInput;
 
 /// <summary>Cluster gossip knows a sentinel that watches this master too.</summary>
 public sealed record PeerFound(string Id, HostPort Address) : SentinelInput;
@@ -99,12 +99,12 @@ public sealed record NodeStatusArrived(NodeStatus Status) : SentinelInput;
 /// <param name="Address">Where the node listens for clients.</param>
 /// <param name="RunId">The node's process.</param>
 /// <param name="ForMs">How long the keyspace has been occupied.</param>
-public sealed record NodeAtWork(HostPort Address, string RunId, long ForMs) : SentinelInput;
+public sealed record NodeBusyReported(HostPort Address, string RunId, long ForMs) : SentinelInput;
 
 /// <summary>A data node or router remembers a later failover than this sentinel does.</summary>
 /// <param name="Master">The master that the failover chose.</param>
 /// <param name="ConfigEpoch">The epoch in which that was decided.</param>
-public sealed record ConfigurationRecalled(HostPort Master, long ConfigEpoch) : SentinelInput;
+public sealed record NewerConfigurationReported(HostPort Master, long ConfigEpoch) : SentinelInput;
 
 /// <summary>A master asks for a lease, or gives it back.</summary>
 public sealed record LeaseMessageArrived(LeaseMessage Message) : SentinelInput;
@@ -117,7 +117,7 @@ public sealed record FailoverRequested(bool IsCoordinated = false) : SentinelInp
 public sealed record ResetRequested : SentinelInput;
 
 /// <summary>An operator has requested the status: send INFO to the instances, unless that has just been done.</summary>
-public sealed record InfoWanted : SentinelInput;
+public sealed record InfoRefreshRequested : SentinelInput;
 
 /// <summary>SENTINEL SET changed the settings; the option and the value are what the +set event shows.</summary>
 public sealed record SettingsChanged(MasterSettings Settings, string Option, string Value) : SentinelInput;

@@ -13,7 +13,7 @@ internal sealed class RedisSentinel(MonitorState monitor, string id, HostPort ad
 
     public string Id { get; } = id;
 
-    public PlainLink Link { get; } = new(monitor, address);
+    public ReconnectingLink Link { get; } = new(monitor, address);
 
     public bool SeesMasterDown { get; private set; }
 
@@ -60,7 +60,7 @@ internal sealed class RedisSentinel(MonitorState monitor, string id, HostPort ad
     }
 
     /// <summary>Records an answer. Returns the epoch of the vote request; 0 for a plain down query.</summary>
-    public long Answered(OpinionArrived opinion)
+    public long Answered(MasterDownReplyArrived opinion)
     {
         Link.Heard();
         SeesMasterDown = opinion.IsDown;
@@ -71,7 +71,7 @@ internal sealed class RedisSentinel(MonitorState monitor, string id, HostPort ad
     public void Greet(string greeting)
     {
         if (Link.IsUp)
-            Link.Send(CommandTag.Discard, "PUBLISH", SentinelGreeting.Channel, greeting);
+            Link.Send(CommandTag.Discard, "PUBLISH", RedisSentinelHello.Channel, greeting);
     }
 
     private void Ping()

@@ -3,12 +3,12 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Sentinel;
 
 /// <summary>Talks to the voters that are Redis Sentinels, and to all voters if none are configured. They are discovered on the instances' <c>__sentinel__:hello</c> channel, get hellos there and directly, and are queried by SENTINEL IS-MASTER-DOWN-BY-ADDR. Their messages are translated into ordinary peer messages. Without such voters, no connection is opened.</summary>
-internal sealed class RedisSentinels(MonitorState monitor, PeerBook peers, FailoverMachine failover)
+internal sealed class RedisSentinels(MonitorState monitor, PeerTracker peers, FailoverMachine failover)
 {
     private readonly Dictionary<string, RedisSentinel> _sentinels = new(StringComparer.Ordinal);
-    private readonly Dictionary<HostPort, PlainLink> _listening = [];
+    private readonly Dictionary<HostPort, ReconnectingLink> _listening = [];
     private readonly HashSet<string> _strangers = new(StringComparer.Ordinal);
-    private readonly OwnAddress _ownAddress = new(monitor);
+    private readonly SentinelAnnounceAddress _ownAddress = new(monitor);
     private string _lastGreeting = "";
     private long _greetedAt;
 
@@ -81,7 +81,7 @@ internal sealed class RedisSentinels(MonitorState monitor, PeerBook peers, Failo
     /// <summary>Handles a hello from any source. This sentinel's own hellos come back too, and prove that the subscription works.</summary>
     public void OnGreeting(string payload)
     {
-        if (SentinelGreeting.Parse(payload) is not { } greeting || greeting.MasterName != monitor.Settings.Name)
+        if (RedisSentinelHello.Parse(payload) is not { } greeting || greeting.MasterName != monitor.Settings.Name)
             return;
         foreach (var link in _listening.Values.Where(link => link.IsUp))
             link.Heard();
@@ -111,7 +111,7 @@ internal sealed class RedisSentinels(MonitorState monitor, PeerBook peers, Failo
             0));
     }
 
-    public void OnOpinion(OpinionArrived opinion)
+    public void OnOpinion(MasterDownReplyArrived opinion)
     {
         if (Find(opinion.Link) is not { } sentinel)
             return;
@@ -140,7 +140,7 @@ internal sealed class RedisSentinels(MonitorState monitor, PeerBook peers, Failo
         foreach (var instance in monitor.Instances)
         {
             if (!_listening.ContainsKey(instance.Address))
-                _listening.Add(instance.Address, new PlainLink(monitor, instance.Address));
+                _listening.Add(instance.Address, new ReconnectingLink(monitor, instance.Address));
         }
         foreach (var (address, link) in _listening.ToList())
         {
@@ -189,26 +189,26 @@ internal sealed class RedisSentinels(MonitorState monitor, PeerBook peers, Failo
         foreach (var instance in monitor.Instances)
         {
             if (instance.Link.IsUp)
-                instance.Link.Send(CommandTag.Discard, "PUBLISH", SentinelGreeting.Channel, greeting);
+                instance.Link.Send(CommandTag.Discard, "PUBLISH", RedisSentinelHello.Channel, greeting);
         }
         foreach (var sentinel in _sentinels.Values)
             sentinel.Greet(greeting);
     }
 
-    private string Greeting() => new SentinelGreeting(
-        monitor.Identity.Id, _ownAddress.Tell(), monitor.CurrentEpoch, monitor.Settings.Name, monitor.CurrentAddress, monitor.ConfigEpoch).ToString();
+    private string Greeting() => new RedisSentinelHello(
+        monitor.Identity.Id, _ownAddress.Announce(), monitor.CurrentEpoch, monitor.Settings.Name, monitor.CurrentAddress, monitor.ConfigEpoch).ToString();
 
-    private void Subscribe(PlainLink link)
+    private void Subscribe(ReconnectingLink link)
     {
         var settings = monitor.Settings;
         foreach (var login in settings.Credentials.ToCommands())
             link.Send(CommandTag.Introduction, [settings.CommandNames.Of(login[0]), .. login[1..]]);
         link.Send(CommandTag.Introduction, settings.CommandNames.Of("CLIENT"), "SETNAME", monitor.Identity.ConnectionName("pubsub"));
-        link.Send(CommandTag.Discard, settings.CommandNames.Of("SUBSCRIBE"), SentinelGreeting.Channel);
+        link.Send(CommandTag.Discard, settings.CommandNames.Of("SUBSCRIBE"), RedisSentinelHello.Channel);
     }
 
     /// <summary>Warns of a sentinel that watches this master but is not a voter: two separate majorities could promote two masters.</summary>
-    private void Notice(SentinelGreeting greeting)
+    private void Notice(RedisSentinelHello greeting)
     {
         if (monitor.Voters.Includes(greeting.SenderId) || !_strangers.Add(greeting.SenderId))
             return;
@@ -218,9 +218,9 @@ internal sealed class RedisSentinels(MonitorState monitor, PeerBook peers, Failo
     }
 
     /// <summary>Warns of another sentinel with this id, from a copied data directory or configuration. The two would never discover each other.</summary>
-    private void NoticeTwin(SentinelGreeting greeting)
+    private void NoticeTwin(RedisSentinelHello greeting)
     {
-        if (_ownAddress.WasTold(greeting.SenderAddress) || !_strangers.Add($"{greeting.SenderAddress}"))
+        if (_ownAddress.WasAnnounced(greeting.SenderAddress) || !_strangers.Add($"{greeting.SenderAddress}"))
             return;
         monitor.Outbox.Add(new WriteLog(
             EventLevel.Warning,
@@ -229,5 +229,5 @@ internal sealed class RedisSentinels(MonitorState monitor, PeerBook peers, Failo
 
     private RedisSentinel? Find(int number) => number == 0 ? null : _sentinels.Values.FirstOrDefault(sentinel => sentinel.Link.Number == number);
 
-    private PlainLink? FindListening(int number) => number == 0 ? null : _listening.Values.FirstOrDefault(link => link.Number == number);
+    private ReconnectingLink? FindListening(int number) => number == 0 ? null : _listening.Values.FirstOrDefault(link => link.Number == number);
 }

@@ -58,7 +58,7 @@ public sealed record MasterReport(
             [.. Enumerable.Reverse(state.Timelines).Select(timeline => FailoverReport.Of(timeline, now))])
         {
             DataNodesCounting = master.Quorum?.Members.Count ?? 0,
-            HasPast = state.MasterEpoch.IsEstablished || (QuorumChoice.Newest(state) is { Epoch: > 0 } marked && !LossPlan.Covers(state, marked)),
+            HasPast = state.MasterEpoch.IsEstablished || (QuorumReplicaSelection.Newest(state) is { Epoch: > 0 } marked && !DataLossPlan.Covers(state, marked)),
         };
     }
 }
@@ -82,7 +82,7 @@ public sealed record InstanceReport(HostPort Address, bool IsMaster, bool IsDown
     internal static InstanceReport Of(MonitorState state, WatchedInstance instance, long now) => Of(instance, now) with
     {
         Contact = new InstanceContact(
-            instance.InfoText ?? "", state.Now - instance.InfoAt, instance.Link.IsUp, RefusesLogin: instance.Link is { IsUp: true, IsShutOut: true },
+            instance.InfoText ?? "", state.Now - instance.InfoAt, instance.Link.IsUp, RefusesLogin: instance.Link is { IsUp: true, IsLoginRefused: true },
             AwaitsInfo: instance.Link.IsUp && instance.Link.InfoRequestedAt != instance.Link.InfoAnswerAskedAt),
         IsPromotable = instance is WatchedReplica replica && ReplicaSelection.IsEligible(state, replica),
     };

@@ -12,7 +12,7 @@ internal static class QuorumCheck
             problems.Add("Not enough available Sentinels to reach the specified quorum for this master");
         if (voting < state.Voters.Majority)
             problems.Add("Not enough available Sentinels to reach the majority and authorize a failover");
-        if (QuorumChoice.Shortage(state) is { } shortage)
+        if (QuorumReplicaSelection.Shortage(state) is { } shortage)
             problems.Add($"Not enough data nodes to replace this master without a loss: {shortage}");
         return (1 + state.Peers.Count(peer => !peer.IsDown), problems);
     }

@@ -93,7 +93,7 @@ internal static class InstanceFields
         if (master.IsObjectivelyDown)
             flags.Add("o_down");
         flags.Add("master");
-        if (!master.Link.IsUp || master.Link.IsShutOut)
+        if (!master.Link.IsUp || master.Link.IsLoginRefused)
             flags.Add("disconnected");
         if (monitor.Failover.IsRunning)
             flags.Add("failover_in_progress");
@@ -110,7 +110,7 @@ internal static class InstanceFields
         if (replica.IsDown)
             flags.Add("s_down");
         flags.Add("slave");
-        if (!replica.Link.IsUp || replica.Link.IsShutOut)
+        if (!replica.Link.IsUp || replica.Link.IsLoginRefused)
             flags.Add("disconnected");
         if (replica.IsPromoted)
             flags.Add("promoted");

@@ -71,7 +71,7 @@ public static class MasterCommands
 
     private static void WriteLossPlan(MonitorState state, ReplyWriter reply)
     {
-        var lines = LossPlan.Describe(state);
+        var lines = DataLossPlan.Describe(state);
         reply.Array(lines.Count);
         foreach (var line in lines)
             reply.Bulk(line);
@@ -124,7 +124,7 @@ public static class MasterCommands
         }
         else
         {
-            monitor.Step(now, new ReplicaDismissed(replica.Address), outbox);
+            monitor.Step(now, new ReplicaRemoved(replica.Address), outbox);
             reply.Ok();
         }
     }

@@ -92,7 +92,7 @@ public sealed class SentinelSession
         var bytes = request.ToBytes();
         if (SentinelPortTable.Value.Find(bytes[0]) is null)
         {
-            if (WebRequest.Begins(bytes[0]))
+            if (HttpRequestDetector.Begins(bytes[0]))
                 return SessionResult.Close;
             Reply.Error(UnknownCommand(request));
             return SessionResult.Replied;
@@ -168,7 +168,7 @@ public sealed class SentinelSession
                 break;
             case "publish":
                 // Redis Sentinels send each other hellos this way.
-                if (request[1] == SentinelGreeting.Channel)
+                if (request[1] == RedisSentinelHello.Channel)
                     return SessionResult.Forward;
                 Reply.Error("ERR Only HELLO messages are accepted by Sentinel instances.");
                 break;

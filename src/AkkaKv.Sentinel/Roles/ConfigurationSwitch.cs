@@ -36,7 +36,7 @@ internal sealed class ConfigurationSwitch(MonitorState monitor)
         foreach (var instance in monitor.Instances)
         {
             // Delay INFO: clients are waiting for these nodes right now, and it would only repeat their status reports.
-            if (former.IsDown && instance.TellsItsState)
+            if (former.IsDown && instance.PushesStatus)
                 instance.Link.RequestInfoBy(monitor.Now + monitor.Timings.UrgentInfoPeriodMs);
             else
                 instance.Link.RequestInfoSoon();

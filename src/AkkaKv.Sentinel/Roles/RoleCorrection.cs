@@ -8,17 +8,17 @@ internal sealed class RoleCorrection(MonitorState monitor, FailoverMachine failo
 {
     private const long RepeatMs = 1_000;
     private readonly Dictionary<HostPort, long> _orderedAt = [];
-    private readonly SecondEntries _secondEntries = new(monitor);
+    private readonly DuplicateInstances _secondEntries = new(monitor);
 
     /// <summary>How long an instance that was never down may have the wrong role before it is corrected.</summary>
-    private long PatienceMs => Math.Max(1_000, 4 * monitor.HelloPeriodMs);
+    private long GraceMs => Math.Max(1_000, 4 * monitor.HelloPeriodMs);
 
     public void Check()
     {
         if (failover.IsRunning)
             return;
         _secondEntries.Forget();
-        if (!HasMajoritysWord())
+        if (!HasMajorityAgreement())
             return;
         FollowDeclaredMaster();
         if (!MasterLooksSane())
@@ -40,7 +40,7 @@ internal sealed class RoleCorrection(MonitorState monitor, FailoverMachine failo
         }
         var since = isMaster ? replica.RoleReportedSince : replica.MasterAddressSince;
         var isAtOnce = replica.CameBack && monitor.CurrentEpoch == monitor.ConfigEpoch;
-        if (!isAtOnce && (monitor.Now - since <= PatienceMs || (!isMaster && IsLeadersTurn(replica))))
+        if (!isAtOnce && (monitor.Now - since <= GraceMs || (!isMaster && IsLeadersTurn(replica))))
             return;
         // The master may have handed over to this replica, and its report may have been lost. Wait until the master has confirmed its role since then.
         if (isMaster && !isAtOnce && monitor.Master.RefreshedAt <= since)
@@ -51,22 +51,22 @@ internal sealed class RoleCorrection(MonitorState monitor, FailoverMachine failo
         if (_orderedAt.TryGetValue(replica.Address, out var orderedAt) && monitor.Now - orderedAt < RepeatMs)
             return;
         _orderedAt[replica.Address] = monitor.Now;
-        RoleOrder.Follow(replica.Link, monitor.Master.Address);
+        RoleChangeCommands.Follow(replica.Link, monitor.Master.Address);
         monitor.Event(EventLevel.Notice, isMaster ? "+convert-to-slave" : "+fix-slave-config", replica.Details);
     }
 
     /// <summary>With discovered voters the leader reports no progress while it reconfigures the replicas one by one (parallel-syncs). As in Redis, it has failover-timeout for that.</summary>
     private bool IsLeadersTurn(WatchedReplica replica) =>
-        monitor.Voters.AreFound && monitor.Now - replica.RoleReportedSince <= monitor.Settings.FailoverTimeoutMs;
+        monitor.Voters.AreDiscovered && monitor.Now - replica.RoleReportedSince <= monitor.Settings.FailoverTimeoutMs;
 
     /// <summary>If the configured master follows another node although there has been no failover, the configuration is out of date: all sentinels lost their state, or were configured differently. The node that it follows becomes the master.</summary>
     private void FollowDeclaredMaster()
     {
         var master = monitor.Master;
         // A node that was seen as master has handed over since. That needs an election, because sentinels that learn of it at different times would contradict each other.
-        if (monitor.ConfigEpoch != 0 || master.WasMaster || master.RefersTo is not { } truth || truth == master.Address)
+        if (monitor.ConfigEpoch != 0 || master.WasMaster || master.FollowedAddress is not { } truth || truth == master.Address)
             return;
-        if (monitor.Now - master.RoleReportedSince <= PatienceMs)
+        if (monitor.Now - master.RoleReportedSince <= GraceMs)
             return;
         // If two nodes replicate from each other, neither is a master. That needs a failover, which all sentinels follow.
         if (monitor.FindReplica(truth) is { ReportedRole: InstanceRole.Replica, RefreshedAt: not null })
@@ -83,7 +83,7 @@ internal sealed class RoleCorrection(MonitorState monitor, FailoverMachine failo
             && monitor.Now - refreshedAt < 2 * monitor.Timings.InfoPeriodMs;
     }
 
-    private bool HasMajoritysWord()
+    private bool HasMajorityAgreement()
     {
         var known = 1;
         foreach (var peer in monitor.Peers)

@@ -53,26 +53,26 @@ public sealed record SlotBallotRefused(string SenderId, Ballot Ballot, Ballot Pr
 /// <summary>A majority has accepted this map in that ballot: it is the cluster's.</summary>
 public sealed record SlotMapChosen(string SenderId, Ballot Ballot, SlotMap Map) : SlotMessage(SenderId);
 
-/// <summary>Something the host has to do for a <see cref="SlotAgreement"/>, strictly in order.</summary>
+/// <summary>Something the host has to do for a <see cref="SlotMapConsensus"/>, strictly in order.</summary>
 public abstract record SlotEffect;
 
 /// <summary>Persist this state. No later message may be sent before it is durable.</summary>
-public sealed record RememberSlots(SlotMemory Memory) : SlotEffect;
+public sealed record PersistSlotState(SlotConsensusState Memory) : SlotEffect;
 
 /// <summary>Send to one sentinel, or to all others.</summary>
 /// <param name="SentinelId">Its id; null: all others.</param>
 /// <param name="Message">The message to send.</param>
-public sealed record TellOfSlots(string? SentinelId, SlotMessage Message) : SlotEffect;
+public sealed record SendSlotMessage(string? SentinelId, SlotMessage Message) : SlotEffect;
 
 /// <summary>A newer slot map has been chosen.</summary>
-public sealed record SlotsLearned(SlotMap Map) : SlotEffect;
+public sealed record SlotMapLearned(SlotMap Map) : SlotEffect;
 
 /// <summary>A sentinel's persistent state in the consensus on the slot map.</summary>
 /// <param name="Promised">The highest promised ballot; lower ones are refused.</param>
 /// <param name="AcceptedIn">The ballot in which it has accepted a map last.</param>
 /// <param name="Accepted">That map; null: none yet.</param>
-public sealed record SlotMemory(Ballot Promised, Ballot AcceptedIn, SlotMap? Accepted)
+public sealed record SlotConsensusState(Ballot Promised, Ballot AcceptedIn, SlotMap? Accepted)
 {
     /// <summary>The state at the very first start.</summary>
-    public static readonly SlotMemory Empty = new(Ballot.None, Ballot.None, null);
+    public static readonly SlotConsensusState Empty = new(Ballot.None, Ballot.None, null);
 }

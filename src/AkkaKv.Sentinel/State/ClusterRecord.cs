@@ -25,7 +25,7 @@ public sealed record ClusterRecord(string ClusterId, SlotMap? Map)
                 throw new FormatException($"it has format {format}, and this version reads format {Format}");
             var id = root.GetProperty("cluster-id").GetString() ?? "";
             return id == ClusterIds.Pending || ClusterIds.IsId(id)
-                ? new ClusterRecord(id, root.TryGetProperty("slots", out var slots) ? SlotMemoryCodec.ReadMap(slots) : null)
+                ? new ClusterRecord(id, root.TryGetProperty("slots", out var slots) ? SlotConsensusStateCodec.ReadMap(slots) : null)
                 : throw new FormatException($"'{id}' is not a cluster id");
         }
         catch (Exception problem) when (problem is JsonException or KeyNotFoundException or InvalidOperationException or OverflowException)
@@ -46,7 +46,7 @@ public sealed record ClusterRecord(string ClusterId, SlotMap? Map)
             if (Map is { } map)
             {
                 json.WriteStartObject("slots");
-                SlotMemoryCodec.WriteMap(json, map);
+                SlotConsensusStateCodec.WriteMap(json, map);
                 json.WriteEndObject();
             }
 

@@ -13,7 +13,7 @@ public sealed record SentinelState(string MyId, IReadOnlyList<MasterState> Maste
     public string? PeerPasswordMark { get; init; }
 
     /// <summary>The sentinel's state in the consensus on the slot map; null without shards.</summary>
-    public SlotMemory? Slots { get; init; }
+    public SlotConsensusState? Slots { get; init; }
 
     /// <summary>Whether the cluster was created for a restore that has not ended. Start scripts need it, because a cluster that was emptied looks like a new one.</summary>
     public bool AwaitsRestore { get; init; }

@@ -36,7 +36,7 @@ public static class SentinelStateCodec
             if (state.AwaitsRestore)
                 json.WriteBoolean("awaits-restore", true);
             if (state.Slots is { } slots)
-                SlotMemoryCodec.Write(json, slots);
+                SlotConsensusStateCodec.Write(json, slots);
             json.WriteEndObject();
         }
         stream.WriteByte((byte)'\n');
@@ -62,7 +62,7 @@ public static class SentinelStateCodec
                 Options = root.TryGetProperty("options", out var options) ? ReadOptions(options) : null,
                 PeerPasswordMark = root.TryGetProperty("configured-peer-password", out var mark) ? mark.GetString() : null,
                 AwaitsRestore = root.TryGetProperty("awaits-restore", out var awaits) && awaits.GetBoolean(),
-                Slots = root.TryGetProperty(SlotMemoryCodec.Name, out var slots) ? SlotMemoryCodec.Read(slots) : null,
+                Slots = root.TryGetProperty(SlotConsensusStateCodec.Name, out var slots) ? SlotConsensusStateCodec.Read(slots) : null,
             };
         }
         catch (Exception problem) when (problem is JsonException or KeyNotFoundException or InvalidOperationException)

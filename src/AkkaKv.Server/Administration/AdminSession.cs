@@ -15,10 +15,10 @@ namespace AkkaKv.Server.Administration;
 internal sealed class AdminSession(TlsContext? tls, string[] login, bool isDryRun, TextWriter output) : IDisposable
 {
     private static readonly TimeSpan AnswerMax = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
 
     /// <summary>The longest wait without progress. It exceeds the time after which a master gives up a stalled slot move.</summary>
-    private static readonly TimeSpan StillMax = TimeSpan.FromSeconds(45);
+    private static readonly TimeSpan StallMax = TimeSpan.FromSeconds(45);
 
     private readonly Dictionary<HostPort, RespClient> _clients = [];
 
@@ -68,9 +68,9 @@ internal sealed class AdminSession(TlsContext? tls, string[] login, bool isDryRu
     {
         var still = Stopwatch.StartNew();
         string shown = "";
-        while (still.Elapsed < StillMax)
+        while (still.Elapsed < StallMax)
         {
-            await Task.Delay(LookInterval).ConfigureAwait(false);
+            await Task.Delay(PollInterval).ConfigureAwait(false);
             if (await look().ConfigureAwait(false) is not { } progress)
                 return true;
             if (progress == shown)

@@ -105,7 +105,7 @@ internal sealed class NodeDrain(AdminSession session)
             await session.CallAsync(master, "CLUSTER", "LEAVE", "OFF").ConfigureAwait(false);
             throw new AdminException($"The shard keeps {node.SlotCount} slots, because a move has failed: {failed.Field("message")}");
         }
-        return $"{node.SlotCount} slots left{(moves is [var newest, ..] && newest.Field("state") != "success" ? $"; {ManualMove.Progress(newest)}" : "")}";
+        return $"{node.SlotCount} slots left{(moves is [var newest, ..] && newest.Field("state") != "success" ? $"; {ManualSlotMove.Progress(newest)}" : "")}";
     }
 
     private Task<RespValue> MovesAsync(HostPort master) => session.CallAsync(master, "CLUSTER", "GETSLOTMIGRATIONS");

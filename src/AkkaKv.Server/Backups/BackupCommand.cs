@@ -79,10 +79,10 @@ internal sealed class BackupCommand
     private IArchiveStore OpenExisting(JobRun run)
     {
         var store = OpenStore(run);
-        return store is DirectoryStore && !Directory.Exists(store.Location) ? throw new BackupException(Failure.Usage, $"There is no directory {store.Location}") : store;
+        return store is DirectoryStore && !Directory.Exists(store.Location) ? throw new BackupException(BackupFailureKind.Usage, $"There is no directory {store.Location}") : store;
     }
 
     private RecorderOptions ReadRecorderOptions(JobRun run) => TimeText.ReadDuration(run.Arguments, _maxPause) is { } holdMs and <= HoldMaxMs
         ? new RecorderOptions { HoldMs = (int)holdMs }
-        : throw new BackupException(Failure.Usage, $"--max-pause may be {HoldMaxMs}ms at most");
+        : throw new BackupException(BackupFailureKind.Usage, $"--max-pause may be {HoldMaxMs}ms at most");
 }

@@ -69,7 +69,7 @@ internal sealed class CopyCommand
     private async Task<JobResult> PromoteAsync(JobRun run)
     {
         if (_from.IsGiven(run.Arguments) || run.Arguments.GetValue(_cutover))
-            throw new BackupException(Failure.Usage, "--promote is for a source that is lost, and takes only --to. With a source, use --cutover");
+            throw new BackupException(BackupFailureKind.Usage, "--promote is for a source that is lost, and takes only --to. With a source, use --cutover");
         await CopyJob.PromoteAsync(run.Loop, _to.Read(run.Arguments), acceptsIncomplete: run.Arguments.GetValue(_force), run.Stop);
         return new JobResult(["Promoted. The target no longer follows, and expires and evicts keys again."], () => new() { ["is_promoted"] = true });
     }

@@ -56,7 +56,7 @@ internal static class JobResults
                 ["interrupted"] = Array(listing.Interrupted),
                 ["problems"] = Array(listing.Problems),
             },
-            listing.Problems.Count > 0 ? (int)Failure.Damaged : 0);
+            listing.Problems.Count > 0 ? (int)BackupFailureKind.Damaged : 0);
     }
 
     public static JobResult Of(VerifyReport report) => new(
@@ -71,7 +71,7 @@ internal static class JobResults
             },
         ],
         () => new() { ["files"] = report.Files, ["bytes"] = report.Bytes, ["points"] = report.Points, ["problems"] = Array(report.Problems), ["leftovers"] = Array(report.Leftovers) },
-        report is { IsIntact: true, Points: > 0 } ? 0 : (int)Failure.Damaged);
+        report is { IsIntact: true, Points: > 0 } ? 0 : (int)BackupFailureKind.Damaged);
 
     public static JobResult Of(RestoreReport report) => new(
         [

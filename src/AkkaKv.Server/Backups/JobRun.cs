@@ -11,7 +11,7 @@ using AkkaKv.Server.CommandLine;
 namespace AkkaKv.Server.Backups;
 
 /// <summary>One run of <c>backup</c>, <c>restore</c> or <c>copy</c> on the real machine: signals stop it, its progress is shown, and its failure becomes an exit code.</summary>
-internal sealed record JobRun(ParseResult Arguments, ToolLoop Loop, JobProgress Progress, CancellationToken Stop)
+internal sealed record JobRun(ParseResult Arguments, JobEventLoop Loop, JobProgress Progress, CancellationToken Stop)
 {
     private readonly List<CertificateReloader> _certificates = [];
 
@@ -29,7 +29,7 @@ internal sealed record JobRun(ParseResult Arguments, ToolLoop Loop, JobProgress 
         command.SetAction(async (parsed, _) =>
         {
             var output = new JobOutput(parsed.GetValue(json));
-            var loop = new ToolLoop(Machine.Real, output);
+            var loop = new JobEventLoop(Machine.Real, output);
             var stop = new CancellationTokenSource();
             using var signals = new StopSignals();
             using var stopping = signals.Token.Register(() => loop.Post(stop.Cancel));

@@ -28,7 +28,7 @@ internal sealed class MetricsOption
         if (run.Arguments.GetValue(_address) is not { } text)
             return null;
         if (!HostPort.TryParse(text, out var address))
-            throw new BackupException(Failure.Usage, $"--metrics: expected host:port, found '{text}'");
+            throw new BackupException(BackupFailureKind.Usage, $"--metrics: expected host:port, found '{text}'");
         var startedAtMs = run.Loop.Machine.Clock.UnixMs();
         try
         {
@@ -36,7 +36,7 @@ internal sealed class MetricsOption
         }
         catch (Exception e) when (e is SocketException or PortException or FormatException)
         {
-            throw new BackupException(Failure.Usage, $"--metrics: cannot listen on {address}: {e.Message}");
+            throw new BackupException(BackupFailureKind.Usage, $"--metrics: cannot listen on {address}: {e.Message}");
         }
     }
 

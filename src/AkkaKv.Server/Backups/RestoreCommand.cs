@@ -37,13 +37,13 @@ internal static class RestoreCommand
     }
 
     private static long ReadTime(string text) =>
-        TimeText.ParseTime(text) ?? throw new BackupException(Failure.Usage, $"--at: expected a time such as 2026-03-01T14:05:09Z, or Unix time, found '{text}'");
+        TimeText.ParseTime(text) ?? throw new BackupException(BackupFailureKind.Usage, $"--at: expected a time such as 2026-03-01T14:05:09Z, or Unix time, found '{text}'");
 
     /// <summary>The RDB files that the arguments name; none for an archive.</summary>
     private static List<string> FindFiles(string[] sources)
     {
         if (sources.FirstOrDefault(word => word.StartsWith("--", StringComparison.Ordinal)) is { } option)
-            throw new BackupException(Failure.Usage, $"There is no option {option.Split('=')[0]}. See akkakv restore --help");
+            throw new BackupException(BackupFailureKind.Usage, $"There is no option {option.Split('=')[0]}. See akkakv restore --help");
         if (sources is [var url] && StoreOption.IsUrl(url))
             return [];
         if (sources is [var directory] && Directory.Exists(directory))
@@ -53,12 +53,12 @@ internal static class RestoreCommand
             if (entries.Any(entry => entry is DirectoryInfo))
                 return [];
             return entries.FirstOrDefault(entry => entry.Extension != ".rdb") is { } other
-                ? throw new BackupException(Failure.Usage, $"{other.FullName} is not an RDB file. Name the RDB files one by one. For an append-only file, start a server on it and use akkakv copy")
+                ? throw new BackupException(BackupFailureKind.Usage, $"{other.FullName} is not an RDB file. Name the RDB files one by one. For an append-only file, start a server on it and use akkakv copy")
                 : [.. entries.Select(entry => entry.FullName).Order(StringComparer.Ordinal)];
         }
 
         return sources.FirstOrDefault(path => !File.Exists(path)) is { } missing
-            ? throw new BackupException(Failure.Usage, $"There is no file {missing}. Name one archive, or RDB files")
+            ? throw new BackupException(BackupFailureKind.Usage, $"There is no file {missing}. Name one archive, or RDB files")
             : [.. sources.Select(path => Path.GetFullPath(path))];
     }
 }

@@ -31,7 +31,7 @@ internal sealed class S3Calls(Func<AmazonS3Client> connect, string bucket, TimeS
         catch (Exception e)
         {
             stop.ThrowIfCancellationRequested();
-            (Failure failure, string reason) = Explain(e);
+            (BackupFailureKind failure, string reason) = Explain(e);
             throw new BackupException(failure, $"Cannot {verb} s3://{bucket}/{key}: {reason.TrimEnd('.')}.");
         }
     }
@@ -42,34 +42,34 @@ internal sealed class S3Calls(Func<AmazonS3Client> connect, string bucket, TimeS
             _client.Value.Dispose();
     }
 
-    private static (Failure Failure, string Reason) Explain(Exception error) => error switch
+    private static (BackupFailureKind Failure, string Reason) Explain(Exception error) => error switch
     {
-        OperationCanceledException or TimeoutException => (Failure.Unreachable, "the server does not answer"),
-        _ when error.GetBaseException() is AuthenticationException tls => (Failure.Denied, $"TLS has failed ({tls.Message.TrimEnd('.')}). Check the endpoint, or name its CA in SSL_CERT_FILE"),
+        OperationCanceledException or TimeoutException => (BackupFailureKind.Unreachable, "the server does not answer"),
+        _ when error.GetBaseException() is AuthenticationException tls => (BackupFailureKind.Denied, $"TLS has failed ({tls.Message.TrimEnd('.')}). Check the endpoint, or name its CA in SSL_CERT_FILE"),
         AmazonServiceException refusal => Explain(refusal),
-        AmazonClientException when error.Message.Contains("RegionEndpoint", StringComparison.Ordinal) => (Failure.Usage, "no region is set. Set AWS_REGION, or name an endpoint"),
-        ProfileNotFoundException or ProcessAWSCredentialException => (Failure.Denied, "the AWS profile is missing or gives no credentials. Check AWS_PROFILE"),
+        AmazonClientException when error.Message.Contains("RegionEndpoint", StringComparison.Ordinal) => (BackupFailureKind.Usage, "no region is set. Set AWS_REGION, or name an endpoint"),
+        ProfileNotFoundException or ProcessAWSCredentialException => (BackupFailureKind.Denied, "the AWS profile is missing or gives no credentials. Check AWS_PROFILE"),
         AmazonClientException when error.Message.Contains("credentials", StringComparison.OrdinalIgnoreCase) =>
-            (Failure.Denied, "no usable AWS credentials were found. Set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AWS_PROFILE, or give the machine a role"),
+            (BackupFailureKind.Denied, "no usable AWS credentials were found. Set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AWS_PROFILE, or give the machine a role"),
 
         // The SDK throws many other exception types. Treat them as transient, so that a continuous backup survives them.
-        _ => (Failure.Unreachable, error.Message),
+        _ => (BackupFailureKind.Unreachable, error.Message),
     };
 
-    private static (Failure Failure, string Reason) Explain(AmazonServiceException refusal)
+    private static (BackupFailureKind Failure, string Reason) Explain(AmazonServiceException refusal)
     {
         string answer = $"the server answers {(int)refusal.StatusCode} {refusal.ErrorCode}";
         return (refusal.ErrorCode, (int)refusal.StatusCode) switch
         {
-            (_, 0) => (Failure.Unreachable, refusal.Message),
-            ("NoSuchBucket", _) => (Failure.Usage, "the bucket does not exist. Create it, or check its name"),
-            ("AuthorizationHeaderMalformed", _) or (_, 301) => (Failure.Usage, $"{answer}. Set AWS_REGION to the bucket's region"),
-            ("RequestTimeTooSkewed", _) => (Failure.Denied, $"{answer}. Set this machine's clock"),
-            (_, 501) => (Failure.Other, $"{answer}. An archive needs a store with conditional writes (If-None-Match)"),
+            (_, 0) => (BackupFailureKind.Unreachable, refusal.Message),
+            ("NoSuchBucket", _) => (BackupFailureKind.Usage, "the bucket does not exist. Create it, or check its name"),
+            ("AuthorizationHeaderMalformed", _) or (_, 301) => (BackupFailureKind.Usage, $"{answer}. Set AWS_REGION to the bucket's region"),
+            ("RequestTimeTooSkewed", _) => (BackupFailureKind.Denied, $"{answer}. Set this machine's clock"),
+            (_, 501) => (BackupFailureKind.Other, $"{answer}. An archive needs a store with conditional writes (If-None-Match)"),
             ("RequestTimeout" or "IncompleteBody" or "NoSuchUpload" or "QuotaExceeded" or "XMinioAdminBucketQuotaExceeded" or "InternalError" or "SlowDown", _)
-                or (_, 408 or 409 or 429 or >= 500) => (Failure.Unreachable, answer),
-            ("ExpiredToken" or "InvalidToken" or "TokenRefreshRequired", _) or (_, 401 or 403) => (Failure.Denied, $"{answer}. Check the AWS credentials and their permissions"),
-            _ => (Failure.Other, $"{answer} ({refusal.Message.TrimEnd('.')})"),
+                or (_, 408 or 409 or 429 or >= 500) => (BackupFailureKind.Unreachable, answer),
+            ("ExpiredToken" or "InvalidToken" or "TokenRefreshRequired", _) or (_, 401 or 403) => (BackupFailureKind.Denied, $"{answer}. Check the AWS credentials and their permissions"),
+            _ => (BackupFailureKind.Other, $"{answer} ({refusal.Message.TrimEnd('.')})"),
         };
     }
 }

@@ -28,10 +28,10 @@ internal sealed class S3Store : IArchiveStore, IDisposable
     {
         string[] parts = url.StartsWith(Scheme, StringComparison.OrdinalIgnoreCase) ? url[Scheme.Length..].TrimEnd('/').Split('/') : [""];
         if (parts.Any(part => part is "" or "." or "..") || !parts[0].All(symbol => char.IsAsciiLetterOrDigit(symbol) || symbol is '-' or '.' or '_'))
-            throw new BackupException(Failure.Usage, "An archive in S3 is named s3://bucket/prefix, without credentials, a port or empty parts.");
+            throw new BackupException(BackupFailureKind.Usage, "An archive in S3 is named s3://bucket/prefix, without credentials, a port or empty parts.");
         endpoint ??= Variable("AWS_ENDPOINT_URL_S3") ?? Variable("AWS_ENDPOINT_URL");
         if (endpoint is not null && !(Uri.TryCreate(endpoint, UriKind.Absolute, out Uri? address) && address is { Scheme: "http" or "https", UserInfo: "" }))
-            throw new BackupException(Failure.Usage, "The S3 endpoint must be a URL without credentials, such as https://minio.example.com:9000.");
+            throw new BackupException(BackupFailureKind.Usage, "The S3 endpoint must be a URL without credentials, such as https://minio.example.com:9000.");
         region ??= Variable("AWS_REGION") ?? Variable("AWS_DEFAULT_REGION");
         return new S3Store(new S3Calls(() => Connect(endpoint, credentials, region), parts[0], timeout ?? DefaultTimeout), string.Concat(parts[1..].Select(part => $"{part}/")));
     }

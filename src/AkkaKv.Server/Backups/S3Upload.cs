@@ -27,7 +27,7 @@ internal sealed class S3Upload(S3Calls calls, string key) : IUpload
     public async Task WriteAsync(ReadOnlyMemory<byte> part, CancellationToken stop)
     {
         if (_parts.Count == PartsMax)
-            throw new BackupException(Failure.Other, $"s3://{calls.Bucket}/{key} needs more than {PartsMax} parts. Use more shards, or an archive in a directory.");
+            throw new BackupException(BackupFailureKind.Other, $"s3://{calls.Bucket}/{key} needs more than {PartsMax} parts. Use more shards, or an archive in a directory.");
         _uploadId ??= (await calls.RunAsync("write", key, 0, stop, (s3, limit) => s3.InitiateMultipartUploadAsync(calls.Bucket, key, limit))).UploadId;
         int number = _parts.Count + 1;
         var request = new UploadPartRequest { BucketName = calls.Bucket, Key = key, UploadId = _uploadId, PartNumber = number, InputStream = S3Calls.AsStream(part), UseChunkEncoding = false };

@@ -46,11 +46,11 @@ internal sealed class ServerOptions
     {
         // The error does not echo the text, because a URL may hold a password.
         if (parsed.GetValue(_address) is not { } text || text.AsSpan().ContainsAny('@', '/') || !HostPort.TryParse(text, out var address))
-            throw new BackupException(Failure.Usage, $"{_address.Name} needs HOST:PORT, such as 127.0.0.1:6379");
+            throw new BackupException(BackupFailureKind.Usage, $"{_address.Name} needs HOST:PORT, such as 127.0.0.1:6379");
         if (_tls.Load(parsed, out var tls) is { } problem)
-            throw new BackupException(Failure.Usage, problem);
+            throw new BackupException(BackupFailureKind.Usage, problem);
         if (tls is null && _tls.HasCertificate(parsed))
-            throw new BackupException(Failure.Usage, $"TLS needs {_address.Name}-ca-file");
+            throw new BackupException(BackupFailureKind.Usage, $"TLS needs {_address.Name}-ca-file");
         var fromFile = parsed.GetValue(_password) is null ? ReadSecret(parsed, _passwordFile) : null;
         var sentinelPassword = ReadSecret(parsed, _sentinelPasswordFile);
         return new ServerAccess
@@ -81,7 +81,7 @@ internal sealed class ServerOptions
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)
         {
-            throw new BackupException(Failure.Usage, $"{option.Name}: {e.Message}");
+            throw new BackupException(BackupFailureKind.Usage, $"{option.Name}: {e.Message}");
         }
     }
 }

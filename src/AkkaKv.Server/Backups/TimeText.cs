@@ -35,6 +35,6 @@ internal static class TimeText
 
     /// <summary>The milliseconds of an option; null if it has no value.</summary>
     public static long? ReadDuration(ParseResult parsed, Option<string?> option) => parsed.GetValue(option) is { } text
-        ? ParseDuration(text) ?? throw new BackupException(Failure.Usage, $"{option.Name}: expected a duration such as 10ms, 30s, 5m, 12h or 7d, found '{text}'")
+        ? ParseDuration(text) ?? throw new BackupException(BackupFailureKind.Usage, $"{option.Name}: expected a duration such as 10ms, 30s, 5m, 12h or 7d, found '{text}'")
         : null;
 }

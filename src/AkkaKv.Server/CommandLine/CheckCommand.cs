@@ -19,7 +19,7 @@ internal static class CheckCommand
             if (ConfigurationOptions.Report(loaded, Console.Error))
                 return ExitCodes.WrongConfiguration;
             EffectiveConfiguration.Write(loaded.Effective, Console.Out);
-            foreach (string doubt in StartRemarks.ListDoubts(loaded))
+            foreach (string doubt in StartupWarnings.ListWarnings(loaded))
                 Console.Error.WriteLine($"warning: {doubt}");
             return ExitCodes.Ok;
         });

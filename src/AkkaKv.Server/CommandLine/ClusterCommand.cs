@@ -33,7 +33,7 @@ internal sealed class ClusterCommand
         Add(new("drain", "Hand a data node's role or slots to other nodes, so that it can be stopped.") { node, whole },
             (session, parsed) => new NodeDrain(session).RunAsync(parsed.GetValue(node), parsed.GetValue(whole)));
         Add(new("move", "Move slots to the shard of a data node, from wherever they are.") { node, slots },
-            (session, parsed) => new ManualMove(session).RunAsync(parsed.GetValue(node), parsed.GetValue(slots)!));
+            (session, parsed) => new ManualSlotMove(session).RunAsync(parsed.GetValue(node), parsed.GetValue(slots)!));
         Add(new("plan", "Show the running and the planned slot moves.") { sentinel }, (session, parsed) => Balance(session, parsed).ShowPlanAsync());
         Add(new("pause", "Pause automatic slot balancing.") { sentinel }, (session, parsed) => Balance(session, parsed).SwitchAsync(isOn: false));
         Add(new("resume", "Resume automatic slot balancing.") { sentinel }, (session, parsed) => Balance(session, parsed).SwitchAsync(isOn: true));
@@ -42,7 +42,7 @@ internal sealed class ClusterCommand
         Add(new("unpin", "Include shards in balancing again.") { sentinel, shards },
             (session, parsed) => Balance(session, parsed).PinAsync(parsed.GetValue(shards)!, isPinned: false));
 
-        BalanceControl Balance(AdminSession session, ParseResult parsed) => new(session, parsed.GetValue(sentinel));
+        SlotBalanceControl Balance(AdminSession session, ParseResult parsed) => new(session, parsed.GetValue(sentinel));
     }
 
     /// <summary>Describes the command.</summary>

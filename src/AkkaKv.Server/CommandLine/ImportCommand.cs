@@ -33,7 +33,7 @@ internal static class ImportCommand
 
         TranslatedSettings translated = RedisConfTranslator.Translate(directives, Array.Exists(directives, directive => directive.Name == "sentinel"));
         SettingsLayer settings = translated.Defaults;
-        settings.Lay(translated.Layer);
+        settings.Override(translated.Layer);
         IReadOnlyList<string> problems = ConfigurationLoader.Check(SystemDisk.Instance, settings);
         foreach (string line in translated.Notes.Concat(translated.Errors.Select(wrong => wrong.Message)).Concat(problems))
             error.WriteLine(line);

@@ -46,7 +46,7 @@ internal static class LocalCommand
                 return ExitCodes.WrongConfiguration;
             }
             using var signals = new StopSignals();
-            return await new LocalTopology(options, Screen.ForOutput()).RunAsync(signals.Token).ConfigureAwait(false);
+            return await new LocalTopology(options, LocalConsole.ForOutput()).RunAsync(signals.Token).ConfigureAwait(false);
         });
     }
 

@@ -35,15 +35,15 @@ internal static class NodeCommand
     /// <param name="endWithInput">Whether it stops when standard input ends.</param>
     public static async Task<int> ServeAsync(Func<LoadedConfiguration?> load, bool endWithInput)
     {
-        SpareThreads.FillPool();
+        ThreadPoolWarmUp.FillPool();
         using var signals = new StopSignals(ignoreInterrupt: endWithInput, ignoreHangUp: true);
         if (endWithInput)
             StopWithInput(signals);
-        var shell = new ServerShell(load, signals);
+        var shell = new ServerProcessEnvironment(load, signals);
         var process = new NodeProcess(Machine.Real, shell);
         process.Start();
         using CancellationTokenRegistration asked = signals.Token.Register(() => process.Signal(signals.IsInterrupt));
-        using CancellationTokenRegistration insisted = signals.Insisted.Register(process.Stop);
+        using CancellationTokenRegistration insisted = signals.Forced.Register(process.Stop);
         return await shell.ExitCode.ConfigureAwait(false);
     }
 
@@ -57,7 +57,7 @@ internal static class NodeCommand
             {
                 // Discard the input; only its end matters.
             }
-            signals.Insist();
+            signals.ForceStop();
         },
         CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 }

@@ -55,7 +55,7 @@ internal static class RedisProgramCommand
         string file = line.File is null ? "" : Path.GetFullPath(line.File);
         if (settings is null || !Enter(settings) || Load(settings, file) is not { } first)
             return ExitCodes.Failed;
-        if (!Daemon.IsThis)
+        if (!Daemon.IsCurrentProcess)
         {
             foreach (string note in settings.Notes)
                 await Console.Error.WriteLineAsync(note).ConfigureAwait(false);
@@ -129,7 +129,7 @@ internal static class RedisProgramCommand
         foreach (string problem in loaded.Problems)
         {
             if (translated.Find(problem) is { } directive)
-                new RedisConfException(directive, problem[(directive.Place.Length + 2)..]).Write(Console.Error);
+                new RedisConfException(directive, problem[(directive.Location.Length + 2)..]).Write(Console.Error);
             else
                 Console.Error.WriteLine(problem);
         }

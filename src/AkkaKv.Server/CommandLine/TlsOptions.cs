@@ -39,7 +39,7 @@ internal sealed class TlsOptions
         var files = new TlsSettings { CaFile = parsed.GetValue(_caFile) ?? "", CertFile = parsed.GetValue(_certFile) ?? "", KeyFile = parsed.GetValue(_keyFile) ?? "" };
         try
         {
-            tls = files.TrustsSomebody ? new TlsContext(files) : null;
+            tls = files.HasAuthorities ? new TlsContext(files) : null;
             return null;
         }
         catch (TlsFailure failure)

@@ -87,8 +87,8 @@ internal sealed class ChildProcess : IDisposable
         // Do not pass AKKAKV_ variables on, since they are meant for a single node. --set applies a setting to all.
         foreach (string variable in info.Environment.Keys.Where(name => name.StartsWith("AKKAKV_", StringComparison.Ordinal)).ToArray())
             info.Environment.Remove(variable);
-        info.Environment.Remove(ServiceManager.Variable);
-        SpareThreads.KeepCompiler(info.Environment);
+        info.Environment.Remove(SystemdNotifier.Variable);
+        ThreadPoolWarmUp.KeepCompiler(info.Environment);
         // Without this, each node would recompile its idle code paths, which takes longer than its start.
         if (isOneOfMany)
             info.Environment.TryAdd("DOTNET_TieredCompilation", "0");

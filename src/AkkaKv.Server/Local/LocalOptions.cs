@@ -17,7 +17,7 @@ internal sealed record LocalOptions(int BasePort, int Replicas, int Sentinels, s
     public int Processors { get; init; } = Environment.ProcessorCount;
 
     /// <summary>The factor by which heartbeats and timeouts are slowed when many shards share each processor, so that time is left for clients. A frozen node is detected that much later; a dead process is still detected at once.</summary>
-    public int Slowdown => Shards <= ShardsOfFew ? 1 : Math.Clamp(Shards * (Replicas + 1) / (NodesPerProcessor * Processors), 1, 10);
+    public int Slowdown => Shards <= FullPaceShardsMax ? 1 : Math.Clamp(Shards * (Replicas + 1) / (NodesPerProcessor * Processors), 1, 10);
 
     /// <summary>How many processes start at the same time: all sentinels, because they need each other, plus as many as the processors can handle.</summary>
     public int StartingMax => Sentinels + (Slowdown > 1 ? Processors : NodesPerProcessor * Processors);
@@ -26,7 +26,7 @@ internal sealed record LocalOptions(int BasePort, int Replicas, int Sentinels, s
     private const int NodesPerProcessor = 4;
 
     /// <summary>Up to this many shards, the settings do not depend on the number of processors.</summary>
-    private const int ShardsOfFew = 16;
+    private const int FullPaceShardsMax = 16;
 
     /// <summary>The maximum number of shards on one machine.</summary>
     public const int ShardsMax = 128;

@@ -8,10 +8,10 @@ namespace AkkaKv.Server.Local;
 
 /// <summary>Starts a whole topology as child processes, shows it, reports failures and failovers, and stops it.</summary>
 /// <remarks>A killed process is not restarted, because the user wants to see how the others react. The command that restarts it is printed instead.</remarks>
-internal sealed class LocalTopology(LocalOptions options, Screen screen)
+internal sealed class LocalTopology(LocalOptions options, LocalConsole screen)
 {
     /// <summary>The longest time without progress while processes start.</summary>
-    private static readonly TimeSpan StillMax = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan StallMax = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan ProbeInterval = TimeSpan.FromMilliseconds(50);
 
     private readonly List<ChildProcess> _children = [];
@@ -80,15 +80,15 @@ internal sealed class LocalTopology(LocalOptions options, Screen screen)
         }
 
         ShowTopology(plan, directory);
-        ServiceManager.Tell(ServiceManager.Ready);
+        SystemdNotifier.Notify(SystemdNotifier.Ready);
         using var listening = CancellationTokenSource.CreateLinkedTokenSource(stop);
         Task[] listeners = [.. plan.Sentinels.Select(sentinel => SentinelEvents.ListenAsync(sentinel, plan.Tls, plan.Passwords[sentinel], Observe, listening.Token))];
         Task[] watches = [.. _children.Select(child => WatchAsync(child, directory))];
-        StartupGarbage.Collect();
+        StartupGarbageCollection.Collect();
         await Task.Delay(Timeout.Infinite, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _stopping = true;
         screen.Say("stopping");
-        ServiceManager.Tell(ServiceManager.Stopping);
+        SystemdNotifier.Notify(SystemdNotifier.Stopping);
         await Task.WhenAll(listeners).ConfigureAwait(false);
         await StopAsync().ConfigureAwait(false);
         await Task.WhenAll(watches).ConfigureAwait(false);
@@ -137,7 +137,7 @@ internal sealed class LocalTopology(LocalOptions options, Screen screen)
 
     private async Task WaitAsync(ChildProcess child, Func<Task<bool>> isReady, CancellationToken stop)
     {
-        var patience = new StartPatience(StillMax);
+        var patience = new StartStallDetector(StallMax);
         while (!await isReady().ConfigureAwait(false))
         {
             if (_children.Find(other => other.HasEnded) is { } ended)

@@ -3,12 +3,12 @@ using AkkaKv.Settings;
 namespace AkkaKv.Server.RedisConf;
 
 /// <summary>One directive of a Redis configuration.</summary>
-/// <param name="Place">The location, as file:line.</param>
+/// <param name="Location">The location, as file:line.</param>
 /// <param name="Line">The line number as redis-server counts it, with the command line's options after the file's lines.</param>
 /// <param name="Text">The line's original text.</param>
 /// <param name="Name">The first word, in lower case.</param>
 /// <param name="Words">The arguments, unquoted.</param>
-internal sealed record RedisDirective(string Place, int Line, string Text, string Name, IReadOnlyList<string> Words);
+internal sealed record RedisDirective(string Location, int Line, string Text, string Name, IReadOnlyList<string> Words);
 
 /// <summary>A configuration line that prevents the start, as it would in Redis.</summary>
 /// <param name="place">File and line.</param>
@@ -18,7 +18,7 @@ internal sealed record RedisDirective(string Place, int Line, string Text, strin
 internal sealed class RedisConfException(string place, int line, string text, string reason) : FormatException($"{place}: {reason}")
 {
     public RedisConfException(RedisDirective directive, string reason)
-        : this(directive.Place, directive.Line, directive.Text, reason)
+        : this(directive.Location, directive.Line, directive.Text, reason)
     {
     }
 

@@ -98,7 +98,7 @@ internal sealed class SentinelDirectives(TranslatedSettings settings)
                 settings.Refuse(directive, problem);
         }
         foreach (((string master, string setting), (List<string> items, RedisDirective first)) in _lists)
-            settings.SetList($"{Path(master)}.{setting}", items, first.Place);
+            settings.SetList($"{Path(master)}.{setting}", items, first.Location);
 
         settings.SetDefault($"{At}.host", "* -::*");
         settings.SetDefault($"{At}.voters", "*", ["*"]);
@@ -119,7 +119,7 @@ internal sealed class SentinelDirectives(TranslatedSettings settings)
         if (ConfigTable.Find(directive.Name) is not { } parameter || parameter.Is(SettingTraits.NoEffect) || (parameter.Path is { } setting && IsForEveryRole(setting)))
             return false;
         if (parameter.Name == "aclfile" && directive.Words is not [""])
-            settings.Miss(directive, "A sentinel has its users in its own file: put these lines there");
+            settings.ReportUnsupported(directive, "A sentinel has its users in its own file: put these lines there");
         else
             settings.LeaveOut(directive);
         return true;

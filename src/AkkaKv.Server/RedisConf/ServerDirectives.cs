@@ -15,7 +15,7 @@ internal sealed class ServerDirectives(TranslatedSettings settings)
     private const string Unknown = "Bad directive or wrong number of arguments";
 
     /// <summary>Obsolete directives that Redis and Valkey accept and ignore. They are not CONFIG parameters either.</summary>
-    private static readonly HashSet<string> Meaningless =
+    private static readonly HashSet<string> Obsolete =
     [
         "close-on-replica-write-error", "close-on-slave-write-error", "lua-replicate-commands", "list-max-ziplist-entries", "list-max-ziplist-value", "events-per-io-thread",
     ];
@@ -29,7 +29,7 @@ internal sealed class ServerDirectives(TranslatedSettings settings)
     private RedisDirective? _lastSave;
 
     /// <summary>The last bind directive, if it names no address, and the directive that sets port 0.</summary>
-    private RedisDirective? _deaf;
+    private RedisDirective? _emptyBind;
     private RedisDirective? _portless;
 
     /// <summary>Takes one directive.</summary>
@@ -64,10 +64,10 @@ internal sealed class ServerDirectives(TranslatedSettings settings)
         switch (directive.Name)
         {
             case "bind" when words is [] or [""]:
-                _deaf = directive;
+                _emptyBind = directive;
                 return null;
             case "bind":
-                _deaf = null;
+                _emptyBind = null;
                 settings.Set($"{Gateway}.host", string.Join(' ', words), directive);
                 return null;
             case "dir" when words.Count == 1:
@@ -87,7 +87,7 @@ internal sealed class ServerDirectives(TranslatedSettings settings)
             case var name when name.Contains('.', StringComparison.Ordinal):
                 if (words.Count == 0)
                     return "Module config specified without value";
-                settings.Miss(directive, "No module here has this parameter");
+                settings.ReportUnsupported(directive, "No module here has this parameter");
                 return null;
             case "port" when words is ["0"]:
                 _portless = directive;
@@ -112,14 +112,14 @@ internal sealed class ServerDirectives(TranslatedSettings settings)
     /// <summary>Without a bind address only the Unix socket is opened, and without that the start is refused. In our own settings, port 0 would mean any free port.</summary>
     private void CheckListens()
     {
-        if (_deaf is not null)
+        if (_emptyBind is not null)
         {
-            settings.Set($"{Gateway}.port", "0", _deaf);
-            settings.Set($"{Gateway}.tls-port", "0", _deaf);
+            settings.Set($"{Gateway}.port", "0", _emptyBind);
+            settings.Set($"{Gateway}.tls-port", "0", _emptyBind);
         }
-        bool hasPort = _deaf is null && (_values.Get(Setting.Port) != 0 || _values.Get(Setting.TlsPort) != 0);
+        bool hasPort = _emptyBind is null && (_values.Get(Setting.Port) != 0 || _values.Get(Setting.TlsPort) != 0);
         if (!hasPort && _values.Get(Setting.UnixSocket).Length == 0)
-            settings.Refuse((_deaf ?? _portless)!, "Configured to not listen anywhere, exiting.");
+            settings.Refuse((_emptyBind ?? _portless)!, "Configured to not listen anywhere, exiting.");
     }
 
     /// <summary>Each save directive adds save points; an empty one removes the earlier ones.</summary>
@@ -156,14 +156,14 @@ internal sealed class ServerDirectives(TranslatedSettings settings)
         if (BuiltInModule.OfFile(directive.Words[0]) is not { } module)
         {
             string builtIn = string.Join(", ", BuiltInModule.All.SelectMany(one => one.FileNames));
-            settings.Miss(directive, $"No module can be loaded here, so what this one does is missing. Built in are {builtIn}");
+            settings.ReportUnsupported(directive, $"No module can be loaded here, so what this one does is missing. Built in are {builtIn}");
             return null;
         }
 
         foreach (string[] pair in directive.Words.Skip(1).Chunk(2))
         {
             if (module.LoadArguments.FirstOrDefault(known => known.Name.Equals(pair[0], StringComparison.OrdinalIgnoreCase)).Parameter is not { } parameter)
-                settings.Miss(directive, $"The module {module.Name} is built in, and does not take the argument '{pair[0]}'");
+                settings.ReportUnsupported(directive, $"The module {module.Name} is built in, and does not take the argument '{pair[0]}'");
             else if ((pair is [_, var value] ? SetParameter(ConfigTable.Find(parameter)!, value, directive) : "it needs a value") is { } wrong)
                 return $"Invalid argument '{pair[0]}': {wrong}";
         }
@@ -203,7 +203,7 @@ internal sealed class ServerDirectives(TranslatedSettings settings)
 
     private string? Parameter(RedisDirective directive)
     {
-        if (Meaningless.Contains(directive.Name))
+        if (Obsolete.Contains(directive.Name))
         {
             if (directive.Words.Count != 1)
                 return Unknown;

@@ -39,8 +39,8 @@ internal sealed class TranslatedSettings
     /// <summary>Adds a setting.</summary>
     public void Set(string path, string text, RedisDirective from)
     {
-        Layer.Set(path, new SettingEntry(text), new SettingSource(from.Place));
-        _places[from.Place] = from;
+        Layer.Set(path, new SettingEntry(text), new SettingSource(from.Location));
+        _places[from.Location] = from;
     }
 
     /// <summary>Adds a setting that is a list.</summary>
@@ -54,7 +54,7 @@ internal sealed class TranslatedSettings
     public void Refuse(RedisDirective directive, string reason) => Errors.Add(new RedisConfException(directive, reason));
 
     /// <summary>Records a directive that needs an unsupported feature: an error if this process is to run with it, otherwise a warning.</summary>
-    public void Miss(RedisDirective directive, string reason)
+    public void ReportUnsupported(RedisDirective directive, string reason)
     {
         if (IsForThisProcess)
             Refuse(directive, reason);
@@ -63,7 +63,7 @@ internal sealed class TranslatedSettings
     }
 
     /// <summary>A directive is left out, with a consequence that the operator must know.</summary>
-    public void Note(RedisDirective directive, string consequence) => _notes.Add($"{directive.Place}: {directive.Name}: {consequence}");
+    public void Note(RedisDirective directive, string consequence) => _notes.Add($"{directive.Location}: {directive.Name}: {consequence}");
 
     /// <summary>Records an ignored directive, which only concerns how Redis's own process runs.</summary>
     public void LeaveOut(RedisDirective directive)

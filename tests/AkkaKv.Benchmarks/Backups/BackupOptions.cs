@@ -17,10 +17,10 @@ internal sealed record BackupOptions(string Program, string[] Parts, int Keys, i
 
     private static readonly Dictionary<string, Action<BackupOptions>> Measurements = new()
     {
-        ["wait"] = SourceCosts.MeasureWaits,
-        ["follow"] = SourceCosts.MeasureFollower,
-        ["restore"] = ToolCosts.MeasureRestore,
-        ["memory"] = ToolCosts.MeasureMemory,
+        ["wait"] = BackupSourceCosts.MeasureWaits,
+        ["follow"] = BackupSourceCosts.MeasureFollower,
+        ["restore"] = BackupToolCosts.MeasureRestore,
+        ["memory"] = BackupToolCosts.MeasureMemory,
     };
 
     /// <exception cref="FormatException">An argument is unknown or lacks its value.</exception>

@@ -64,7 +64,7 @@ internal sealed class CacheClients(int port, int rate, CacheRequests cache)
     }
 
     /// <summary>Runs misbehaving peers: a client that requests a lot and never reads, and a replica that stops reading after its snapshot. Each stays for a third of the time.</summary>
-    public void RunGuests(TimeSpan duration)
+    public void RunStalledPeers(TimeSpan duration)
     {
         Thread.Sleep(duration / 6);
         using (Socket client = Connect())

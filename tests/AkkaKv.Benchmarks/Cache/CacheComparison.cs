@@ -18,7 +18,7 @@ internal static class CacheComparison
             using var redis = ServerProcess.StartRedis("--maxmemory", $"{options.Megabytes}mb", "--maxmemory-policy", policy);
             using var node = ServerProcess.StartAkkaKv(
                 options.AkkaKvProgram, "akkakv.persistence.save=", "akkakv.replication.backlog-size=1mb", $"akkakv.keyspace.max-memory={options.Megabytes}mb", $"akkakv.keyspace.eviction.policy={policy}");
-            Task<Life>[] lives = [.. new[] { node, redis }.Select(server => Task.Factory.StartNew(() => Live(server, options), TaskCreationOptions.LongRunning))];
+            Task<CacheFigures>[] lives = [.. new[] { node, redis }.Select(server => Task.Factory.StartNew(() => Live(server, options), TaskCreationOptions.LongRunning))];
             var (ours, theirs) = (lives[0].GetAwaiter().GetResult(), lives[1].GetAwaiter().GetResult());
             Console.WriteLine(
                 $"| {policy} | {Compare(ours.Keys, theirs.Keys)} | {ours.HitRate:F1} / {theirs.HitRate:F1} | {Compare(ours.ResidentMb, theirs.ResidentMb)} "
@@ -30,12 +30,12 @@ internal static class CacheComparison
 
     private static string Compare(double ours, double theirs) => $"{ours:N0} / {theirs:N0}{(theirs > 0 ? $" = {ours / theirs:F2}" : "")}";
 
-    private static Life Live(ServerProcess server, CacheOptions options)
+    private static CacheFigures Live(ServerProcess server, CacheOptions options)
     {
         var duration = options.Duration / options.Chosen.Length;
         var clients = new CacheClients(server.Port, options.Rate, new CacheRequests(options.Scale));
         var load = Task.Factory.StartNew(() => clients.Run(duration), TaskCreationOptions.LongRunning);
-        var guests = Task.Factory.StartNew(() => clients.RunGuests(duration), TaskCreationOptions.LongRunning);
+        var guests = Task.Factory.StartNew(() => clients.RunStalledPeers(duration), TaskCreationOptions.LongRunning);
         using var connection = new RespConnection(server.Port);
         load.Wait(duration / 2);
         var evictedBefore = connection.InfoNumber("stats", "evicted_keys") ?? 0;
@@ -49,9 +49,9 @@ internal static class CacheComparison
         while (!load.Wait(TimeSpan.FromSeconds(1)));
         var evicted = (connection.InfoNumber("stats", "evicted_keys") ?? 0) - evictedBefore;
         guests.Wait();
-        return new Life(
+        return new CacheFigures(
             keys / samples, 100.0 * clients.Hits / Math.Max(1, clients.Hits + clients.Misses), resident / samples / (1 << 20), evicted, clients.Refused, clients.Longest.TotalMilliseconds);
     }
 
-    private sealed record Life(double Keys, double HitRate, double ResidentMb, double Evicted, double Refused, double LongestMs);
+    private sealed record CacheFigures(double Keys, double HitRate, double ResidentMb, double Evicted, double Refused, double LongestMs);
 }

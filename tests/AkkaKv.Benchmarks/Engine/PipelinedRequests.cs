@@ -36,7 +36,7 @@ internal sealed class PipelinedRequests
     public PipelinedRequests(Dataset data, params ReadOnlySpan<string> commands)
     {
         _data = data;
-        var server = new LoneServer();
+        var server = new StubEngineHost();
         _engine = new CommandEngine(data.Store, new ServerSettings { Databases = 1 }, server, server, server, randomSeed: 1);
         _session = _engine.Connect(server, "127.0.0.1:1", "127.0.0.1:2", NowMs);
         var requests = new ArrayBufferWriter<byte>();

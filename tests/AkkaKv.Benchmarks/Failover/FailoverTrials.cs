@@ -40,7 +40,7 @@ internal sealed class FailoverTrials : IDisposable
             Execute(options with { Kinds = local }, network: null);
         if (local.Length == options.Kinds.Count)
             return 0;
-        if (HostNetwork.Obstacle is { } obstacle)
+        if (HostNetwork.WhyUnavailable is { } obstacle)
             Console.WriteLine($"\ncut is left out: it {obstacle}.");
         else
             HostNetwork.Use(network => Execute(options with { Kinds = [FailoverKind.Cut] }, network));
@@ -93,7 +93,7 @@ internal sealed class FailoverTrials : IDisposable
     {
         Await("both replicas", () => ReplicasOnline() == 2);
         Thread.Sleep(Settling);
-        var old = Question.MasterBy(_sentinel)!;
+        var old = ServerQuery.MasterBy(_sentinel)!;
         writer.TakeLongestGap();
         var seen = Timelines().Count;
         int process;
@@ -113,10 +113,10 @@ internal sealed class FailoverTrials : IDisposable
                 HostNetwork.Cut(old.Address);
                 break;
             case FailoverKind.Coordinated:
-                Question.Ask(_sentinel, "SENTINEL FAILOVER mymaster COORDINATED");
+                ServerQuery.Ask(_sentinel, "SENTINEL FAILOVER mymaster COORDINATED");
                 break;
             case FailoverKind.Command:
-                Question.Ask(old, "FAILOVER");
+                ServerQuery.Ask(old, "FAILOVER");
                 break;
         }
 
@@ -139,7 +139,7 @@ internal sealed class FailoverTrials : IDisposable
         return (gap, TimelineAfter(seen)!.Split("ms: ")[^1]);
     }
 
-    private int ReplicasOnline() => Question.MasterBy(_sentinel) is { } master ? Question.ReplicasOnline(master) : 0;
+    private int ReplicasOnline() => ServerQuery.MasterBy(_sentinel) is { } master ? ServerQuery.ReplicasOnline(master) : 0;
 
     private string? TimelineAfter(int seen) => Timelines().Skip(seen).FirstOrDefault(line => line.Contains(": switched;", StringComparison.Ordinal));
 

@@ -29,7 +29,7 @@ internal sealed partial class HostNetwork : IDisposable
     public static IPAddress Center { get; } = Address(1);
 
     /// <summary>Why this machine cannot create the network; null if it can.</summary>
-    public static string? Obstacle =>
+    public static string? WhyUnavailable =>
         !OperatingSystem.IsLinux() ? "needs network namespaces of Linux"
         : !Environment.IsPrivilegedProcess ? "needs root, to make network namespaces"
         : Programs.FirstOrDefault(program => !IsInstalled(program)) is { } missing ? $"needs the program {missing}"

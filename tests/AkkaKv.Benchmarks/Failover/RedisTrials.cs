@@ -82,8 +82,8 @@ internal sealed class RedisTrials : IDisposable
     private double Replace(FailoverKind kind)
     {
         Await("two replicas and three sentinels", () =>
-            Master() is { } master && Question.ReplicasOnline(master) == 2
-            && Question.Ask(_sentinelAddresses[0], "INFO sentinel") is var info && info.Contains("slaves=2,sentinels=3") && info.Contains("status=ok"));
+            Master() is { } master && ServerQuery.ReplicasOnline(master) == 2
+            && ServerQuery.Ask(_sentinelAddresses[0], "INFO sentinel") is var info && info.Contains("slaves=2,sentinels=3") && info.Contains("status=ok"));
         Thread.Sleep(1_000);
         var old = Master()!;
         Write(old);
@@ -112,7 +112,7 @@ internal sealed class RedisTrials : IDisposable
         return gap;
     }
 
-    private IPEndPoint? Master() => _sentinelAddresses.Select(Question.MasterBy).FirstOrDefault(master => master is not null);
+    private IPEndPoint? Master() => _sentinelAddresses.Select(ServerQuery.MasterBy).FirstOrDefault(master => master is not null);
 
     private static bool Write(IPEndPoint server)
     {

@@ -54,11 +54,11 @@ internal static class LatencyComparison
         // A garbage collection in this process would look like a server stall.
         GC.Collect();
         connection.Call("CONFIG RESETSTAT");
-        var before = Collections.Of(connection);
+        var before = GcStatistics.Of(connection);
         var processorBefore = server.ProcessorTime;
         var latencies = load.Run(rate, TimeSpan.FromSeconds(options.Seconds));
         var processor = (server.ProcessorTime - processorBefore).TotalSeconds / options.Seconds;
-        var after = Collections.Of(connection);
+        var after = GcStatistics.Of(connection);
         var collections = before is null || after is null ? "– | –" : $"{after.Count - before.Count} | {after.LongestPauseMs:F2}";
         Console.WriteLine(
             $"| {keys:N0} | {server.Name} | {Microseconds(latencies.Percentile(0.5))} | {Microseconds(latencies.Percentile(0.99))} "
@@ -68,11 +68,11 @@ internal static class LatencyComparison
     private static string Microseconds(long nanoseconds) => (nanoseconds / 1000.0).ToString("N0");
 
     /// <summary>The node's garbage collection statistics; redis-server has none.</summary>
-    private sealed record Collections(long Count, double LongestPauseMs)
+    private sealed record GcStatistics(long Count, double LongestPauseMs)
     {
-        public static Collections? Of(RespConnection connection) =>
+        public static GcStatistics? Of(RespConnection connection) =>
             connection.InfoNumber("stats", "gc_collections") is { } count && connection.InfoNumber("stats", "gc_pause_max_usec") is { } longest
-                ? new Collections(count, longest / 1000.0)
+                ? new GcStatistics(count, longest / 1000.0)
                 : null;
     }
 }

@@ -9,7 +9,7 @@ internal sealed record Sample(double Seconds, double Rate, double ProcessorMicro
 }
 
 /// <summary>All rounds of one case on one server.</summary>
-internal sealed record Series(Contender Server, List<Sample> Rounds)
+internal sealed record Series(ComparedServer Server, List<Sample> Rounds)
 {
     /// <summary>A server that is busy for less of the time has waited for requests.</summary>
     public const double Saturated = 0.9;
@@ -24,17 +24,17 @@ internal sealed record Series(Contender Server, List<Sample> Rounds)
 internal sealed record RateCase(RateTest Test, int Pipeline, Series[] Series)
 {
     /// <summary>Our rate divided by that of the side's fastest server; null if the side took no part.</summary>
-    public Estimate? RateOver(Side side) => Over(On(side).MaxBy(series => series.Median(sample => sample.Rate)), sample => sample.Rate);
+    public Estimate? RateOver(ComparisonRole side) => Over(On(side).MaxBy(series => series.Median(sample => sample.Rate)), sample => sample.Rate);
 
     /// <summary>Our processor time divided by that of the side's cheapest server.</summary>
-    public Estimate? ProcessorOver(Side side) => CostOver(side, sample => sample.ProcessorMicroseconds);
+    public Estimate? ProcessorOver(ComparisonRole side) => CostOver(side, sample => sample.ProcessorMicroseconds);
 
     /// <summary>The same for any figure of which less is better. The medians choose the server: the best of each round would count noise in the side's favour.</summary>
-    public Estimate? CostOver(Side side, Func<Sample, double> cost) => Over(On(side).MinBy(series => series.Median(cost)), cost);
+    public Estimate? CostOver(ComparisonRole side, Func<Sample, double> cost) => Over(On(side).MinBy(series => series.Median(cost)), cost);
 
-    public IEnumerable<Series> On(Side side) => Series.Where(series => series.Server.Side == side);
+    public IEnumerable<Series> On(ComparisonRole side) => Series.Where(series => series.Server.Side == side);
 
-    private Estimate? Over(Series? other, Func<Sample, double> figure) => other is not null && On(Side.Ours).SingleOrDefault() is { } ours
+    private Estimate? Over(Series? other, Func<Sample, double> figure) => other is not null && On(ComparisonRole.Ours).SingleOrDefault() is { } ours
         ? Estimate.Of(ours.Rounds.Zip(other.Rounds, (mine, theirs) => figure(mine) / figure(theirs)))
         : null;
 }

@@ -13,14 +13,14 @@ internal static class RateComparison
     {
         if (!LoadGenerator.CanRun())
             return 0;
-        var (contenders, cases, leftOut) = (new List<Contender>(), new List<RateCase>(), new List<string>());
+        var (contenders, cases, leftOut) = (new List<ComparedServer>(), new List<RateCase>(), new List<string>());
         var failures = new List<string>();
         try
         {
             var split = options.SharesProcessors ? null : new ProcessorSplit();
             split?.MoveToServers();
             foreach (var (side, server) in Start(options))
-                contenders.Add(new Contender(side, server, options));
+                contenders.Add(new ComparedServer(side, server, options));
             split?.MoveToGenerator();
             foreach (var test in options.Tests)
             {
@@ -51,40 +51,40 @@ internal static class RateComparison
 
     private static void RecordGoals(List<RateCase> cases)
     {
-        Goal.RequestTime.Record(At(1, one => one.ProcessorOver(Side.Peer)));
-        Goal.RateAt16.Record(At(16, one => one.RateOver(Side.Peer)));
-        Goal.RateAt64.Record(At(64, one => one.RateOver(Side.Peer)));
-        Goal.RateOverGarnet.Record(cases.Where(one => one.Pipeline > 1).Select(one => ($"{one.Test.Name} -P {one.Pipeline}", one.RateOver(Side.Garnet)?.Median ?? double.NaN)));
+        Goal.RequestTime.Record(At(1, one => one.ProcessorOver(ComparisonRole.Peer)));
+        Goal.RateAt16.Record(At(16, one => one.RateOver(ComparisonRole.Peer)));
+        Goal.RateAt64.Record(At(64, one => one.RateOver(ComparisonRole.Peer)));
+        Goal.RateOverGarnet.Record(cases.Where(one => one.Pipeline > 1).Select(one => ($"{one.Test.Name} -P {one.Pipeline}", one.RateOver(ComparisonRole.Garnet)?.Median ?? double.NaN)));
 
         IEnumerable<(string, double)> At(int pipeline, Func<RateCase, Estimate?> ratio) =>
             cases.Where(one => one.Pipeline == pipeline).Select(one => (one.Test.Name, ratio(one)?.Median ?? double.NaN));
     }
 
-    private static IEnumerable<(Side, ServerProcess)> Start(SideBySideOptions options)
+    private static IEnumerable<(ComparisonRole, ServerProcess)> Start(SideBySideOptions options)
     {
         if (options.AgainstItself)
         {
-            yield return (Side.Ours, ServerProcess.StartPeer(Peers.Redis));
-            yield return (Side.Peer, ServerProcess.StartPeer(Peers.Redis));
+            yield return (ComparisonRole.Ours, ServerProcess.StartPeer(Peers.Redis));
+            yield return (ComparisonRole.Peer, ServerProcess.StartPeer(Peers.Redis));
             yield break;
         }
 
-        yield return (Side.Ours, ServerProcess.StartAkkaKv(options.AkkaKvProgram, "akkakv.persistence.save="));
+        yield return (ComparisonRole.Ours, ServerProcess.StartAkkaKv(options.AkkaKvProgram, "akkakv.persistence.save="));
         if (options.Before.Length > 0)
-            yield return (Side.Before, ServerProcess.StartAkkaKv(options.Before, "akkakv.persistence.save="));
+            yield return (ComparisonRole.Before, ServerProcess.StartAkkaKv(options.Before, "akkakv.persistence.save="));
         if (options.Peers.Contains("redis") && Peers.IsAvailable(Peers.Redis))
-            yield return (Side.Peer, ServerProcess.StartPeer(Peers.Redis));
+            yield return (ComparisonRole.Peer, ServerProcess.StartPeer(Peers.Redis));
         if (options.Peers.Contains("valkey") && Peers.IsAvailable(Peers.Valkey))
-            yield return (Side.Peer, ServerProcess.StartPeer(Peers.Valkey));
+            yield return (ComparisonRole.Peer, ServerProcess.StartPeer(Peers.Valkey));
         if (options.Peers.Contains("garnet") && Peers.IsAvailable(options.Garnet))
-            yield return (Side.Garnet, ServerProcess.StartGarnet(options.Garnet));
+            yield return (ComparisonRole.Garnet, ServerProcess.StartGarnet(options.Garnet));
         if (options.Peers.Contains("floor"))
-            yield return (Side.Floor, ServerProcess.StartFloor());
+            yield return (ComparisonRole.Floor, ServerProcess.StartFloor());
     }
 
-    private static List<Contender> Prepare(List<Contender> contenders, RateTest test, List<string> leftOut)
+    private static List<ComparedServer> Prepare(List<ComparedServer> contenders, RateTest test, List<string> leftOut)
     {
-        var ready = new List<Contender>();
+        var ready = new List<ComparedServer>();
         foreach (var contender in contenders)
         {
             if (contender.Prepare(test) is { } reason)
@@ -96,7 +96,7 @@ internal static class RateComparison
         return ready;
     }
 
-    private static RateCase Measure(List<Contender> contenders, RateTest test, int pipeline, int rounds)
+    private static RateCase Measure(List<ComparedServer> contenders, RateTest test, int pipeline, int rounds)
     {
         Series[] all = [.. contenders.Select(contender => new Series(contender, []))];
         Series[] order = [.. all];

@@ -3,7 +3,7 @@ using AkkaKv.Benchmarks.SideBySide;
 namespace AkkaKv.Benchmarks.Rates;
 
 /// <summary>The result of a comparison as Markdown, with a table for each pipeline depth.</summary>
-internal sealed class RateTables(List<Contender> contenders, List<RateCase> cases, SideBySideOptions options)
+internal sealed class RateTables(List<ComparedServer> contenders, List<RateCase> cases, SideBySideOptions options)
 {
     /// <summary>Thousands of requests a second, and microseconds of processor time for one.</summary>
     public static string Figures(Series series) =>
@@ -18,7 +18,7 @@ internal sealed class RateTables(List<Contender> contenders, List<RateCase> case
             Ratios are ours divided by theirs, with {Estimate.Bounds(options.Rounds)}.
             † The server was busy less than {Series.Saturated * 100:F0} % of the time, so the load generator or the machine limited its rate.
             """);
-        if (!options.SharesProcessors && contenders.Any(contender => contender.Side == Side.Garnet))
+        if (!options.SharesProcessors && contenders.Any(contender => contender.Side == ComparisonRole.Garnet))
             Console.WriteLine("Garnet serves from several threads; on a machine with few processors, judge it with --shared.");
         var columns = RatioColumns().Where(column => cases.Any(one => column.Ratio(one) is not null)).ToArray();
         foreach (var depth in cases.GroupBy(one => one.Pipeline))
@@ -37,13 +37,13 @@ internal sealed class RateTables(List<Contender> contenders, List<RateCase> case
 
     private IEnumerable<(string Title, Func<RateCase, Estimate?> Ratio)> RatioColumns()
     {
-        yield return ("rate / before", one => one.RateOver(Side.Before));
-        yield return ("time / before", one => one.ProcessorOver(Side.Before));
-        yield return ("rate / best peer", one => one.RateOver(Side.Peer));
-        yield return ("time / best peer", one => one.ProcessorOver(Side.Peer));
-        yield return ("rate / Garnet", one => one.RateOver(Side.Garnet));
+        yield return ("rate / before", one => one.RateOver(ComparisonRole.Before));
+        yield return ("time / before", one => one.ProcessorOver(ComparisonRole.Before));
+        yield return ("rate / best peer", one => one.RateOver(ComparisonRole.Peer));
+        yield return ("time / best peer", one => one.ProcessorOver(ComparisonRole.Peer));
+        yield return ("rate / Garnet", one => one.RateOver(ComparisonRole.Garnet));
         if (options.Tests.Any(test => test.IsLarge))
-            yield return ("p99 / best peer", one => one.CostOver(Side.Peer, sample => sample.P99Ms));
+            yield return ("p99 / best peer", one => one.CostOver(ComparisonRole.Peer, sample => sample.P99Ms));
     }
 
     private void PrintDetails()

@@ -61,7 +61,7 @@ internal sealed class LocalProcesses : IDisposable
     }
 
     /// <summary>Freezes all its processes during another measurement, because they use processor time even when idle.</summary>
-    public T StillDuring<T>(Func<T> measure)
+    public T FrozenDuring<T>(Func<T> measure)
     {
         Signal("-STOP", _children.Select(child => child.Id));
         try

@@ -80,7 +80,7 @@ internal sealed class ServerProcess : IDisposable
         return new ServerProcess(Peers.Garnet, port, program, directory, ["--bind", "127.0.0.1", "--port", $"{port}"]);
     }
 
-    /// <summary>Starts a <see cref="Rates.FloorServer"/>.</summary>
+    /// <summary>Starts a <see cref="Rates.NoOpServer"/>.</summary>
     public static ServerProcess StartFloor()
     {
         var (port, directory) = (FreePort(), Directory.CreateTempSubdirectory("akkakv-bench-").FullName);

@@ -10,15 +10,15 @@ internal static class ShardsComparison
 
     private const int RedisMastersMin = 3;
 
-    private static readonly (string Test, int Pipeline, int Requests, Way Way)[] Rows =
+    private static readonly (string Test, int Pipeline, int Requests, ClientPath Way)[] Rows =
     [
-        ("SET", 16, 400_000, Way.Router), ("GET", 16, 400_000, Way.Router), ("SET", 1, 40_000, Way.Router), ("GET", 1, 40_000, Way.Router),
+        ("SET", 16, 400_000, ClientPath.Router), ("GET", 16, 400_000, ClientPath.Router), ("SET", 1, 40_000, ClientPath.Router), ("GET", 1, 40_000, ClientPath.Router),
 
         // With threads redis-benchmark looks four times a second whether it is done, so shorter runs leave these rows out.
-        ("SET", 16, 1_200_000, Way.MastersByThreads), ("GET", 16, 1_200_000, Way.MastersByThreads), ("SET", 16, 1_200_000, Way.Masters), ("GET", 16, 1_200_000, Way.Masters),
+        ("SET", 16, 1_200_000, ClientPath.MastersByThreads), ("GET", 16, 1_200_000, ClientPath.MastersByThreads), ("SET", 16, 1_200_000, ClientPath.Masters), ("GET", 16, 1_200_000, ClientPath.Masters),
     ];
 
-    private enum Way
+    private enum ClientPath
     {
         Router,
 
@@ -43,25 +43,25 @@ internal static class ShardsComparison
         Markdown.Header(new[] { "", "one master", $"{options.Shards} shards", "shards / one", "Redis Cluster / redis-server" }[columns]);
         var (bytesOfOne, bytesOfSeveral) = (BytesPerKey(one, options.Keys), BytesPerKey(several, options.Keys * options.Shards));
         Row($"bytes for each of {options.Keys:N0} keys at a master", $"{bytesOfOne:F1}", $"{bytesOfSeveral:F1}", $"{bytesOfSeveral / bytesOfOne:F2}", "");
-        foreach (var (name, pipeline, requests, way) in Rows.Where(row => row.Way == Way.Router || options.Keys >= KeysPerShard))
+        foreach (var (name, pipeline, requests, way) in Rows.Where(row => row.Way == ClientPath.Router || options.Keys >= KeysPerShard))
         {
             var test = BenchmarkTest.Of(name);
             var (toOne, toSeveral, words) = way switch
             {
-                Way.Router => (test, test, "through the router"),
-                Way.Masters => (With(test, "--threads", "1"), With(test, "--cluster", "--threads", "1", "-r", $"{BenchmarkTest.KeySpace / options.Shards}"), "at the masters, one client's thread for all"),
+                ClientPath.Router => (test, test, "through the router"),
+                ClientPath.Masters => (With(test, "--threads", "1"), With(test, "--cluster", "--threads", "1", "-r", $"{BenchmarkTest.KeySpace / options.Shards}"), "at the masters, one client's thread for all"),
                 _ => (test, With(test, "--cluster"), "at the masters"),
             };
             var ours = PairedRates.Measure(
                 options.Rounds,
-                () => several.StillDuring(() => Rate(PortOf(one), toOne)),
-                () => one.StillDuring(() => Rate(PortOf(several), toSeveral)));
-            var theirs = way != Way.Masters || redis is null || redisCluster is null
+                () => several.FrozenDuring(() => Rate(PortOf(one), toOne)),
+                () => one.FrozenDuring(() => Rate(PortOf(several), toSeveral)));
+            var theirs = way != ClientPath.Masters || redis is null || redisCluster is null
                 ? null
-                : one.StillDuring(() => several.StillDuring(() => PairedRates.Measure(options.Rounds, () => Rate(redis.Port, toOne), () => Rate(redisCluster.Port(0), toSeveral))));
+                : one.FrozenDuring(() => several.FrozenDuring(() => PairedRates.Measure(options.Rounds, () => Rate(redis.Port, toOne), () => Rate(redisCluster.Port(0), toSeveral))));
             Row($"{name} -P {pipeline} {words}, thousand/s", $"{ours.First / 1000:F1}", $"{ours.Second / 1000:F1}", ours.Ratio, theirs?.Ratio ?? "");
 
-            int PortOf(LocalProcesses topology) => way == Way.Router ? topology.RouterPort : topology.MasterPort(0);
+            int PortOf(LocalProcesses topology) => way == ClientPath.Router ? topology.RouterPort : topology.MasterPort(0);
 
             double Rate(int port, BenchmarkTest of) => RedisBenchmark.Rate(port, of, pipeline, (int)Math.Max(1000, (long)requests * options.Keys / KeysPerShard));
         }

@@ -24,12 +24,12 @@ internal static class VectorComparison
             var source = new ClusteredVectors(dimensions, Math.Max(1, options.Count / ClusterSize));
             var (vectors, queries) = (source.Take(options.Count), source.Take(Queries));
             processors.MoveToServers();
-            using var redis = new SetContestant(ServerProcess.StartPeer(options.RedisProgram), queries, options.Quantization);
-            using var set = new SetContestant(StartOurs(), queries, options.Quantization);
-            using var index = isFloat ? new IndexContestant(StartOurs(), queries) : null;
+            using var redis = new VectorSetServer(ServerProcess.StartPeer(options.RedisProgram), queries, options.Quantization);
+            using var set = new VectorSetServer(StartOurs(), queries, options.Quantization);
+            using var index = isFloat ? new VectorIndexServer(StartOurs(), queries) : null;
             processors.MoveToGenerator();
-            Contestant[] ours = index is null ? [set] : [set, index];
-            Contestant[] all = [redis, .. ours];
+            VectorServer[] ours = index is null ? [set] : [set, index];
+            VectorServer[] all = [redis, .. ours];
             foreach (var contestant in all)
                 contestant.Build(vectors);
             redis.ChooseEf(redis.Scan());

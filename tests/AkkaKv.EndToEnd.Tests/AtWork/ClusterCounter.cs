@@ -25,8 +25,8 @@ public sealed class ClusterCounter : IAsyncDisposable
     /// <summary>The library.</summary>
     public string Name { get; }
 
-    /// <summary>Starts one of <see cref="LibraryAtWork.OfClusters"/>.</summary>
-    public static ClusterCounter Start(LibraryAtWork library, IEnumerable<int> ports)
+    /// <summary>Starts one of <see cref="ClientLibrary.OfClusters"/>.</summary>
+    public static ClusterCounter Start(ClientLibrary library, IEnumerable<int> ports)
     {
         var process = Process.Start(new ProcessStartInfo(library.Program, [library.ScriptPath, library.Name, .. ports.Select(port => $"{port}")])
         {

@@ -1,7 +1,7 @@
 namespace AkkaKv.EndToEnd.Tests.AtWork;
 
 /// <summary>Each library recovers by itself from any change of master, and a planned failover neither loses nor repeats a job.</summary>
-public sealed class LibrariesAtWorkTests(WorkThroughChanges work) : IClassFixture<WorkThroughChanges>
+public sealed class LibrariesAtWorkTests(LibraryFailoverFixture work) : IClassFixture<LibraryFailoverFixture>
 {
     [LibraryTheory("ioredis")]
     [InlineData("router")]

@@ -42,17 +42,17 @@ public sealed class LibrariesOfShardsTests(ITestOutputHelper output) : IAsyncLif
     public async Task Plain_libraries_go_on_by_themselves_and_no_planned_change_loses_or_doubles_a_job(string way)
     {
         int[] ports = [_cluster.RouterPort];
-        Dictionary<string, TestProcess> programs = Present(LibraryAtWork.All.Where(library => !Unfit.Contains(library.Name)))
+        Dictionary<string, TestProcess> programs = Present(ClientLibrary.All.Where(library => !Unfit.Contains(library.Name)))
             .ToDictionary(library => library.Name, library => library.Start(way, ports));
         _processes.AddRange(programs.Values);
-        await using StackExchangeAtWork stackExchange = await StackExchangeAtWork.StartAsync(way, ports);
+        await using StackExchangeJobRunner stackExchange = await StackExchangeJobRunner.StartAsync(way, ports);
         int round = 0;
         await GoThroughChangesAsync(async change =>
         {
             bool isPlanned = change is Change.Move or Change.Handover;
             Task<string?> wrong = stackExchange.GoesOnAsync(Patience);
             string failures = string.Concat(await Task.WhenAll(programs.Select(async program =>
-                await LibraryAtWork.GoOnAsync(program.Value, round, isPlanned ? "planned" : "crash", Patience) is { } failure ? $"{program.Key}: {failure}\n{program.Value.Output}" : "")));
+                await ClientLibrary.GoOnAsync(program.Value, round, isPlanned ? "planned" : "crash", Patience) is { } failure ? $"{program.Key}: {failure}\n{program.Value.Output}" : "")));
             Assert.True(failures.Length == 0, $"After change {round}, {change}: {failures}");
             Assert.True(await wrong is null || !isPlanned, await wrong);
             round++;
@@ -66,7 +66,7 @@ public sealed class LibrariesOfShardsTests(ITestOutputHelper output) : IAsyncLif
     {
         int[] ports = [await MasterAsync(1), await MasterAsync(2), await MasterAsync(3)];
         _counters.Add(await ClusterCounter.StartStackExchangeAsync(ports));
-        _counters.AddRange(Present(LibraryAtWork.OfClusters).Select(library => ClusterCounter.Start(library, ports)));
+        _counters.AddRange(Present(ClientLibrary.OfClusters).Select(library => ClusterCounter.Start(library, ports)));
         await GoThroughChangesAsync(change => Task.WhenAll(_counters.Select(async counter =>
         {
             foreach ((string text, bool isLoss) in await counter.GoesOnAsync(Patience))
@@ -78,9 +78,9 @@ public sealed class LibrariesOfShardsTests(ITestOutputHelper output) : IAsyncLif
         })));
     }
 
-    private IEnumerable<LibraryAtWork> Present(IEnumerable<LibraryAtWork> libraries)
+    private IEnumerable<ClientLibrary> Present(IEnumerable<ClientLibrary> libraries)
     {
-        foreach (LibraryAtWork library in libraries)
+        foreach (ClientLibrary library in libraries)
         {
             if (library.WhyMissing() is { } reason)
                 output.WriteLine($"Without {library.Name}: {reason}");

@@ -13,7 +13,7 @@ public sealed class RedisFinderTests : IDisposable
 
     private readonly TestDirectory _directory = new();
     private readonly List<TestProcess> _processes = [];
-    private readonly ToolLoop _loop = new(Machine.Real, new SilentLog());
+    private readonly JobEventLoop _loop = new(Machine.Real, new SilentLog());
     private readonly int _port = FreePorts.Block(8);
 
     public void Dispose()
@@ -77,9 +77,9 @@ public sealed class RedisFinderTests : IDisposable
         await StartAsync(server, _port + 2, $"requirepass \"{password}\"\nsentinel monitor one {Host} {_port} 1\nsentinel monitor two {Host} {_port + 1} 1", "--sentinel");
 
         Assert.Equal(_port + 1, Assert.Single((await FindAsync(Named("two"))).Masters).Address.Port);
-        Assert.Equal(Failure.Usage, (await Assert.ThrowsAsync<BackupException>(() => FindAsync(Named("")))).Failure);
-        Assert.Equal(Failure.Usage, (await Assert.ThrowsAsync<BackupException>(() => FindAsync(Named("three")))).Failure);
-        Assert.Equal(Failure.Denied, (await Assert.ThrowsAsync<BackupException>(() => FindAsync(FinderAt(_port + 2)))).Failure);
+        Assert.Equal(BackupFailureKind.Usage, (await Assert.ThrowsAsync<BackupException>(() => FindAsync(Named("")))).Failure);
+        Assert.Equal(BackupFailureKind.Usage, (await Assert.ThrowsAsync<BackupException>(() => FindAsync(Named("three")))).Failure);
+        Assert.Equal(BackupFailureKind.Denied, (await Assert.ThrowsAsync<BackupException>(() => FindAsync(FinderAt(_port + 2)))).Failure);
 
         ClusterFinder Named(string name) => new(_loop, new ServerAccess { Address = new HostPort(Host, _port + 2), Password = "for-data", SentinelPassword = password, MasterName = name });
     }

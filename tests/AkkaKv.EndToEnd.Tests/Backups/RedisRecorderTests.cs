@@ -15,7 +15,7 @@ public sealed class RedisRecorderTests : IDisposable
     /// <summary>The slot of key "b", which the first master has.</summary>
     private const int Slot = 3300;
 
-    private readonly ToolLoop _loop = new(Machine.Real, new SilentLog());
+    private readonly JobEventLoop _loop = new(Machine.Real, new SilentLog());
     private readonly CheckingWriter _archive = new();
     private readonly CancellationTokenSource _stop = new();
     private Task _following = Task.CompletedTask;

@@ -16,7 +16,7 @@ public sealed class S3StoreTests(ITestOutputHelper output)
 {
     private const string Url = $"s3://{S3Server.Bucket}/with space/and+plus";
 
-    private readonly ToolLoop _loop = new(Machine.Real, new TestLog(output));
+    private readonly JobEventLoop _loop = new(Machine.Real, new TestLog(output));
 
     [RequiresProgram(S3Server.Program)]
     public async Task A_bucket_behaves_like_a_directory_and_its_failures_are_told_apart()
@@ -27,17 +27,17 @@ public sealed class S3StoreTests(ITestOutputHelper output)
         await CheckContractAsync(new DirectoryStore(_loop, directory.FullName));
         await CheckContractAsync(store);
 
-        await AssertFailsAsync(server.OpenStore(Url, secretKey: "wrong-secret"), Failure.Denied, "Check the AWS credentials");
-        await AssertFailsAsync(server.OpenStore("s3://no-such-bucket"), Failure.Usage, "the bucket does not exist");
+        await AssertFailsAsync(server.OpenStore(Url, secretKey: "wrong-secret"), BackupFailureKind.Denied, "Check the AWS credentials");
+        await AssertFailsAsync(server.OpenStore("s3://no-such-bucket"), BackupFailureKind.Usage, "the bucket does not exist");
 
         // Not SIGSTOP: on a busy machine the server can still answer after that was sent.
         using var silent = new TcpListener(IPAddress.Loopback, 0);
         silent.Start();
         var credentials = new BasicAWSCredentials("key", "secret");
-        await AssertFailsAsync(S3Store.Open(Url, $"http://{silent.LocalEndpoint}", credentials, "us-east-1", TimeSpan.FromMilliseconds(100)), Failure.Unreachable, "does not answer");
+        await AssertFailsAsync(S3Store.Open(Url, $"http://{silent.LocalEndpoint}", credentials, "us-east-1", TimeSpan.FromMilliseconds(100)), BackupFailureKind.Unreachable, "does not answer");
         server.Process.Kill();
         await server.Process.EndAsync();
-        await AssertFailsAsync(server.OpenStore(Url), Failure.Unreachable, "refused");
+        await AssertFailsAsync(server.OpenStore(Url), BackupFailureKind.Unreachable, "refused");
     }
 
     [RequiresProgram(S3Server.Program)]
@@ -114,7 +114,7 @@ public sealed class S3StoreTests(ITestOutputHelper output)
     {
         BackupException refusal = Assert.Throws<BackupException>(() => S3Store.Open(url, endpoint));
 
-        Assert.Equal(Failure.Usage, refusal.Failure);
+        Assert.Equal(BackupFailureKind.Usage, refusal.Failure);
         Assert.DoesNotContain("secret", refusal.Message);
     }
 
@@ -148,7 +148,7 @@ public sealed class S3StoreTests(ITestOutputHelper output)
         Assert.Equal(["ab"], (await store.ListAsync("", default)).Folders);
     }
 
-    private static async Task AssertFailsAsync(S3Store store, Failure expected, string text)
+    private static async Task AssertFailsAsync(S3Store store, BackupFailureKind expected, string text)
     {
         using (store)
         {

@@ -5,7 +5,7 @@ using AkkaKv.Protocol;
 namespace AkkaKv.EndToEnd.Tests.BadInput;
 
 /// <summary>Bytes that no client should send. The sender gets a clear error or is cut off; the node and its other clients notice nothing.</summary>
-public sealed class HostileClientTests(HostileClientTests.Victim victim) : IClassFixture<HostileClientTests.Victim>
+public sealed class HostileClientTests(HostileClientTests.NodeUnderTest victim) : IClassFixture<HostileClientTests.NodeUnderTest>
 {
     private const long Megabyte = 1024 * 1024;
 
@@ -164,7 +164,7 @@ public sealed class HostileClientTests(HostileClientTests.Victim victim) : IClas
     }
 
     /// <summary>The node under test, with a well-behaved client connected throughout.</summary>
-    public sealed class Victim : IAsyncLifetime
+    public sealed class NodeUnderTest : IAsyncLifetime
     {
         private DataNode? _node;
         private RespConnection? _friend;

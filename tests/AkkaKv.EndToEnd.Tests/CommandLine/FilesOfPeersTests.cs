@@ -14,7 +14,7 @@ public sealed class FilesOfPeersTests : IDisposable
     private readonly int _deadPort = FreePorts.One();
 
     /// <summary>The lines that keep a process inside the test's directory and ports.</summary>
-    private string Place => $"port {_port}\nbind 127.0.0.1\ndir {_directory.FullName}\npidfile {_directory.FullName}/pid\ndaemonize no\nlogfile \"\"\n";
+    private string IsolationLines => $"port {_port}\nbind 127.0.0.1\ndir {_directory.FullName}\npidfile {_directory.FullName}/pid\ndaemonize no\nlogfile \"\"\n";
 
     public void Dispose() => _directory.Dispose();
 
@@ -25,7 +25,7 @@ public sealed class FilesOfPeersTests : IDisposable
     public async Task A_shipped_file_starts_a_node_also_with_every_parameter_and_after_the_server_has_rewritten_it(string server)
     {
         string shipped = Shipped(server, "redis.conf", "redis.conf", "valkey.conf");
-        string file = _directory.Write("redis.conf", shipped + Place);
+        string file = _directory.Write("redis.conf", shipped + IsolationLines);
         string[] all;
         using (TestProcess theirs = TestProcess.Start(server, file))
         {
@@ -57,7 +57,7 @@ public sealed class FilesOfPeersTests : IDisposable
     public async Task A_shipped_file_starts_a_sentinel_also_after_theirs_has_rewritten_it(string server, string word)
     {
         string shipped = Shipped(server, "sentinel.conf", "redis-sentinel.conf", "sentinel.conf")
-            + $"{Place}sentinel monitor mymaster 127.0.0.1 {_deadPort} 2\nSENTINEL {word}-reboot-down-after-period mymaster 0\n";
+            + $"{IsolationLines}sentinel monitor mymaster 127.0.0.1 {_deadPort} 2\nSENTINEL {word}-reboot-down-after-period mymaster 0\n";
         string file = _directory.Write("sentinel.conf", shipped);
         using (TestProcess theirs = TestProcess.Start(server, file, "--sentinel"))
         {

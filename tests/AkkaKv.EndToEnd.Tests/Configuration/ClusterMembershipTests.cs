@@ -45,11 +45,11 @@ public sealed class ClusterMembershipTests : IDisposable
         Assert.Equal(("10.0.0.1-7000", 27000, 17000, "0123456789abcdef"), (settings.Name, settings.Sentinel.Port, settings.Cluster.Port, settings.Cluster.Secret.Current));
         Assert.Equal(["10.0.0.1-7000", "10.0.0.2-7000", "10.0.0.3-7000"], settings.Sentinel.Voters);
         Assert.Equal("10.0.0.2:17000", settings.Cluster.Seeds[1].ToString());
-        Assert.Equal(new FoundShards(2, TimeSpan.Zero), settings.FoundShards);
-        Assert.Equal("shard1", settings.Membership!.FirstPlace!.Name);
+        Assert.Equal(new AutoShardSettings(2, TimeSpan.Zero), settings.AutoShards);
+        Assert.Equal("shard1", settings.Membership!.InitialShard!.Name);
 
-        (settings.Membership with { FirstPlace = null }).Write(SystemDisk.Instance, file);
-        Assert.Null(Load(out _)!.Membership!.FirstPlace);
+        (settings.Membership with { InitialShard = null }).Write(SystemDisk.Instance, file);
+        Assert.Null(Load(out _)!.Membership!.InitialShard);
         Assert.Equal("16383", Load(out _)!.Membership!.Cluster.Shards[2].Slots[1].ToString());
     }
 

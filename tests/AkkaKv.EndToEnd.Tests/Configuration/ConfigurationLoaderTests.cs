@@ -62,18 +62,18 @@ public sealed class ConfigurationLoaderTests : IDisposable
             """);
         NodeSettings spare = Valid(Load([file]));
         Assert.True(spare is { IsSpare: true, HasShards: true, Replication.MasterName: "" } && !spare.Get(Setting.AppendOnly));
-        Assert.Equal(new FoundShards(3, TimeSpan.FromMinutes(5)), spare.FoundShards);
+        Assert.Equal(new AutoShardSettings(3, TimeSpan.FromMinutes(5)), spare.AutoShards);
 
         Directory.CreateDirectory(spare.StateDirectory);
-        var place = new PlaceFile(SystemDisk.Instance, spare.StateDirectory);
-        place.Change(new DeclaredShard("shard7", [new HostPort("10.0.0.1", 6379), new HostPort("127.0.0.1", 6379), new HostPort("10.0.0.3", 6379)]), spare.Values);
+        var assignment = new ShardAssignmentFile(SystemDisk.Instance, spare.StateDirectory);
+        assignment.Change(new DeclaredShard("shard7", [new HostPort("10.0.0.1", 6379), new HostPort("127.0.0.1", 6379), new HostPort("10.0.0.3", 6379)]), spare.Values);
         NodeSettings placed = Valid(Load([file]));
         Assert.True(placed is { IsSpare: false, Replication: { MasterName: "shard7", Quorum.Nodes.Count: 3, ReplicaOf: { Host: "10.0.0.1" } } } && placed.Get(Setting.AppendOnly));
 
         // Without the assignment the node's files are stale, and are never served again.
         string data = Path.Combine(spare.StateDirectory, "dump.rdb");
         File.WriteAllText(data, "data");
-        place.Change(null, placed.Values);
+        assignment.Change(null, placed.Values);
         Assert.False(File.Exists(data));
         Assert.True(File.Exists(Path.Combine(spare.StateDirectory, "former", "dump.rdb")));
         Assert.True(Valid(Load([file])).IsSpare);
@@ -81,7 +81,7 @@ public sealed class ConfigurationLoaderTests : IDisposable
         File.WriteAllText(data, "somebody's data");
         Assert.Contains("without a shard assignment", Assert.Single(Load([file]).Problems), StringComparison.Ordinal);
         File.Delete(data);
-        File.WriteAllText(Path.Combine(spare.StateDirectory, PlaceFile.Name), "{");
+        File.WriteAllText(Path.Combine(spare.StateDirectory, ShardAssignmentFile.Name), "{");
         Assert.Contains("is damaged", Assert.Single(Load([file]).Problems), StringComparison.Ordinal);
     }
 
@@ -117,8 +117,8 @@ public sealed class ConfigurationLoaderTests : IDisposable
         string state = Valid(Load([file], sets: sets)).StateDirectory;
         new RewrittenSettings(SystemDisk.Instance, state).Write(
         [
-            new("akkakv.gateway.backlog", "111", RewrittenSettings.MarkOf("11")),
-            new("akkakv.gateway.max-clients", "112", RewrittenSettings.MarkOf("12")),
+            new("akkakv.gateway.backlog", "111", RewrittenSettings.FingerprintOf("11")),
+            new("akkakv.gateway.max-clients", "112", RewrittenSettings.FingerprintOf("12")),
         ]);
         Assert.Equal((111, 112), (Valid(Load([file], sets: sets)).Get(Setting.TcpBacklog), Valid(Load([file], sets: sets)).Get(Setting.MaxClients)));
 
@@ -296,7 +296,7 @@ public sealed class ConfigurationLoaderTests : IDisposable
             }
             """);
         NodeSettings settings = Valid(Load([file]));
-        DeclaredKnowledge known = Assert.Single(settings.Sentinel.Masters).Known;
+        DeclaredSentinelState known = Assert.Single(settings.Sentinel.Masters).Known;
         Assert.True(settings.FindsVoters);
         Assert.Equal((id, 7, 6, 7), (settings.Sentinel.Id, settings.Sentinel.CurrentEpoch, known.ConfigEpoch, known.LeaderEpoch));
         Assert.Equal([(second, new HostPort("10.0.0.22", 26379)), (third, new HostPort("::1", 26380))], known.Sentinels);

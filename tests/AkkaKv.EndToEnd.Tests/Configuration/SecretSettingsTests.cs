@@ -122,7 +122,7 @@ public sealed class SecretSettingsTests : IDisposable
     [InlineData("cluster { port = 7100, secret = only-for-trying-out }", "secret of the examples")]
     public void A_likely_mistake_gets_a_warning_without_the_secret(string settings, string expected)
     {
-        var doubt = Assert.Single(StartRemarks.ListDoubts(Load(settings)));
+        var doubt = Assert.Single(StartupWarnings.ListWarnings(Load(settings)));
         Assert.Contains(expected, doubt);
         Assert.DoesNotContain("hunter", doubt);
     }
@@ -135,7 +135,7 @@ public sealed class SecretSettingsTests : IDisposable
     [InlineData(Sentinel)]
     [InlineData(SentinelOfGuardedData + "sentinel.password = hunter")]
     [InlineData(SentinelOfGuardedData + "sentinel.users.default.rules = off")]
-    public void A_sound_configuration_gets_no_warning(string settings) => Assert.Empty(StartRemarks.ListDoubts(Load(settings)));
+    public void A_sound_configuration_gets_no_warning(string settings) => Assert.Empty(StartupWarnings.ListWarnings(Load(settings)));
 
     [Theory]
     [InlineData("gateway.password = hunter#2", 0, "warning: ")]

@@ -26,8 +26,8 @@ public sealed partial class ClockIdDifferentialTests
         List<byte[]> theirs = connection.Execute(requests);
         List<Request> theirStream = tap.ReadUntil(control, "~end~");
 
-        Numbering theirIds = new();
-        Numbering ourIds = new();
+        IdNumbering theirIds = new();
+        IdNumbering ourIds = new();
         for (int i = 0; i < requests.Length; i++)
         {
             byte[] actual = engine.Execute(requests[i]);
@@ -81,7 +81,7 @@ public sealed partial class ClockIdDifferentialTests
     private static partial Regex Moment();
 
     /// <summary>Numbers one server's ids separately for each key, because two keys may get the same id in one millisecond.</summary>
-    private sealed class Numbering
+    private sealed class IdNumbering
     {
         private readonly Dictionary<(string Key, string Id), int> _numbers = [];
         private readonly Dictionary<string, int> _counts = [];

@@ -57,14 +57,14 @@ internal sealed class CommandGenerator(int seed, Func<ArgumentPool, IEnumerable<
     /// <summary>Adds, removes or replaces one argument, but never the command name.</summary>
     private void Spoil(List<byte[]> arguments)
     {
-        int place = _pool.Random.Next(1, arguments.Count + 1);
+        int position = _pool.Random.Next(1, arguments.Count + 1);
         switch (_pool.Random.Next(3))
         {
             case 0 when arguments.Count > 1:
                 arguments.RemoveAt(arguments.Count - 1);
                 break;
-            case 1 when place < arguments.Count:
-                arguments[place] = _pool.Pick<byte[]>(_pool.OddNumber(), _pool.Key(), ArgumentPool.Bytes("GET"), ArgumentPool.Bytes("bogus"));
+            case 1 when position < arguments.Count:
+                arguments[position] = _pool.Pick<byte[]>(_pool.OddNumber(), _pool.Key(), ArgumentPool.Bytes("GET"), ArgumentPool.Bytes("bogus"));
                 break;
             default:
                 arguments.Add(_pool.Pick<byte[]>(_pool.Key(), ArgumentPool.Bytes("NX"), ArgumentPool.Bytes("bogus")));

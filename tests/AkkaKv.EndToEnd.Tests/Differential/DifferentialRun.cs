@@ -8,7 +8,7 @@ namespace AkkaKv.EndToEnd.Tests.Differential;
 internal sealed class DifferentialRun : IDisposable
 {
     /// <summary>Placeholder for the key in a reader command whose first argument is not the key.</summary>
-    public const string KeyPlace = "~key~";
+    public const string KeyPlaceholder = "~key~";
 
     private const int PipelineMax = 200;
     private const int DatabasesUsed = 4;
@@ -110,8 +110,8 @@ internal sealed class DifferentialRun : IDisposable
     private static Request With(string[] reader, byte[] key)
     {
         byte[][] arguments = Request.Of(reader).Arguments;
-        int place = Array.IndexOf(reader, KeyPlace);
-        return new Request(place < 0 ? [arguments[0], key, .. arguments.Skip(1)] : [.. arguments.Take(place), key, .. arguments.Skip(place + 1)]);
+        int position = Array.IndexOf(reader, KeyPlaceholder);
+        return new Request(position < 0 ? [arguments[0], key, .. arguments.Skip(1)] : [.. arguments.Take(position), key, .. arguments.Skip(position + 1)]);
     }
 
     private string? ReplyDifference(RawConnection connection, EngineUnderTest engine, List<Request> requests)

@@ -27,21 +27,21 @@ public sealed partial class InspectionDifferentialTests
     [RequiresProgram(Peer.ValkeyServer)]
     public void Client_list_chooses_the_clients_that_valkey_chooses()
     {
-        using Pair pair = new(Peer.Valkey, Others);
+        using ServerPair pair = new(Peer.Valkey, Others);
         pair.Compare(Filters.Split('|').Select(filter => "CLIENT LIST " + filter), Names);
     }
 
     [RequiresProgram(Peer.ValkeyServer)]
     public void Client_kill_closes_the_clients_that_valkey_closes()
     {
-        using Pair pair = new(Peer.Valkey, Others);
+        using ServerPair pair = new(Peer.Valkey, Others);
         pair.Compare("CLIENT KILL ID {0} {1} CAPA r|CLIENT KILL ID {0} -1|CLIENT KILL ID {0} x|CLIENT KILL NOT-LIB-NAME one FLAGS P|CLIENT LIST|CLIENT KILL NOT-DB 2|CLIENT LIST".Split('|'), Names);
     }
 
     [RequiresProgram(Peer.ValkeyServer)]
     public void The_command_log_has_the_entries_of_valkey()
     {
-        using Pair pair = new(Peer.Valkey);
+        using ServerPair pair = new(Peer.Valkey);
         string lines = "CONFIG SET commandlog-request-larger-than 60 commandlog-reply-larger-than 47 commandlog-large-request-max-len 2|"
             + $"SET k {new string('a', 32)}|SET k {new string('b', 33)}|COMMANDLOG LEN large-request|SET k {new string('c', 40)}|GET k|SET k {new string('d', 200)}|GET k|MGET k k|STRLEN k|"
             + "CONFIG SET commandlog-reply-larger-than -1|COMMANDLOG GET -1 LARGE-REQUEST|COMMANDLOG GET 2 large-reply|COMMANDLOG GET 0 large-reply|COMMANDLOG LEN large-reply|"
@@ -52,7 +52,7 @@ public sealed partial class InspectionDifferentialTests
     [RequiresProgram(Peer.ValkeyServer)]
     public void The_smaller_commands_of_valkey_answer_as_there()
     {
-        using Pair pair = new(Peer.Valkey);
+        using ServerPair pair = new(Peer.Valkey);
         string lines = "SCRIPT LOAD return(1)|SCRIPT SHOW 930269F31393D0BE681588B6AB08DCCEE7D6BB67|SCRIPT SHOW x|SCRIPT DEBUG NO lua|SCRIPT DEBUG NO x|EVAL return(server==redis) 0|"
             + "FUNCTION LOAD #!lua\tname=lib\nserver.register_function('f',function()return(server.call('ping'))end)|FCALL f 0|BGSAVE CANCEL|BGSAVE CANCEL x|SHUTDOWN ABORT SAFE|"
             + "SHUTDOWN FAILOVER ABORT|CLIENT IMPORT-SOURCE ON|CLIENT IMPORT-SOURCE OFF|CONFIG SET import-mode yes|CLIENT IMPORT-SOURCE x|CLIENT IMPORT-SOURCE ON|SET k 1|PEXPIREAT k 1|"
@@ -65,7 +65,7 @@ public sealed partial class InspectionDifferentialTests
     [InlineData(3)]
     public void Hot_keys_are_reported_as_redis_8_reports_them(int respVersion)
     {
-        using Pair pair = new(Peer.Redis88);
+        using ServerPair pair = new(Peer.Redis88);
         pair.Compare([$"HELLO {respVersion}"], _ => "");
         string mistakes = "METRICS|METRICS 1|x 1 CPU|METRICS 0 CPU|METRICS 3 CPU|METRICS 2 CPU CPU|METRICS 2 NET NET|METRICS 1 x|METRICS 1 CPU COUNT 65|METRICS 1 CPU COUNT|"
             + "METRICS 1 CPU DURATION 0|METRICS 1 CPU SAMPLE 0|METRICS 1 CPU SLOTS 1 1|METRICS 1 CPU x 1";
@@ -77,7 +77,7 @@ public sealed partial class InspectionDifferentialTests
     [RequiresProgram(Peer.Redis88Server)]
     public void Connections_and_mistakes_are_described_as_redis_8_describes_them()
     {
-        using Pair pair = new(Peer.Redis88);
+        using ServerPair pair = new(Peer.Redis88);
         string lines = "NONSENSE|NONSENSE a|COMMAND GETKEYS GET|COMMAND GETKEYSANDFLAGS PING|CLIENT SETINFO LIB-NAME a\nb|CLIENT KILL MAXAGE 0|CLIENT KILL ID x|CLIENT LIST ID 0|CLIENT LIST ID x|"
             + "BLPOP k 1e300|BLPOP k -1e300|BLPOP k 9223372036854775|XREAD BLOCK 9223372036854775807 STREAMS k $|CLIENT PAUSE 9223372036854775807|WATCH a b";
         pair.Compare(lines.Split('|'), reply => reply.ToString());
@@ -98,13 +98,13 @@ public sealed partial class InspectionDifferentialTests
     private static partial Regex Measured();
 
     /// <summary>A real server and our engine with the same connections.</summary>
-    private sealed class Pair : IDisposable
+    private sealed class ServerPair : IDisposable
     {
         private readonly RealRedis _redis;
         private readonly TestNode _node;
         private readonly List<(RawConnection Theirs, long TheirId, TestClient Ours)> _connections = [];
 
-        public Pair(Peer peer, params string[] others)
+        public ServerPair(Peer peer, params string[] others)
         {
             _redis = new RealRedis(peer);
             _node = new TestNode(new ServerSettings { RedisVersion = peer.Version });

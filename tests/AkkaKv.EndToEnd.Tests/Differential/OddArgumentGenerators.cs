@@ -59,17 +59,17 @@ internal static class OddArgumentGenerators
     private static IEnumerable<byte[]> WithOddity(ArgumentPool pool, string[][] requests)
     {
         List<string> request = [.. pool.Pick<string[]>(requests)];
-        int place = pool.Random.Next(1, request.Count + 1);
+        int position = pool.Random.Next(1, request.Count + 1);
         switch (pool.Random.Next(8))
         {
-            case < 4 when place < request.Count:
-                request[place] = pool.Pick<string>(Odd);
+            case < 4 when position < request.Count:
+                request[position] = pool.Pick<string>(Odd);
                 break;
-            case 4 when place < request.Count:
-                request.RemoveAt(place);
+            case 4 when position < request.Count:
+                request.RemoveAt(position);
                 break;
-            case 5 when place < request.Count:
-                request.Insert(place, request[place]);
+            case 5 when position < request.Count:
+                request.Insert(position, request[position]);
                 break;
             case 6:
                 string word = pool.Pick<string>(Words);

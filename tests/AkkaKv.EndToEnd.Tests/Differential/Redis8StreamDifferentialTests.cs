@@ -188,7 +188,7 @@ public sealed class Redis8StreamDifferentialTests
             string label = i > 0 && left[i - 1].Kind == RespKind.Bulk ? left[i - 1].Text : "";
             bool isIdleTime = label is "idle" or "inactive" || (i == 2 && left.Items.Count == 4 && left[3].Kind == RespKind.Integer);
 
-            // See ReferenceTrim.
+            // See GroupAwareTrim.
             bool standsForZero = label == "max-deleted-entry-id" && left[i].Text == "0-0" && right[i].Text == "0-1";
             if (!ignored.Contains(label) && !standsForZero && !(isIdleTime && AreNear(left[i], right[i])) && Difference(left[i], right[i], ignored) is { } difference)
             {

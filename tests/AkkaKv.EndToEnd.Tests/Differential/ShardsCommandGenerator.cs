@@ -36,7 +36,7 @@ internal sealed class ShardsCommandGenerator(int seed)
 
     private static Request With(byte[] tag, Request request)
     {
-        List<int> keys = DocumentedDifferences.KeyPlaces(request);
-        return new Request([.. request.Arguments.Select((argument, place) => keys.Contains(place) ? [.. tag, .. argument] : argument)]);
+        List<int> keys = DocumentedDifferences.KeyPositions(request);
+        return new Request([.. request.Arguments.Select((argument, position) => keys.Contains(position) ? [.. tag, .. argument] : argument)]);
     }
 }

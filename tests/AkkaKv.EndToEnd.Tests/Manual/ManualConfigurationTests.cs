@@ -69,7 +69,7 @@ public sealed class ManualConfigurationTests : IDisposable
         LoadedConfiguration loaded = Load([Path.Combine(_directory.FullName, file)]);
 
         Assert.True(loaded.Problems.Count == 0, string.Join('\n', loaded.Problems));
-        Assert.Empty(StartRemarks.ListDoubts(loaded));
+        Assert.Empty(StartupWarnings.ListWarnings(loaded));
     }
 
     /// <summary>Sections whose entries the user names, so that reference.conf has no path in them.</summary>

@@ -87,7 +87,7 @@ public sealed class OpenFileLimitTests : IDisposable
     private static Task<DataNode> StartAsLocalDoesAsync()
     {
         var environment = new Dictionary<string, string?>();
-        Server.SpareThreads.KeepCompiler(environment);
+        Server.ThreadPoolWarmUp.KeepCompiler(environment);
         return DataNode.StartAsync(environment.ToDictionary(variable => variable.Key, variable => variable.Value!), "akkakv.persistence.save=");
     }
 

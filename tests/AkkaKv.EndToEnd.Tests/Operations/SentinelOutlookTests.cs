@@ -26,7 +26,7 @@ public sealed class SentinelOutlookTests
             akka.remote.dot-netty.tcp { hostname = "127.0.0.1", port = 0 }
             """).WithFallback(ActorSystemConfiguration.Defaults));
         var sentinel = system.ActorSelection($"akka.tcp://outlook@127.0.0.1:{clusterPort}/user/node");
-        Task<object> AskAsync(int version) => sentinel.Ask(new SentinelViewAsked { OutlookVersion = version }, TimeSpan.FromSeconds(10));
+        Task<object> AskAsync(int version) => sentinel.Ask(new SentinelViewRequest { OutlookVersion = version }, TimeSpan.FromSeconds(10));
 
         // The answers are JSON until the sentinel has written and read an example.
         var outlook = await Eventually.ResultAsync("an answer by Hyperion", async () => await AskAsync(SentinelOutlook.Version) as SentinelOutlook);

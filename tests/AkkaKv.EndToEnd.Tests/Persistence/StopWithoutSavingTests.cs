@@ -12,7 +12,7 @@ public sealed class StopWithoutSavingTests
     {
         using var node = await DataNode.StartAsync("akkakv.persistence.save=3600 1");
         Assert.Equal("OK", (await node.CallAsync("SET", "key", "value")).Text);
-        PutInPlaceOf(node.Folder);
+        ReplaceWithFile(node.Folder);
         node.Process.Signal(signal);
         await node.Process.LineAsync("goes on serving, because the data cannot be saved");
         Assert.Equal("value", (await node.CallAsync("GET", "key")).Text);
@@ -27,7 +27,7 @@ public sealed class StopWithoutSavingTests
     {
         using var node = await DataNode.StartAsync("akkakv.persistence.save=3600 1");
         await node.CallAsync("SET", "key", "value");
-        PutInPlaceOf(node.Folder);
+        ReplaceWithFile(node.Folder);
         node.Process.Signal("TERM");
         await node.Process.LineAsync("goes on serving");
         File.Delete(node.Folder);
@@ -51,7 +51,7 @@ public sealed class StopWithoutSavingTests
     }
 
     /// <summary>Replaces the directory with a file, so that nothing can be written into it.</summary>
-    private static void PutInPlaceOf(string directory)
+    private static void ReplaceWithFile(string directory)
     {
         Directory.Delete(directory, recursive: true);
         File.WriteAllText(directory, "");

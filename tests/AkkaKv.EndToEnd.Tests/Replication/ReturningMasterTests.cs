@@ -22,7 +22,7 @@ public sealed class ReturningMasterTests
     private static async Task ReturnAsync(IServer successor)
     {
         using var node = await DataNode.StartAsync("akkakv.persistence.save=");
-        var master = new Crashing(node);
+        var master = new CrashingServer(node);
         await successor.FollowAsync(master.Port);
         await master.WriteAsync(1, 1000);
         Assert.Equal("OK", await master.CallAsync("SAVE"));
@@ -39,7 +39,7 @@ public sealed class ReturningMasterTests
         Assert.Equal(("0", "1"), (await successor.InfoAsync("stats", "sync_full"), await successor.InfoAsync("stats", "sync_partial_ok")));
     }
 
-    private sealed class Crashing(DataNode node) : IServer
+    private sealed class CrashingServer(DataNode node) : IServer
     {
         public int Port => node.Port;
     }

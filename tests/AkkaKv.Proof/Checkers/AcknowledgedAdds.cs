@@ -6,7 +6,7 @@ namespace AkkaKv.Proof.Checkers;
 /// <param name="Acknowledged">How many additions were acknowledged.</param>
 /// <param name="LostAsAllowed">How many of them are missing and were acknowledged while the master was replaced.</param>
 /// <param name="Violations">The violations found.</param>
-public sealed record AddsAccount(int Acknowledged, int LostAsAllowed, IReadOnlyList<Violation> Violations);
+public sealed record AddsCheckResult(int Acknowledged, int LostAsAllowed, IReadOnlyList<Violation> Violations);
 
 /// <summary>Accounts for every element: an acknowledged one is present unless its loss is allowed, a refused one is absent, none appears twice, and none appears without having been added.</summary>
 public static class AcknowledgedAdds
@@ -18,7 +18,7 @@ public static class AcknowledgedAdds
     /// <param name="history">The operations on it; all but additions are passed over.</param>
     /// <param name="content">What the key holds at the end.</param>
     /// <param name="allowed">When acknowledged writes may be lost; empty if never, as with WAIT for all replicas.</param>
-    public static AddsAccount Account(string key, IEnumerable<Operation> history, IReadOnlyCollection<string> content, IReadOnlyList<Disturbance> allowed)
+    public static AddsCheckResult Account(string key, IEnumerable<Operation> history, IReadOnlyCollection<string> content, IReadOnlyList<FailoverWindow> allowed)
     {
         var violations = new List<Violation>();
         var seen = new HashSet<string>();
@@ -47,6 +47,6 @@ public static class AcknowledgedAdds
         }
         foreach (string element in seen.Where(element => !added.Contains(element)))
             violations.Add(new Violation(Check, key, $"{element} is there and was never added"));
-        return new AddsAccount(acknowledged, lost, violations);
+        return new AddsCheckResult(acknowledged, lost, violations);
     }
 }

@@ -13,7 +13,7 @@ public static class CounterTotals
     /// <param name="history">The operations on it; all but increments are passed over.</param>
     /// <param name="final">Its value at the end; 0 if it does not exist.</param>
     /// <param name="allowed">When acknowledged increments may be lost.</param>
-    public static IReadOnlyList<Violation> Violations(string key, IEnumerable<Operation> history, long final, IReadOnlyList<Disturbance> allowed)
+    public static IReadOnlyList<Violation> Violations(string key, IEnumerable<Operation> history, long final, IReadOnlyList<FailoverWindow> allowed)
     {
         var violations = new List<Violation>();
         Operation[] increments = [.. history.Where(operation => operation.Kind == OperationKind.Increment)];
@@ -35,6 +35,6 @@ public static class CounterTotals
         return violations;
     }
 
-    private static bool IsWithin(Operation operation, IReadOnlyList<Disturbance> disturbances) =>
+    private static bool IsWithin(Operation operation, IReadOnlyList<FailoverWindow> disturbances) =>
         disturbances.Any(disturbance => disturbance.Touches(operation.InvokedUs, operation.CompletedUs));
 }

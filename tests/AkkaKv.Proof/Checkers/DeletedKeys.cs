@@ -14,7 +14,7 @@ public static class DeletedKeys
     /// <param name="history">The operations on them.</param>
     /// <param name="left">Those of the keys that exist at the end.</param>
     /// <param name="allowed">When acknowledged deletions may be lost.</param>
-    public static IReadOnlyList<Violation> Violations(IEnumerable<Operation> history, IReadOnlySet<string> left, IReadOnlyList<Disturbance> allowed)
+    public static IReadOnlyList<Violation> Violations(IEnumerable<Operation> history, IReadOnlySet<string> left, IReadOnlyList<FailoverWindow> allowed)
     {
         var violations = new List<Violation>();
         foreach (IGrouping<string, Operation> key in history.GroupBy(operation => operation.Key))

@@ -20,7 +20,7 @@ public static class Linearizability
     /// <param name="disturbances">When the master was replaced, in their order; empty for fenced configurations and coordinated failovers.</param>
     /// <param name="stepsMax">The bound of one search.</param>
     public static LinearizabilityResult Examine(
-        string key, IReadOnlyCollection<Operation> history, IReadOnlyList<Disturbance> disturbances, int stepsMax = StepsMax)
+        string key, IReadOnlyCollection<Operation> history, IReadOnlyList<FailoverWindow> disturbances, int stepsMax = StepsMax)
     {
         var violations = new List<Violation>();
         int stretches = 0;

@@ -55,8 +55,8 @@ public sealed class LinearizableOrder
         if (_mandatoryLeft == 0)
             return OrderSearch.Found;
         UInt128 done = 0;
-        var path = new Stack<Level>();
-        var level = new Level(Candidates(), state, -1);
+        var path = new Stack<SearchFrame>();
+        var level = new SearchFrame(Candidates(), state, -1);
         for (int steps = 0; steps < stepsMax;)
         {
             if (level.Next == level.Candidates.Count)
@@ -77,7 +77,7 @@ public sealed class LinearizableOrder
             if (_mandatoryLeft == 0)
                 return OrderSearch.Found;
             path.Push(level);
-            level = new Level(Candidates(), after, candidate);
+            level = new SearchFrame(Candidates(), after, candidate);
         }
         return OrderSearch.Undecided;
     }
@@ -119,7 +119,7 @@ public sealed class LinearizableOrder
     private static long End(Operation operation) => operation.Outcome == Outcome.Acknowledged ? operation.CompletedUs : Never;
 
     /// <summary>A node of the search: the operations that may come next, and the operation that led to it.</summary>
-    private sealed class Level(List<int> candidates, RegisterState state, int chosen)
+    private sealed class SearchFrame(List<int> candidates, RegisterState state, int chosen)
     {
         public List<int> Candidates { get; } = candidates;
 

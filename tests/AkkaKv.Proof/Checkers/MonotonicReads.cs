@@ -10,7 +10,7 @@ public static class MonotonicReads
     /// <param name="key">The key.</param>
     /// <param name="history">The operations on it, those of one connection in their order; all but acknowledged reads are passed over.</param>
     /// <param name="allowed">When writes may be lost.</param>
-    public static IReadOnlyList<Violation> Violations(string key, IEnumerable<Operation> history, IReadOnlyList<Disturbance> allowed)
+    public static IReadOnlyList<Violation> Violations(string key, IEnumerable<Operation> history, IReadOnlyList<FailoverWindow> allowed)
     {
         var violations = new List<Violation>();
         var last = new Dictionary<int, (Operation Read, long Value)>();

@@ -12,7 +12,7 @@ public static class QueueElements
     /// <param name="history">Pushes and pops.</param>
     /// <param name="left">What it holds at the end.</param>
     /// <param name="allowed">When acknowledged operations may be lost.</param>
-    public static IReadOnlyList<Violation> Violations(string key, IEnumerable<Operation> history, IReadOnlyCollection<string> left, IReadOnlyList<Disturbance> allowed)
+    public static IReadOnlyList<Violation> Violations(string key, IEnumerable<Operation> history, IReadOnlyCollection<string> left, IReadOnlyList<FailoverWindow> allowed)
     {
         var violations = new List<Violation>();
         Operation[] operations = [.. history];

@@ -32,7 +32,7 @@ internal static class FuzzLoop
             map?.Clear();
             if (Try(target, input) is { } what)
                 return (count + 1, Shrink(target, input, what, announce));
-            if (map?.TakeNews() == true)
+            if (map?.TakeNewCoverage() == true)
                 inputs.Keep(input);
         }
     }

@@ -20,8 +20,8 @@ internal static class MutantsCommand
             var chosen = MutantList.Read().Where(mutant => $"{mutant.Name}\n{mutant.Tests?.Filter}" is var text
                 && parsed.GetValue(only)!.Split('|').Any(part => text.Contains(part, StringComparison.OrdinalIgnoreCase))).ToList();
             var hunt = parsed.GetValue(worlds) is { } count
-                ? new WorldHunt(parsed.GetValue(from), count, Console.Out).RunAsync([.. chosen.Where(mutant => mutant.Worlds is not null)])
-                : new MutantHunt(Console.Out).RunAsync([.. chosen.Where(mutant => mutant.Tests is not null)]);
+                ? new MutantSimulationRun(parsed.GetValue(from), count, Console.Out).RunAsync([.. chosen.Where(mutant => mutant.Worlds is not null)])
+                : new MutantTestRun(Console.Out).RunAsync([.. chosen.Where(mutant => mutant.Tests is not null)]);
             return await hunt ? 0 : 1;
         });
         return command;

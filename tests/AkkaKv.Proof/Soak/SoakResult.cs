@@ -12,10 +12,10 @@ internal sealed record SoakResult(
     IReadOnlyDictionary<string, int> Kept,
     int Faults,
     int Failovers,
-    IReadOnlyList<Disturbance> Replaced,
-    IReadOnlyList<Gap> Gaps,
+    IReadOnlyList<FailoverWindow> Replaced,
+    IReadOnlyList<WriteGap> Gaps,
     IReadOnlyList<ProcessGrowth> Growth,
-    Examination? Examination,
+    HistoryCheckResult? Examination,
     IReadOnlyList<Violation> Violations,
     IReadOnlyList<(long AtUs, string Text)> Timeline)
 {

@@ -42,7 +42,7 @@ internal static class SoakRun
         var watch = new TopologyWatch(topology, clock, timeline);
         var events = new EventWatch(topology, clock, timeline, Path.Combine(directory, "events.log"));
         var resources = new ResourceWatch(topology, clock);
-        using var standstills = new StandstillWatch(clock);
+        using var standstills = new MachineStallWatch(clock);
         var random = new Random(options.Seed);
         var faults = new FaultRunner(topology, new FaultMenu(topology, random, options.Faults, !options.IsAsynchronous), watch, timeline, clock, random);
         WorkloadClient[] clients = [.. new WorkloadPlan(topology, options.Replicas).Clients(history, options.PaceMs, options.Seed)];
@@ -59,18 +59,18 @@ internal static class SoakRun
         await endOfLoad.CancelAsync();
         await load;
         var violations = new List<Violation>([.. faults.Violations, .. history.Violations]);
-        Examination? examination = await ExamineAsync(topology, watch, history, options.IsAsynchronous, violations);
+        HistoryCheckResult? examination = await ExamineAsync(topology, watch, history, options.IsAsynchronous, violations);
         await end.CancelAsync();
         await watching;
 
-        IReadOnlyList<Gap> gaps = Gaps.Longest(history.AcknowledgedWrites(WorkloadPlan.RouterRoute), endUs, standstills.Found, GapsShown);
+        IReadOnlyList<WriteGap> gaps = WriteGaps.Longest(history.AcknowledgedWrites(WorkloadPlan.RouterRoute), endUs, standstills.Found, GapsShown);
         violations.AddRange(gaps.Where(gap => gap.Ms > options.GapMaxMs)
             .Select(gap => new Violation("writes go on", "router", $"no write was acknowledged for {gap.Ms} ms from {RunClock.Show(gap.FromUs)} on")));
         if (gaps.Count == 0)
             violations.Add(new Violation("writes go on", "router", "no write was acknowledged at all"));
-        violations.AddRange(Promises.All.Where(promise => !history.Kept.ContainsKey(promise)).Select(promise => new Violation("every promise is tried", "", $"never: {promise}")));
-        IReadOnlyList<ProcessGrowth> growth = Growth.Of(resources.Samples);
-        violations.AddRange(Growth.Violations(growth));
+        violations.AddRange(SessionGuarantees.All.Where(promise => !history.Kept.ContainsKey(promise)).Select(promise => new Violation("every promise is tried", "", $"never: {promise}")));
+        IReadOnlyList<ProcessGrowth> growth = ResourceGrowthCheck.Of(resources.Samples);
+        violations.AddRange(ResourceGrowthCheck.Violations(growth));
         return new SoakResult(
             TimeSpan.FromMicroseconds(endUs), history.Operations(), history.Errors, history.Kept, faults.Count, events.Switches, watch.Disturbances(), gaps, growth, examination, violations,
             timeline.Entries());
@@ -86,7 +86,7 @@ internal static class SoakRun
             client.Dispose();
     }
 
-    private static async Task<Examination?> ExamineAsync(ProofTopology topology, TopologyWatch watch, History history, bool isAsynchronous, List<Violation> violations)
+    private static async Task<HistoryCheckResult?> ExamineAsync(ProofTopology topology, TopologyWatch watch, History history, bool isAsynchronous, List<Violation> violations)
     {
         // After two stable samples since the last write, every node has all data.
         for (int i = 0; i < 2; i++)
@@ -107,7 +107,7 @@ internal static class SoakRun
             states[node.Name] = await FinalState.ReadAsync(node);
         violations.AddRange(FinalState.Differences(states, watch.Master.Name));
         // With a quorum, a failover excuses no lost write.
-        var examination = Examination.Of(history.Operations(), states[watch.Master.Name], isAsynchronous ? watch.Disturbances() : []);
+        var examination = HistoryCheckResult.Of(history.Operations(), states[watch.Master.Name], isAsynchronous ? watch.Disturbances() : []);
         violations.AddRange(examination.Violations);
         return examination;
     }

@@ -17,7 +17,7 @@ public sealed class AcknowledgedAddsTests
     [Fact]
     public void A_loss_while_the_master_was_replaced_is_counted_and_allowed()
     {
-        AddsAccount account = Account([Add("a", 10, 11), Add("b", 50, 51)], ["b"], Replaced(5, 20));
+        AddsCheckResult account = Account([Add("a", 10, 11), Add("b", 50, 51)], ["b"], Replaced(5, 20));
         Assert.Empty(account.Violations);
         Assert.Equal((2, 1), (account.Acknowledged, account.LostAsAllowed));
     }
@@ -38,6 +38,6 @@ public sealed class AcknowledgedAddsTests
     public void An_element_that_was_never_added_is_found() =>
         Assert.Contains("never added", Assert.Single(Account([], ["a"]).Violations).What);
 
-    private static AddsAccount Account(Operation[] history, string[] content, params Disturbance[] allowed) =>
+    private static AddsCheckResult Account(Operation[] history, string[] content, params FailoverWindow[] allowed) =>
         AcknowledgedAdds.Account(Key, history, content, allowed);
 }

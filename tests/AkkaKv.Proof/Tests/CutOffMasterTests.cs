@@ -36,8 +36,8 @@ public sealed class CutOffMasterTests
 
             topology.Isolate(old);
             // The clients on its side do not come by way of a proxy.
-            topology.Links.Hurt(LinkRules.Anybody, old.Name, new LinkState(IsHeld: true, 0));
-            topology.Links.Hurt(old.Name, LinkRules.Anybody, new LinkState(IsHeld: true, 0));
+            topology.Links.InjectFault(LinkRules.Anybody, old.Name, new LinkState(IsHeld: true, 0));
+            topology.Links.InjectFault(old.Name, LinkRules.Anybody, new LinkState(IsHeld: true, 0));
             long cutAt = Stopwatch.GetTimestamp();
             await UntilAsync("writes at a successor", () => Task.FromResult(across.Acknowledged.Count(write => write.SentAt > cutAt) > 50));
             await UntilAsync("a refusal by the old master", () => Task.FromResult(beside.LastError.StartsWith("READONLY This master has no lease", StringComparison.Ordinal)));

@@ -9,7 +9,7 @@ public sealed class FuzzLoopTests
     [Fact]
     public void An_exception_is_found_and_its_input_is_made_small()
     {
-        (long count, FuzzFinding? finding) = Run(new Planted(input =>
+        (long count, FuzzFinding? finding) = Run(new PlantedDefectTarget(input =>
         {
             if (input.Contains((byte)'!'))
                 throw new InvalidOperationException("planted");
@@ -23,7 +23,7 @@ public sealed class FuzzLoopTests
     [Fact]
     public void An_input_that_takes_too_much_memory_is_found()
     {
-        (_, FuzzFinding? finding) = Run(new Planted(input =>
+        (_, FuzzFinding? finding) = Run(new PlantedDefectTarget(input =>
         {
             if (input.Contains((byte)'!'))
                 GC.KeepAlive(GC.AllocateUninitializedArray<byte>((int)FuzzLoop.AllocatedMax));
@@ -35,7 +35,7 @@ public sealed class FuzzLoopTests
     [Fact]
     public void The_same_seed_gives_the_same_inputs()
     {
-        using var target = new Planted(_ => { });
+        using var target = new PlantedDefectTarget(_ => { });
         var one = new FuzzInputs(target, 7);
         var other = new FuzzInputs(target, 7);
         for (int i = 0; i < 1_000; i++)
@@ -61,7 +61,7 @@ public sealed class FuzzLoopTests
 
     private static (long Count, FuzzFinding? Finding) Run(IFuzzTarget target) => FuzzLoop.Run(target, new FuzzInputs(target, 1), count => count == 10_000);
 
-    private sealed class Planted(Action<byte[]> run) : IFuzzTarget
+    private sealed class PlantedDefectTarget(Action<byte[]> run) : IFuzzTarget
     {
         public string Name => "planted";
 

@@ -21,7 +21,7 @@ internal static class Ops
 
     public static Operation Take(string? value, long from, long to, Outcome outcome = Outcome.Acknowledged) => New(OperationKind.Take, value, from, to, outcome);
 
-    public static Disturbance Replaced(long from, long to) => new(from, to, "a test");
+    public static FailoverWindow Replaced(long from, long to) => new(from, to, "a test");
 
     private static Operation New(OperationKind kind, string? value, long from, long to, Outcome outcome) => new(1, Key, kind, value, from, to, outcome);
 }

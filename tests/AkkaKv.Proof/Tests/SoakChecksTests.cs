@@ -34,14 +34,14 @@ public sealed class SoakChecksTests
     [Fact]
     public void The_longest_time_without_a_write_counts_also_when_it_lasts_to_the_end()
     {
-        Assert.Equal(new Gap(3_000_000, 9_000_000), Gaps.Longest([1_000_000, 2_000_000, 3_000_000], endUs: 9_000_000, standstills: [], count: 2)[0]);
-        Assert.Empty(Gaps.Longest([], endUs: 9_000_000, standstills: [], count: 2));
+        Assert.Equal(new WriteGap(3_000_000, 9_000_000), WriteGaps.Longest([1_000_000, 2_000_000, 3_000_000], endUs: 9_000_000, standstills: [], count: 2)[0]);
+        Assert.Empty(WriteGaps.Longest([], endUs: 9_000_000, standstills: [], count: 2));
     }
 
     [Fact]
     public void A_machine_stall_does_not_count_towards_a_gap()
     {
-        var gaps = Gaps.Longest([1_000_000, 9_000_000, 12_000_000], endUs: 12_000_000, [new Standstill(500_000, 3_000_000), new Standstill(4_000_000, 8_000_000)], count: 2);
+        var gaps = WriteGaps.Longest([1_000_000, 9_000_000, 12_000_000], endUs: 12_000_000, [new MachineStall(500_000, 3_000_000), new MachineStall(4_000_000, 8_000_000)], count: 2);
 
         Assert.Equal([3_000, 2_000], gaps.Select(gap => gap.Ms));
     }
@@ -49,7 +49,7 @@ public sealed class SoakChecksTests
     [Fact]
     public void The_topology_is_stable_only_with_one_master_and_all_replicas_caught_up()
     {
-        var log = new ReignLog(nodes: 2);
+        var log = new ObservedTermLog(nodes: 2);
         Assert.False(log.Add(Sample(1, (true, "id", 10), (false, "id", 10))));
         Assert.True(log.Add(Sample(2, (true, "id", 20), (false, "id", 10))));
         Assert.False(log.Add(Sample(3, (true, "id", 30), (false, "id", 19))));
@@ -63,8 +63,8 @@ public sealed class SoakChecksTests
         FinalState.Differences(new Dictionary<string, FinalState> { ["master"] = State, ["replica"] = replica }, "master");
 
     private static IEnumerable<AkkaKv.Proof.Checkers.Violation> Violations(Func<int, (long ResidentKb, int Handles)> of) =>
-        Growth.Violations(Growth.Of(Enumerable.Range(0, 100).Select(second => new ResourceSample(second * 1_000_000L, "node", 1, of(second).ResidentKb, of(second).Handles))));
+        ResourceGrowthCheck.Violations(ResourceGrowthCheck.Of(Enumerable.Range(0, 100).Select(second => new ResourceSample(second * 1_000_000L, "node", 1, of(second).ResidentKb, of(second).Handles))));
 
     private static TopologySample Sample(long atUs, params (bool IsMaster, string Id, long Offset)[] nodes) =>
-        new(atUs, [.. nodes.Select((node, index) => new NodeFacts($"node-{index}", node.IsMaster, true, 1, node.Id, $"run-{index}", node.Offset))]);
+        new(atUs, [.. nodes.Select((node, index) => new NodeInfoSample($"node-{index}", node.IsMaster, true, 1, node.Id, $"run-{index}", node.Offset))]);
 }

@@ -5,7 +5,7 @@ using AkkaKv.Simulation.Machines;
 namespace AkkaKv.Simulation.Actors;
 
 /// <summary>Simulates the threads that run the mailboxes and timers of one process.</summary>
-internal sealed class ActorThreads(Life life, SimulatedClock clock, SimulationRandom random)
+internal sealed class ActorThreads(ProcessLifetime life, SimulatedClock clock, SimulationRandom random)
 {
     private const long HopMaxUs = 60;
     private const long StarvationMaxUs = 30_000;
@@ -19,7 +19,7 @@ internal sealed class ActorThreads(Life life, SimulatedClock clock, SimulationRa
     private int _keyspaceHolds;
     private int _runningMailboxes;
 
-    public Life Life => life;
+    public ProcessLifetime Life => life;
 
     public SimulatedClock Clock => clock;
 

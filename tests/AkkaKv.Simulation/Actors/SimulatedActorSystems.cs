@@ -30,11 +30,11 @@ internal sealed class SimulatedActorSystems(SimulatedCluster cluster, ActorThrea
         akkakv.monitor-dispatcher { type = ${simulated}, inline = on }
         """).WithFallback(ActorSystemConfiguration.Defaults).WithFallback(ConfigurationFactory.Default());
 
-    private readonly List<Running> _running = [];
+    private readonly List<RunningSystem> _running = [];
 
     public ActorSystem CreateLocal(NodeSettings settings) => Create(settings).System;
 
-    public ActorSystem CreateCluster(NodeSettings settings, TlsContext tls, RejoinMemory memory)
+    public ActorSystem CreateCluster(NodeSettings settings, TlsContext tls, RejoinState memory)
     {
         var running = Create(settings);
         var self = new ClusterMember(AddressOf(settings.Cluster.Reachable), uid(), [.. ActorSystemConfiguration.Roles(settings).Order(StringComparer.Ordinal)], ClusterMemberStatus.Up);
@@ -47,7 +47,7 @@ internal sealed class SimulatedActorSystems(SimulatedCluster cluster, ActorThrea
         Address AddressOf(HostPort address) => new("akka.tcp", settings.Cluster.Name, address.Host, address.Port);
     }
 
-    public void StartMembershipActors(ActorSystem cluster, NodeSettings settings, RejoinMemory memory)
+    public void StartMembershipActors(ActorSystem cluster, NodeSettings settings, RejoinState memory)
     {
         // Nothing to do: these settings only control Akka.Cluster, which SimulatedCluster replaces.
     }
@@ -83,15 +83,15 @@ internal sealed class SimulatedActorSystems(SimulatedCluster cluster, ActorThrea
         _running.Clear();
     }
 
-    private Running Create(NodeSettings settings)
+    private RunningSystem Create(NodeSettings settings)
     {
         var system = SimulatedScheduler.CreateSystem(settings.Cluster.Name, Configuration, threads);
         system.EventStream.Subscribe(new LogRef(system.Provider, log), typeof(LogEvent));
-        _running.Add(new Running(system));
+        _running.Add(new RunningSystem(system));
         return _running[^1];
     }
 
-    private void AwaitEnd(Running running) => threads.Life.After(TerminationLookUs, () =>
+    private void AwaitEnd(RunningSystem running) => threads.Life.After(TerminationLookUs, () =>
     {
         if (!running.System.Provider.TerminationTask.IsCompleted)
         {
@@ -104,7 +104,7 @@ internal sealed class SimulatedActorSystems(SimulatedCluster cluster, ActorThrea
         }
     });
 
-    private sealed class Running(ExtendedActorSystem system)
+    private sealed class RunningSystem(ExtendedActorSystem system)
     {
         public ExtendedActorSystem System => system;
 

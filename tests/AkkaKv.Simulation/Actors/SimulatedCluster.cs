@@ -11,11 +11,11 @@ internal sealed class SimulatedCluster
     private const long MajorityPatienceMs = 6_000;
     private const long MinorityPatienceMs = 21_000;
 
-    private readonly Fabric _fabric;
+    private readonly NetworkFabric _fabric;
     private readonly int _sentinels;
     private readonly List<SimulatedMember> _members = [];
 
-    public SimulatedCluster(Fabric fabric, int sentinels)
+    public SimulatedCluster(NetworkFabric fabric, int sentinels)
     {
         (_fabric, _sentinels) = (fabric, sentinels);
         fabric.Queue.AfterMs(RoundMs, Round);
@@ -27,7 +27,7 @@ internal sealed class SimulatedCluster
     /// <summary>Whether a broken link anywhere keeps new members out, as it does in Akka.Cluster until all have seen the same gossip.</summary>
     public bool NeedsConvergence { get; init; }
 
-    public Fabric Fabric => _fabric;
+    public NetworkFabric Fabric => _fabric;
 
     public void Add(SimulatedMember member) => _members.Add(member);
 

@@ -20,7 +20,7 @@ internal sealed class SimulatedMember : IMembership
     /// <param name="self">Its address and roles.</param>
     /// <param name="seeds">The seed nodes through which it joins.</param>
     /// <param name="end">Terminates the actor system.</param>
-    public SimulatedMember(SimulatedCluster cluster, ExtendedActorSystem system, Life life, ClusterMember self, IReadOnlyList<Address> seeds, Action end)
+    public SimulatedMember(SimulatedCluster cluster, ExtendedActorSystem system, ProcessLifetime life, ClusterMember self, IReadOnlyList<Address> seeds, Action end)
     {
         (System, Life, Self, Seeds, _end) = (system, life, self, seeds, end);
         _remoting = new SimulatedRemoting(cluster, this);
@@ -31,7 +31,7 @@ internal sealed class SimulatedMember : IMembership
 
     public ExtendedActorSystem System { get; }
 
-    public Life Life { get; }
+    public ProcessLifetime Life { get; }
 
     public ClusterMember Self { get; }
 

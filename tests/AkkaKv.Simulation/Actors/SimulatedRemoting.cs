@@ -78,7 +78,7 @@ internal sealed class SimulatedRemoting(SimulatedCluster cluster, SimulatedMembe
     }
 
     /// <summary>The messages on their way to one other actor system.</summary>
-    private sealed class Association(Fabric fabric, SimulatedMember source, SimulatedMember target)
+    private sealed class Association(NetworkFabric fabric, SimulatedMember source, SimulatedMember target)
     {
         private readonly Queue<(int Length, Action Deliver, long ArrivesUs)> _messages = new();
         private long _lastArrivalUs;
@@ -108,7 +108,7 @@ internal sealed class SimulatedRemoting(SimulatedCluster cluster, SimulatedMembe
         {
             var nowUs = fabric.Queue.NowUs;
             var waitedUs = nowUs - _messages.Peek().ArrivesUs;
-            if (fabric.Check(source.Host, target.Host, target.Port) != Passage.Open)
+            if (fabric.Check(source.Host, target.Host, target.Port) != PacketFate.Open)
             {
                 fabric.RetryLater(Transmit);
                 return;

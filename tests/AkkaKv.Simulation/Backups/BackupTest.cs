@@ -24,9 +24,9 @@ public abstract class BackupTest(ITestOutputHelper output) : ScriptedTest(output
     private protected static ServerAccess AccessTo(Host host) => ToolHost.AccessTo(host);
 
     /// <summary>Runs a job to its end in a new process. Returns what it returns, or throws what it throws.</summary>
-    private protected T Run<T>(Func<ToolLoop, CancellationToken, Task<T>> job) => AwaitEnd(Tool.Start(job));
+    private protected T Run<T>(Func<JobEventLoop, CancellationToken, Task<T>> job) => AwaitEnd(Tool.Start(job));
 
-    private protected void Run(Func<ToolLoop, CancellationToken, Task> job) => AwaitEnd(Tool.Start(job));
+    private protected void Run(Func<JobEventLoop, CancellationToken, Task> job) => AwaitEnd(Tool.Start(job));
 
     private protected T AwaitEnd<T>(ToolProcess<T> process, long timeoutMs = PatienceMs)
     {

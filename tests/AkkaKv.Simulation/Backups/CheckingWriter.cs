@@ -7,7 +7,7 @@ namespace AkkaKv.Simulation.Backups;
 /// <summary>An archive in memory that fails the recorder when it breaks the contract of <see cref="IArchiveWriter"/>.</summary>
 internal sealed class CheckingWriter : IArchiveWriter
 {
-    public ToolLoop? Loop { get; set; }
+    public JobEventLoop? Loop { get; set; }
 
     public List<RecordedChain> Chains { get; } = [];
 

@@ -109,7 +109,7 @@ public sealed class ClusterTargetTests(ITestOutputHelper output) : TargetTest(ou
         var newer = Open(job);
         Do(() => promotes ? newer.FinishAsync(Never) : newer.BeginAsync(Never));
 
-        Assert.Equal(Failure.InUse, Assert.Throws<BackupException>(() => Commit(older, "INCR a")).Failure);
+        Assert.Equal(BackupFailureKind.InUse, Assert.Throws<BackupException>(() => Commit(older, "INCR a")).Failure);
         Assert.Equal(("1", promotes ? "1" : "2"), (Ask(Entry, "GET", "a"), Ask(Entry, "DBSIZE")));
     }
 
@@ -128,7 +128,7 @@ public sealed class ClusterTargetTests(ITestOutputHelper output) : TargetTest(ou
         });
         var newer = Begin();
 
-        Assert.Equal(Failure.InUse, Assert.Throws<BackupException>(() => Do(() => writing)).Failure);
+        Assert.Equal(BackupFailureKind.InUse, Assert.Throws<BackupException>(() => Do(() => writing)).Failure);
         Assert.True(Commit(newer, "SET a 0").IsEmpty);
     }
 
@@ -223,6 +223,6 @@ public sealed class ClusterTargetTests(ITestOutputHelper output) : TargetTest(ou
         var target = Open(patienceMs: 1_000);
         Kill(Entry);
 
-        Assert.Equal(Failure.Unreachable, Assert.Throws<BackupException>(() => Do(() => target.BeginAsync(Never))).Failure);
+        Assert.Equal(BackupFailureKind.Unreachable, Assert.Throws<BackupException>(() => Do(() => target.BeginAsync(Never))).Failure);
     }
 }

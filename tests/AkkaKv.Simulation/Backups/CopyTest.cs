@@ -83,7 +83,7 @@ public abstract class CopyTest(ITestOutputHelper output) : BackupTest(output)
         return report;
     }
 
-    private protected void AssertFails(Failure failure, string text, ToolProcess process)
+    private protected void AssertFails(BackupFailureKind failure, string text, ToolProcess process)
     {
         Await("the failure", () => process.HasEnded);
         var thrown = Assert.IsType<BackupException>(process.Thrown);

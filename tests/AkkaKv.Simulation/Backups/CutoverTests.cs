@@ -140,7 +140,7 @@ public sealed class CutoverTests(ITestOutputHelper output) : CopyTest(output)
 
         Ask(To, "SET", "foo", "1");
 
-        AssertFails(Failure.Different, "12182", copy);
+        AssertFails(BackupFailureKind.Different, "12182", copy);
         Assert.False(IsPaused);
     }
 

@@ -15,8 +15,8 @@ public sealed class PendingStreamTests
     {
         var archive = new CheckingWriter();
         await archive.BeginBase("shard", "ours", BaseOffset).CompleteAsync(CancellationToken.None);
-        var checkpoint = CheckpointAt("ours", BaseOffset + StreamCommands.Ping.Length);
-        _stream.Receive([.. StreamCommands.Ping, .. StreamCommands.Ping]);
+        var checkpoint = CheckpointAt("ours", BaseOffset + ReplicationStreamCommands.Ping.Length);
+        _stream.Receive([.. ReplicationStreamCommands.Ping, .. ReplicationStreamCommands.Ping]);
         _stream.Commit(checkpoint);
 
         Assert.Same(checkpoint, _stream.Append(new ChainLog(archive.Resumable[0], startedAt: 0), archive));
@@ -35,5 +35,5 @@ public sealed class PendingStreamTests
         Assert.False(_stream.IsBehind);
     }
 
-    private static Checkpoint CheckpointAt(string history, long offset) => new(default, history, offset, SlotSet.All, new Round(1, 1, seeksPoint: true));
+    private static Checkpoint CheckpointAt(string history, long offset) => new(default, history, offset, SlotSet.All, new CheckpointRound(1, 1, seeksPoint: true));
 }

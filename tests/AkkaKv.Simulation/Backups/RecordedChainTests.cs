@@ -21,8 +21,8 @@ public sealed class RecordedChainTests(ITestOutputHelper output) : RecorderTest(
         // The write reaches the recorder between a MARK and the answer to its COMMIT.
         AwaitPoint();
         World.Run(75);
-        MoveObstacles.Block(World, [master], Replicas, Topology.DataPort, Passage.Dropped);
-        MoveObstacles.Block(World, Replicas, [master], Topology.DataPort, Passage.Dropped);
+        MoveObstacles.Block(World, [master], Replicas, Topology.DataPort, PacketFate.Dropped);
+        MoveObstacles.Block(World, Replicas, [master], Topology.DataPort, PacketFate.Dropped);
         Connect(master).Call(["SET", "undone", "1"], PatienceMs, _ => { });
         World.Run(300);
         Kill(master);

@@ -61,7 +61,7 @@ public sealed class RecordedPointTests(ITestOutputHelper output) : RecorderTest(
 
         var failure = Assert.Throws<BackupException>(() => AwaitEnd(StartOnce()));
 
-        Assert.Equal(Failure.Unreachable, failure.Failure);
+        Assert.Equal(BackupFailureKind.Unreachable, failure.Failure);
         Assert.Contains(Node(2).Address, failure.Message);
         Assert.Distinct(Tool.Log);
     }
@@ -89,7 +89,7 @@ public sealed class RecordedPointTests(ITestOutputHelper output) : RecorderTest(
         Start(TwoMasters);
         Follow();
 
-        new Upheavals(World).Grow();
+        new ClusterDisturbances(World).Grow();
         Await("a point of three shards", () => Archive.Points[^1] is { Shards.Count: 3, IsOrdered: true });
         AwaitReply("OK", Node(2), "CLUSTER", "LEAVE", "ON");
         Await("a point of two shards", () => Archive.Points[^1].Shards.Count == 2);
@@ -172,7 +172,7 @@ public sealed class RecordedPointTests(ITestOutputHelper output) : RecorderTest(
         AwaitReply("OK", Node(1), "ACL", "SETUSER", "backup", "on", ">secret", "+info", "+checkpoint", "+replconf");
 
         var failure = Assert.Throws<BackupException>(() => Run((loop, stop) => CreateRecorder(loop, access).FollowAsync(stop)));
-        Assert.Equal(Failure.Denied, failure.Failure);
+        Assert.Equal(BackupFailureKind.Denied, failure.Failure);
 
         Tool.Log.Clear();
         Ask(Node(1), "ACL", "SETUSER", "backup", "+psync");

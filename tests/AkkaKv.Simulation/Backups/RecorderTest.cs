@@ -47,7 +47,7 @@ public abstract class RecorderTest(ITestOutputHelper output) : BackupTest(output
             client.ExtraDelayUs = delayMs * 1_000;
     };
 
-    private protected Recorder CreateRecorder(ToolLoop loop, ServerAccess access, RecorderOptions? options = null)
+    private protected Recorder CreateRecorder(JobEventLoop loop, ServerAccess access, RecorderOptions? options = null)
     {
         Archive.Loop = loop;
         return new Recorder(loop, new ClusterFinder(loop, access), access, Archive, options ?? new(), new JobProgress());

@@ -87,7 +87,7 @@ public sealed class RestoreJobTests(ITestOutputHelper output) : BackupTest(outpu
         Create();
 
         var target = StartAnother(SingleServer);
-        Assert.Equal(Failure.Damaged, Assert.Throws<BackupException>(() => Restore(target, new())).Failure);
+        Assert.Equal(BackupFailureKind.Damaged, Assert.Throws<BackupException>(() => Restore(target, new())).Failure);
         Assert.Contains("middle of a restore", Restore(target, new() { AtMs = Tool.UnixMs }).Warnings[^1]);
     }
 
@@ -148,7 +148,7 @@ public sealed class RestoreJobTests(ITestOutputHelper output) : BackupTest(outpu
         Do(World, "MSET user:1 old other old");
         Create();
         Do(World, "MSET user:1 new other new");
-        Assert.Equal(Failure.InUse, Assert.Throws<BackupException>(() => Restore(World, new())).Failure);
+        Assert.Equal(BackupFailureKind.InUse, Assert.Throws<BackupException>(() => Restore(World, new())).Failure);
         Assert.Equal(2, Restore(World, new() { Replaces = true, IsDryRun = true }).BaseKeys);
 
         var progress = new JobProgress();
@@ -196,7 +196,7 @@ public sealed class RestoreJobTests(ITestOutputHelper output) : BackupTest(outpu
         foreach (var path in unusable)
         {
             var failure = Assert.Throws<BackupException>(() => RestoreFiles(new() { Replaces = true }, sound, path));
-            Assert.Equal(Failure.Damaged, failure.Failure);
+            Assert.Equal(BackupFailureKind.Damaged, failure.Failure);
             Assert.Contains(path, failure.Message);
         }
 

@@ -45,7 +45,7 @@ public sealed class ServerConnectionTests(ITestOutputHelper output) : BackupTest
         Start(SingleServer with { HasPassword = true });
         var access = new ServerAccess { Address = AccessTo(World).Address, Password = "wrong" };
 
-        Assert.Equal(Failure.Denied, Assert.Throws<BackupException>(() => Run((loop, stop) => CallAsync(loop, access, ["PING"], stop))).Failure);
+        Assert.Equal(BackupFailureKind.Denied, Assert.Throws<BackupException>(() => Run((loop, stop) => CallAsync(loop, access, ["PING"], stop))).Failure);
     }
 
     [Fact]
@@ -71,7 +71,7 @@ public sealed class ServerConnectionTests(ITestOutputHelper output) : BackupTest
         Assert.ThrowsAny<OperationCanceledException>(() => AwaitEnd(waiting, timeoutMs: 100));
     }
 
-    private static async Task<string> CallAsync(ToolLoop loop, ServerAccess access, string[] command, CancellationToken stop)
+    private static async Task<string> CallAsync(JobEventLoop loop, ServerAccess access, string[] command, CancellationToken stop)
     {
         using var connection = await ServerConnection.OpenAsync(loop, access, access.Address, stop);
         return (await connection.RequireAsync(command, stop)).Text;

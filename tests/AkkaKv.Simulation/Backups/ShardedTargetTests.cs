@@ -67,7 +67,7 @@ public sealed class ShardedTargetTests(ITestOutputHelper output) : TargetTest(ou
         World.MoveChecker.ExpectsFlushes = true;
         var model = StartAnother(SingleServer);
         var random = new SimulationRandom((ulong)seed);
-        var (upheavals, isCalm) = (new Upheavals(World), false);
+        var (upheavals, isCalm) = (new ClusterDisturbances(World), false);
         var target = Open();
         Action[] faults = [upheavals.KillMaster, upheavals.HandOver, upheavals.DrainOrRefill, () => MoveRange(random), () => MoveRange(random)];
         upheavals.Repeat(500, () => (isCalm ? null : random.Pick(faults))?.Invoke());

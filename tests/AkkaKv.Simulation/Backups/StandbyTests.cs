@@ -32,7 +32,7 @@ public sealed class StandbyTests(ITestOutputHelper output) : CopyTest(output)
         StartBoth();
         Ask(To, "SET", "mine", "1");
 
-        AssertFails(Failure.InUse, "--replace", StartCopy());
+        AssertFails(BackupFailureKind.InUse, "--replace", StartCopy());
 
         Assert.Equal("1", Ask(To, "DBSIZE"));
         CutOver(Follow(Usual with { Replaces = true }));
@@ -43,7 +43,7 @@ public sealed class StandbyTests(ITestOutputHelper output) : CopyTest(output)
     {
         Start(SingleServer with { Routers = 1 });
 
-        AssertFails(Failure.Usage, "same cluster", StartCopy(Usual with { Replaces = true }, to: Master));
+        AssertFails(BackupFailureKind.Usage, "same cluster", StartCopy(Usual with { Replaces = true }, to: Master));
     }
 
     [Fact]
@@ -55,7 +55,7 @@ public sealed class StandbyTests(ITestOutputHelper output) : CopyTest(output)
         var copy = Follow();
         RequestCutover();
 
-        AssertFails(Failure.InUse, "--work-dir", StartCopy());
+        AssertFails(BackupFailureKind.InUse, "--work-dir", StartCopy());
 
         Assert.True(AwaitEnd(copy).IsCutOver);
         OnDisk(disk => Assert.True(disk.FileExists("/copy/notes") && disk.ListDirectories("/copy").Length == 0));
@@ -123,9 +123,9 @@ public sealed class StandbyTests(ITestOutputHelper output) : CopyTest(output)
         Restart(From);
         AwaitReply("OK", From, "SET", "first", "1");
 
-        AssertFails(Failure.InUse, "lost its data", copy);
-        AssertFails(Failure.InUse, "lost its data", StartCopy());
-        AssertFails(Failure.InUse, "lost its data", StartCopy(Usual with { Replaces = true }));
+        AssertFails(BackupFailureKind.InUse, "lost its data", copy);
+        AssertFails(BackupFailureKind.InUse, "lost its data", StartCopy());
+        AssertFails(BackupFailureKind.InUse, "lost its data", StartCopy(Usual with { Replaces = true }));
         Assert.Equal("1", Ask(To, "GET", "key0"));
         CutOver(Follow(Usual with { Replaces = true, Forces = true }));
     }
@@ -149,7 +149,7 @@ public sealed class StandbyTests(ITestOutputHelper output) : CopyTest(output)
     {
         StartBoth();
 
-        AssertFails(Failure.InUse, "--force", Tool.Start((loop, stop) => CopyJob.PromoteAsync(loop, AccessTo(To), stop)));
+        AssertFails(BackupFailureKind.InUse, "--force", Tool.Start((loop, stop) => CopyJob.PromoteAsync(loop, AccessTo(To), stop)));
     }
 
     [Fact]
@@ -172,7 +172,7 @@ public sealed class StandbyTests(ITestOutputHelper output) : CopyTest(output)
 
         Run((loop, stop) => CopyJob.PromoteAsync(loop, AccessTo(To), stop));
 
-        AssertFails(Failure.InUse, "promotion", copy);
+        AssertFails(BackupFailureKind.InUse, "promotion", copy);
         Assert.Equal(($"{KeyCount}", "no"), (Ask(To, "DBSIZE"), Call(To, "CONFIG", "GET", "import-mode")[1].Text));
     }
 
@@ -185,7 +185,7 @@ public sealed class StandbyTests(ITestOutputHelper output) : CopyTest(output)
         AwaitMoment("the load", () => Progress is { Phase: "loading", DoneBytes: > 0 });
         copy.Kill();
 
-        AssertFails(Failure.InUse, "--force", Tool.Start((loop, stop) => CopyJob.PromoteAsync(loop, AccessTo(To), stop)));
+        AssertFails(BackupFailureKind.InUse, "--force", Tool.Start((loop, stop) => CopyJob.PromoteAsync(loop, AccessTo(To), stop)));
 
         Run((loop, stop) => CopyJob.PromoteAsync(loop, AccessTo(To), acceptsIncomplete: true, stop));
         Assert.Equal("no", Call(To, "CONFIG", "GET", "import-mode")[1].Text);

@@ -62,13 +62,13 @@ internal sealed class ToolHost
     {
         var fabric = hosts[0].World.Fabric;
         var rules = hosts.SelectMany(host => Enumerable.Range(0, ProcessesMax).Select(AddressOf)
-            .SelectMany(tool => new Rule[] { new(tool, host.Address, null, Passage.Dropped), new(host.Address, tool, null, Passage.Dropped) })).ToList();
+            .SelectMany(tool => new FirewallRule[] { new(tool, host.Address, null, PacketFate.Dropped), new(host.Address, tool, null, PacketFate.Dropped) })).ToList();
         fabric.Add(rules);
         return () => fabric.Remove(rules);
     }
 
     /// <summary>Starts a process that exits when its job ends.</summary>
-    public ToolProcess<T> Start<T>(Func<ToolLoop, CancellationToken, Task<T>> job, string name = "tool")
+    public ToolProcess<T> Start<T>(Func<JobEventLoop, CancellationToken, Task<T>> job, string name = "tool")
     {
         var index = Array.FindIndex(_processes, process => process is not { HasEnded: false });
         if (index < 0)
@@ -79,7 +79,7 @@ internal sealed class ToolHost
     }
 
     /// <inheritdoc cref="Start{T}"/>
-    public ToolProcess<bool> Start(Func<ToolLoop, CancellationToken, Task> job, string name = "tool") => Start(
+    public ToolProcess<bool> Start(Func<JobEventLoop, CancellationToken, Task> job, string name = "tool") => Start(
         async (loop, stop) =>
         {
             await job(loop, stop);

@@ -8,7 +8,7 @@ using AkkaKv.Simulation.Machines;
 namespace AkkaKv.Simulation.Backups;
 
 /// <summary>The network of a tool's process, which reaches every cluster of the world.</summary>
-internal sealed class ToolNetwork(ClusterWorld world, string address, Life life, IWorkers workers) : INetwork
+internal sealed class ToolNetwork(ClusterWorld world, string address, ProcessLifetime life, IWorkers workers) : INetwork
 {
     public void Connect(ConnectRequest request, Action<ConnectResult> done) =>
         At(world.Sites.FirstOrDefault(site => site.Hosts.Any(host => host.Address == request.Host)) ?? world).Connect(request, done);

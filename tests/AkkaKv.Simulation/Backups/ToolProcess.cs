@@ -8,7 +8,7 @@ using AkkaKv.Simulation.Machines;
 
 namespace AkkaKv.Simulation.Backups;
 
-/// <summary>One run of a tool: the product's <see cref="ToolLoop"/> on a simulated machine.</summary>
+/// <summary>One run of a tool: the product's <see cref="JobEventLoop"/> on a simulated machine.</summary>
 internal abstract class ToolProcess : ILog
 {
     private readonly ToolHost _host;
@@ -17,7 +17,7 @@ internal abstract class ToolProcess : ILog
 
     protected ToolProcess(ToolHost host, string name, string address)
     {
-        (_host, _name, Address, Life) = (host, name, address, new Life(host.World.Queue));
+        (_host, _name, Address, Life) = (host, name, address, new ProcessLifetime(host.World.Queue));
         var clock = new SimulatedClock(Life, host.Hardware);
         var workers = new SimulatedWorkers(Life, host.Hardware, clock, host.Random.Fork());
         _network = new ToolNetwork(host.World, address, Life, workers);
@@ -28,9 +28,9 @@ internal abstract class ToolProcess : ILog
             Network = _network,
             Process = new SimulatedProcessFacts(Kill),
             Random = new SeededRandomSource(host.Random.Fork()),
-            Workers = new OneThreadWorkers(workers, host.World),
+            Workers = new ThreadCheckingWorkers(workers, host.World),
         };
-        Loop = new ToolLoop(machine, this);
+        Loop = new JobEventLoop(machine, this);
         host.World.Trace.Note(name, "starts");
     }
 
@@ -38,9 +38,9 @@ internal abstract class ToolProcess : ILog
 
     public string Address { get; }
 
-    public Life Life { get; }
+    public ProcessLifetime Life { get; }
 
-    public ToolLoop Loop { get; }
+    public JobEventLoop Loop { get; }
 
     public bool HasEnded => Life.IsOver;
 
@@ -120,7 +120,7 @@ internal sealed class ToolProcess<T> : ToolProcess
 {
     private T? _result;
 
-    public ToolProcess(ToolHost host, string name, string address, Func<ToolLoop, CancellationToken, Task<T>> job)
+    public ToolProcess(ToolHost host, string name, string address, Func<JobEventLoop, CancellationToken, Task<T>> job)
         : base(host, name, address) => Loop.Post(() => _ = RunAsync(job));
 
     /// <summary>Returns the job's result, or rethrows its exception.</summary>
@@ -132,7 +132,7 @@ internal sealed class ToolProcess<T> : ToolProcess
     }
 
     /// <summary>The job of a process that was killed inside a step may still finish here. That result is ignored.</summary>
-    private async Task RunAsync(Func<ToolLoop, CancellationToken, Task<T>> job)
+    private async Task RunAsync(Func<JobEventLoop, CancellationToken, Task<T>> job)
     {
         try
         {

@@ -28,7 +28,7 @@ internal sealed class HarmlessFaults(IReadOnlyList<Fault> faults, bool isMasterS
     }
 
     /// <summary>Runs the round in a healthy cluster.</summary>
-    public void Check(FaultScene scene)
+    public void Check(FaultContext scene)
     {
         var world = scene.World;
         if (scene.Pick(world.Monitoring.Masters.Where(host => !host.HasSentinel)) is not { } master)

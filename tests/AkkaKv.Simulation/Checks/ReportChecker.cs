@@ -49,8 +49,8 @@ internal sealed class ReportChecker(ClusterWorld world, Host node)
         foreach (var (field, flag) in ((string, string)[])[("cluster_slots_fail", "fail"), ("cluster_slots_pfail", "fail?")])
             Expect(info, field, nodes.Where(listed => listed.Flags.Contains(flag)).Sum(listed => listed.Slots.Sum(range => range.Count)), "CLUSTER NODES");
         Expect(info, "total_system_memory", SimulatedProcessFacts.MachineMemoryBytes, "its machine");
-        foreach (var listed in shards.Items.SelectMany(shard => MoveWatch.Field(shard, "nodes").Items))
-            CheckOffset(info, MoveWatch.Field(listed, "ip").Text, MoveWatch.Field(listed, "replication-offset").Integer);
+        foreach (var listed in shards.Items.SelectMany(shard => SlotMoveMonitor.Field(shard, "nodes").Items))
+            CheckOffset(info, SlotMoveMonitor.Field(listed, "ip").Text, SlotMoveMonitor.Field(listed, "replication-offset").Integer);
     }
 
     private void Expect(NodeInfo info, string field, long expected, string source)

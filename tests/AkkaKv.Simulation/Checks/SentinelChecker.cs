@@ -47,7 +47,7 @@ internal sealed class SentinelChecker
             case MasterChanged { ConfigEpoch: > 0 } change when AreEpochsUnique:
                 ExpectOne(_configurations, (change.MasterName, change.ConfigEpoch), change.Host, "configurations");
                 break;
-            case ShardsTold { Map: { } map } when RemembersThePast(_world):
+            case ShardsUpdate { Map: { } map } when RemembersThePast(_world):
                 ExpectOne(_maps, map.Version, map, "slot maps");
                 break;
         }

@@ -67,7 +67,7 @@ internal sealed record ClusterOptions
     /// <inheritdoc cref="Machines.Hardware.BackgroundDelayMaxUs"/>
     public long BackgroundDelayMaxUs { get; init; } = 500;
 
-    public Weather Weather { get; init; } = Weather.Calm;
+    public NetworkConditions Weather { get; init; } = NetworkConditions.Calm;
 
     /// <inheritdoc cref="Actors.SimulatedCluster.NeedsConvergence"/>
     public bool JoiningNeedsConvergence { get; init; }
@@ -233,10 +233,10 @@ internal sealed record ClusterOptions
         $"sentinel.replace-after={random.Pick(5, 30)}s",
     ];
 
-    private static Weather DrawWeather(SimulationRandom random)
+    private static NetworkConditions DrawWeather(SimulationRandom random)
     {
         var delayMinUs = random.Pick(50L, 200L, 2_000L);
-        return new Weather(
+        return new NetworkConditions(
             delayMinUs, delayMinUs + random.Pick(50L, 500L, 8_000L), random.Pick(0, 0, 0.001, 0.01), random.Pick(20_000L, 250_000L), random.Pick(0.01, 0.3), random.Pick(64, 256, 2_048) * 1024);
     }
 }

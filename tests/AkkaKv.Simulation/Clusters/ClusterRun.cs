@@ -18,29 +18,29 @@ internal sealed class ClusterRun
 
     private readonly ClusterWorld _world;
     private readonly FaultSchedule _faults;
-    private readonly Convergence _convergence;
-    private readonly Recovery _recovery;
-    private readonly FaultScene _calmScene;
-    private readonly LastingFault? _lasting;
+    private readonly ConvergenceChecker _convergence;
+    private readonly RecoveryCheck _recovery;
+    private readonly FaultContext _calmScene;
+    private readonly PermanentFaultCheck? _lasting;
     private readonly HarmlessFaults? _harmless;
-    private readonly ToolRun? _tool;
+    private readonly BackupToolRun? _tool;
 
     private ClusterRun(ulong seed, ClusterWorld world, IReadOnlyList<string>? faults)
     {
         _world = world;
         _faults = new FaultSchedule(world, world.Random.Fork(), faults);
-        _convergence = new Convergence(world);
-        _recovery = new Recovery(world, _faults.Budget);
-        _calmScene = new FaultScene(world, world.Random.Fork(), _faults.Budget, durationMaxMs: 1_000);
-        _lasting = LastingFault.Draw(world.Options, _calmScene.Random);
+        _convergence = new ConvergenceChecker(world);
+        _recovery = new RecoveryCheck(world, _faults.Budget);
+        _calmScene = new FaultContext(world, world.Random.Fork(), _faults.Budget, durationMaxMs: 1_000);
+        _lasting = PermanentFaultCheck.Draw(world.Options, _calmScene.Random);
         _harmless = HarmlessFaults.Draw(world.Options, _calmScene.Random);
-        _tool = ToolRun.Draw(seed, world, _faults.Budget);
+        _tool = BackupToolRun.Draw(seed, world, _faults.Budget);
         SentinelChecker.Watch(world);
         FormerMasterChecker.Watch(world);
-        DepartureChecker.Watch(world);
+        NodeShutdownChecker.Watch(world);
         SentinelFileChecker.Watch(world);
-        StandingChecker.Watch(world, _faults.Budget);
-        WriterChecker.Watch(world);
+        MemberStateChecker.Watch(world, _faults.Budget);
+        SingleWriterChecker.Watch(world);
         PublishBacklogChecker.Watch(world);
         MoveMemoryChecker.Watch(world);
     }
@@ -123,7 +123,7 @@ internal sealed class ClusterRun
         }
         else if (_world.Random.Chance(TimedFailoverChance))
         {
-            FailoverTime.Check(_world);
+            FailoverTimeCheck.Check(_world);
             _recovery.Await();
         }
 
@@ -133,10 +133,10 @@ internal sealed class ClusterRun
         if (!_world.RunUntil(() => isVerified, VerificationMaxMs))
             throw new InvariantViolation("convergence", "the keys cannot be read through the router");
         _convergence.CompareReplicas();
-        if (PlannedFailover.Fits(_world.Options) && (!_world.Options.HasQuorum || _world.Random.Chance(PlannedFailoverChance)))
-            new PlannedFailover(_world, _convergence).Check();
+        if (PlannedFailoverCheck.Fits(_world.Options) && (!_world.Options.HasQuorum || _world.Random.Chance(PlannedFailoverChance)))
+            new PlannedFailoverCheck(_world, _convergence).Check();
         else if (_world.Random.Chance(FrozenSentinelsChance))
-            FrozenSentinels.Check(_world);
+            FrozenSentinelsCheck.Check(_world);
         if (_tool is null)
             return;
         _recovery.Await();
@@ -146,7 +146,7 @@ internal sealed class ClusterRun
     private void PlayRound(bool restores)
     {
         var backup = restores && BackupRestore.Fits(_world.Options) ? BackupRestore.TakeBackup(_world) : null;
-        new ZoneSpread(_world).Disturb();
+        new ZoneSpreadCheck(_world).Disturb();
         _faults.Begin();
         _tool?.BeginFaults();
         _world.Run(_world.Random.Between(5_000, 20_000));
@@ -160,7 +160,7 @@ internal sealed class ClusterRun
         StrayKeyChecker.Check(_world, backup.Shard, backup.File, () =>
         {
             backup.Restore();
-            Expect(new LossRecovery(_world, _convergence).Run(Recovery.DurationMaxMs), "restore");
+            Expect(new LossRecovery(_world, _convergence).Run(RecoveryCheck.DurationMaxMs), "restore");
         });
         _faults.Budget.Settle();
     }

@@ -34,14 +34,14 @@ internal sealed class ClusterWorld : IDisposable
         Queue = first?.Queue ?? new EventQueue();
         Trace = first?.Trace ?? new Trace(Queue, trace);
         Counts = first?.Counts ?? new(StringComparer.Ordinal);
-        Fabric = new Fabric(Queue, random.Fork(), options.Weather);
+        Fabric = new NetworkFabric(Queue, random.Fork(), options.Weather);
         Membership = new SimulatedCluster(Fabric, options.Sentinels) { NeedsConvergence = options.JoiningNeedsConvergence };
         Topology = new Topology(options, _sites.Count);
         _sites.Add(this);
         Hosts = [.. Topology.Hosts.Select(plan => new Host(this, plan))];
         Cli = new Cli(NetworkOf(OperatorHost), Queue, Trace);
         Monitoring = new Monitoring(this);
-        Moves = new MoveWatch(this);
+        Moves = new SlotMoveMonitor(this);
         MoveChecker = new MoveChecker(this);
         var target = new WorkloadTarget
         {
@@ -82,7 +82,7 @@ internal sealed class ClusterWorld : IDisposable
 
     public Trace Trace { get; }
 
-    public Fabric Fabric { get; }
+    public NetworkFabric Fabric { get; }
 
     /// <summary>The beacons of every process that has ever run.</summary>
     public List<SimulatedBeacons> Beacons { get; } = [];
@@ -100,7 +100,7 @@ internal sealed class ClusterWorld : IDisposable
 
     public Monitoring Monitoring { get; }
 
-    public MoveWatch Moves { get; }
+    public SlotMoveMonitor Moves { get; }
 
     public MoveChecker MoveChecker { get; }
 

@@ -12,7 +12,7 @@ using Microsoft.Extensions.Logging;
 namespace AkkaKv.Simulation.Clusters;
 
 /// <summary>One run of <c>akkakv node</c> on a host: the product's <see cref="NodeProcess"/> on a simulated machine.</summary>
-internal sealed class HostProcess : IProcessShell
+internal sealed class HostProcess : INodeProcessEnvironment
 {
     /// <summary>A bound on the work that a killed process may do to free its memory.</summary>
     private const int CleanUpStepsMax = 20_000;
@@ -29,7 +29,7 @@ internal sealed class HostProcess : IProcessShell
     {
         (_world, _host) = (world, host);
         var random = world.Random.Fork();
-        Life = new Life(world.Queue);
+        Life = new ProcessLifetime(world.Queue);
         var clock = new SimulatedClock(Life, host.Hardware);
         _workers = new SimulatedWorkers(Life, host.Hardware, clock, random.Fork());
         _network = new ProcessNetwork(world.Fabric, host.Address, Life, _workers);
@@ -50,7 +50,7 @@ internal sealed class HostProcess : IProcessShell
 
     public ProcessNetwork Network => _network;
 
-    public Life Life { get; }
+    public ProcessLifetime Life { get; }
 
     public NodeProcess Node { get; }
 

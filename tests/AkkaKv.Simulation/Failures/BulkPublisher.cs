@@ -5,7 +5,7 @@ namespace AkkaKv.Simulation.Failures;
 
 /// <summary>A client publishes large messages as fast as a node accepts them, mostly while another node is slow or cut off.</summary>
 /// <remarks>It uses a replica, which relays each message to every data node. A master would also put it into the replication stream.</remarks>
-internal sealed class BulkPublisher(FaultScene scene, ClientLink link)
+internal sealed class BulkPublisher(FaultContext scene, ClientLink link)
 {
     public static readonly Fault[] All = [new("bulk-publishing", (scene, _) => Plan(scene)) { Fits = options => options.HasBulkPublisher, ChanceMin = 1, LastsAllRound = true }];
 
@@ -20,7 +20,7 @@ internal sealed class BulkPublisher(FaultScene scene, ClientLink link)
     private static readonly string[] Troubles = ["pause", "isolate", "cut-from-peers", "long-commands"];
     private static readonly string[][] Requests = [["PUBLISH", "bulk", new string('m', 1 << 20)], ["ROLE"]];
 
-    private static bool Plan(FaultScene scene)
+    private static bool Plan(FaultContext scene)
     {
         if (scene.World.Counts.GetValueOrDefault(Counted) >= MessagesMax)
             return false;
@@ -28,7 +28,7 @@ internal sealed class BulkPublisher(FaultScene scene, ClientLink link)
         return true;
     }
 
-    private static void Begin(FaultScene scene)
+    private static void Begin(FaultContext scene)
     {
         var world = scene.World;
         if (scene.Pick(world.DataHosts.Where(node => world.Monitoring.InfoOf(node) is { IsMaster: false })) is not { } replica)

@@ -22,14 +22,14 @@ internal static class DiskFaults
 
     private const long ArmedMinMs = 5_000;
 
-    private static bool SlowDown(FaultScene scene, Host host)
+    private static bool SlowDown(FaultContext scene, Host host)
     {
         host.Hardware.BackgroundDelayMaxUs = scene.Random.Pick(100_000, 2_000_000);
         scene.RepairAfter(scene.DrawDurationMs(), () => host.Hardware.BackgroundDelayMaxUs = scene.World.Options.BackgroundDelayMaxUs);
         return true;
     }
 
-    private static bool Break(FaultScene scene, Host host, Action<SimulatedDisk> damage)
+    private static bool Break(FaultContext scene, Host host, Action<SimulatedDisk> damage)
     {
         var durationMs = scene.DrawDurationMs();
         if (host.HasRouter || !scene.Budget.TrySpend(host, durationMs))
@@ -43,7 +43,7 @@ internal static class DiskFaults
         return true;
     }
 
-    private static bool Wipe(FaultScene scene, Host host)
+    private static bool Wipe(FaultContext scene, Host host)
     {
         if (host.HasRouter || (host.HasSentinel && !scene.Budget.TryLoseSentinel(host)) || !scene.Budget.TrySpend(host))
             return false;
@@ -52,7 +52,7 @@ internal static class DiskFaults
     }
 
     /// <summary>A node comes back empty while another of its shard is away, so that the shard has to wait.</summary>
-    private static bool WipeWhileDegraded(FaultScene scene, Host host)
+    private static bool WipeWhileDegraded(FaultContext scene, Host host)
     {
         const long AbsenceMinMs = 3_000, DowntimeMaxMs = 500;
         if (!host.HasData || scene.Pick(scene.GroupOf(host).Where(peer => peer != host)) is not { } absent)
@@ -63,7 +63,7 @@ internal static class DiskFaults
         return isWiped;
     }
 
-    private static bool WipeSentinels(FaultScene scene)
+    private static bool WipeSentinels(FaultContext scene)
     {
         if (!scene.Budget.TryLoseSentinelMajority())
             return false;
@@ -73,7 +73,7 @@ internal static class DiskFaults
         return true;
     }
 
-    private static void Erase(FaultScene scene, Host host)
+    private static void Erase(FaultContext scene, Host host)
     {
         scene.HoldDown(host);
         host.Kill();
@@ -81,7 +81,7 @@ internal static class DiskFaults
     }
 
     /// <summary>The process or the machine dies at one of the next disk calls of a given kind, which may come much later.</summary>
-    private static bool CrashAt(CrashPoint point, FaultScene scene, Host host)
+    private static bool CrashAt(CrashPoint point, FaultContext scene, Host host)
     {
         if (host.HasRouter || host.Process is null)
             return false;

@@ -5,7 +5,7 @@ namespace AkkaKv.Simulation.Failures;
 /// <summary>A kind of fault, or something that an operator does while clients work.</summary>
 /// <param name="Name">Its name in traces, statistics and on the command line.</param>
 /// <param name="Happen">Applies the fault to a host or its surroundings. Returns false if it does not apply to that host now.</param>
-internal sealed record Fault(string Name, Func<FaultScene, Host, bool> Happen)
+internal sealed record Fault(string Name, Func<FaultContext, Host, bool> Happen)
 {
     /// <summary>Whether the fault applies to a cluster with these options.</summary>
     public Func<ClusterOptions, bool> Fits { get; init; } = _ => true;

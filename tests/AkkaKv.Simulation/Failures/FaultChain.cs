@@ -6,7 +6,7 @@ namespace AkkaKv.Simulation.Failures;
 /// Several faults at one host, one after the other: its disk misbehaves, things happen that make it write its files, and then it crashes. A disk's fault matters only when something is written,
 /// and shows only after a restart, so independent faults seldom get that far. When a chain ends, the next one begins.
 /// </summary>
-internal sealed class FaultChain(FaultScene scene, Host victim, Queue<string> steps)
+internal sealed class FaultChain(FaultContext scene, Host victim, Queue<string> steps)
 {
     public static readonly Fault[] All = [new("disk-chain", (scene, _) => PlanNext(scene)) { ChanceMin = 0.25, LastsAllRound = true }];
 
@@ -23,13 +23,13 @@ internal sealed class FaultChain(FaultScene scene, Host victim, Queue<string> st
 
     private Action? _repairDisk;
 
-    private static bool PlanNext(FaultScene scene)
+    private static bool PlanNext(FaultContext scene)
     {
         scene.Later(scene.Random.Between(LookEveryMs, 1_000), () => Begin(scene));
         return true;
     }
 
-    private static void Begin(FaultScene scene)
+    private static void Begin(FaultContext scene)
     {
         var (world, random) = (scene.World, scene.Random);
         var candidates = random.Chance(0.9) ? world.DataHosts.Where(node => world.Monitoring.InfoOf(node) is { IsAtWork: true }) : world.SentinelHosts.Where(sentinel => sentinel.IsServing);

@@ -14,7 +14,7 @@ internal sealed class FaultSchedule
 
     private readonly ClusterWorld _world;
     private readonly SimulationRandom _random;
-    private readonly FaultScene _scene;
+    private readonly FaultContext _scene;
     private readonly List<Fault> _kinds;
     private readonly long _periodMaxMs;
     private readonly int _burstMax;
@@ -38,14 +38,14 @@ internal sealed class FaultSchedule
             _kinds.Add(ProcessFaults.All[0]);
         (_periodMaxMs, _burstMax, _triggerChance) = (random.Pick(1_500, 4_000, 8_000), random.Pick(1, 2, 4), random.Pick(0, 0.02, 0.1));
         Budget = new LossBudget(world, isReckless: random.Chance(0.3));
-        _scene = new FaultScene(world, random, Budget, random.Pick(1_500, 5_000, 12_000)) { OwnFaults = [.. _kinds.Select(kind => kind.Name)] };
+        _scene = new FaultContext(world, random, Budget, random.Pick(1_500, 5_000, 12_000)) { OwnFaults = [.. _kinds.Select(kind => kind.Name)] };
         world.Logged += (host, _) => OnLogged(host);
     }
 
     public static IEnumerable<Fault> Known =>
     [
         .. ProcessFaults.All, .. LoadFaults.All, .. GroupFaults.All, .. DiskFaults.All, .. FileFaults.All, .. FaultChain.All, .. ReplicaLag.All, .. NetworkFaults.All,
-        .. ShardActions.All, .. NodeActions.All, .. ForeignDirectory.All, .. BulkPublisher.All,
+        .. ShardActions.All, .. NodeActions.All, .. ForeignDirectoryFault.All, .. BulkPublisher.All,
     ];
 
     public LossBudget Budget { get; }

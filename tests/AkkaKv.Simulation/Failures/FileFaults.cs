@@ -21,7 +21,7 @@ internal static class FileFaults
         (path.EndsWith("/dump.rdb", StringComparison.Ordinal) || path.Contains("/appendonlydir/", StringComparison.Ordinal))
         && !path.Contains("/kept/", StringComparison.Ordinal) && !path.Contains("/former", StringComparison.Ordinal);
 
-    private static bool FlipBit(FaultScene scene, Host host) => Damage(scene, host, () =>
+    private static bool FlipBit(FaultContext scene, Host host) => Damage(scene, host, () =>
     {
         if (host.Disk.FlipBit(IsDataFile) is not var (path, offset))
             return null;
@@ -33,7 +33,7 @@ internal static class FileFaults
     });
 
     /// <summary>Across a restart of the machine such zeros look like an interrupted write, so the node must have served since the last one, and they do not outlast the next.</summary>
-    private static bool ZeroEnd(FaultScene scene, Host host) => IsSound(scene, host) && Damage(scene, host, () =>
+    private static bool ZeroEnd(FaultContext scene, Host host) => IsSound(scene, host) && Damage(scene, host, () =>
     {
         var path = host.Disk.ZeroEnd(path => IsDataFile(path) && path.EndsWith(".incr.aof", StringComparison.Ordinal), scene.Random.Pick(16, 512, 4_096));
         scene.World.Trace.Note(host.Name, $"has zeros at the end of {path ?? "no file"}");
@@ -41,7 +41,7 @@ internal static class FileFaults
     });
 
     /// <summary>Kills a node and damages its files. The delegate returns the file in which it has changed data, or null.</summary>
-    private static bool Damage(FaultScene scene, Host host, Func<string?> damage)
+    private static bool Damage(FaultContext scene, Host host, Func<string?> damage)
     {
         var wasSound = IsSound(scene, host);
         if (!host.HasData || !scene.Budget.TrySpend(host))
@@ -55,7 +55,7 @@ internal static class FileFaults
     }
 
     /// <summary>Whether a node is serving with its files, which then have no torn end and no earlier damage.</summary>
-    private static bool IsSound(FaultScene scene, Host host) => !scene.Budget.IsSuspect(host) && scene.World.Monitoring.InfoOf(host) is { IsAtWork: true };
+    private static bool IsSound(FaultContext scene, Host host) => !scene.Budget.IsSuspect(host) && scene.World.Monitoring.InfoOf(host) is { IsAtWork: true };
 
     private static List<string> ListAppendOnlyFiles(Host host)
     {
@@ -65,7 +65,7 @@ internal static class FileFaults
     }
 
     /// <summary>A volume is restored from a snapshot, and the operator deletes <c>quorum.json</c> as the manual says.</summary>
-    private static bool GoBackToCopy(FaultScene scene, Host host)
+    private static bool GoBackToCopy(FaultContext scene, Host host)
     {
         if (!host.HasData || host.HasSentinel)
             return false;

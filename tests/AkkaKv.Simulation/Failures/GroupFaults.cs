@@ -16,9 +16,9 @@ internal static class GroupFaults
 
     private const long DowntimeMaxMs = 2_000;
 
-    private static bool CauseAt(IEnumerable<Host> hosts, FaultScene scene, string fault) => hosts.ToList().Count(host => scene.Cause(fault, host)) > 0;
+    private static bool CauseAt(IEnumerable<Host> hosts, FaultContext scene, string fault) => hosts.ToList().Count(host => scene.Cause(fault, host)) > 0;
 
-    private static bool LoseZone(FaultScene scene, Host host)
+    private static bool LoseZone(FaultContext scene, Host host)
     {
         var (durationMs, fault, hasHappened) = (scene.DrawDurationMs(), scene.Random.Pick("kill", "power-cut", "pause"), false);
         scene.Lasting(durationMs, durationMs + 500, () => hasHappened = host.Zone.Length > 0 && CauseAt(scene.World.Hosts.Where(other => other.Zone == host.Zone), scene, fault));
@@ -26,7 +26,7 @@ internal static class GroupFaults
     }
 
     /// <summary>The loss budget decides whether more than the first node is hit.</summary>
-    private static bool WipeAllButOne(FaultScene scene, Host host)
+    private static bool WipeAllButOne(FaultContext scene, Host host)
     {
         var others = scene.GroupOf(host).Where(other => other != host).ToList();
         var survivor = scene.Pick(others);
@@ -34,7 +34,7 @@ internal static class GroupFaults
     }
 
     /// <summary>Two or more sentinels are down for longer than any request timeout, mostly the first ones, which act first. The same cause may stop a data node, too.</summary>
-    private static bool StopSentinels(FaultScene scene, Host host)
+    private static bool StopSentinels(FaultContext scene, Host host)
     {
         var random = scene.Random;
         var sentinels = (random.Chance(0.7) ? scene.World.SentinelHosts : scene.World.SentinelHosts.OrderBy(_ => random.Next())).ToList();
@@ -46,7 +46,7 @@ internal static class GroupFaults
     }
 
     /// <summary>The processes end one after the other, so the data nodes differ in what they have. The sentinels had no volumes, and return with empty disks.</summary>
-    private static bool Redeploy(FaultScene scene)
+    private static bool Redeploy(FaultContext scene)
     {
         var (world, random) = (scene.World, scene.Random);
         var (spreadMs, spareRouters) = (random.Pick(300, 3_000, 3_000), random.Chance(0.5));

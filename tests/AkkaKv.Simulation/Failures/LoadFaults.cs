@@ -21,7 +21,7 @@ internal static class LoadFaults
     private const double PauseGrowth = 1.1;
 
     /// <summary>The keyspace is nearly always in the middle of a command, while the other threads of its process run.</summary>
-    private static bool RunLongCommands(FaultScene scene, Host host)
+    private static bool RunLongCommands(FaultContext scene, Host host)
     {
         if (host is not { HasData: true, HasSentinel: false, IsServing: true, Process: { } process })
             return false;
@@ -51,7 +51,7 @@ internal static class LoadFaults
     }
 
     /// <summary>A process waits for a processor again and again, a little longer each time, until the waits exceed down-after.</summary>
-    private static bool Overload(FaultScene scene, Host host)
+    private static bool Overload(FaultContext scene, Host host)
     {
         if (host.Process is not { Life: var life })
             return false;
@@ -68,7 +68,7 @@ internal static class LoadFaults
         }
     }
 
-    private static long Pause(FaultScene scene, Life life, double longestMs)
+    private static long Pause(FaultContext scene, ProcessLifetime life, double longestMs)
     {
         var pauseMs = scene.Random.Between((long)(0.9 * longestMs), (long)longestMs);
         life.Pause();
@@ -77,7 +77,7 @@ internal static class LoadFaults
     }
 
     /// <summary>The sentinels' disks take seconds for an fsync, all at once, as on shared storage.</summary>
-    private static bool StallFsyncs(FaultScene scene)
+    private static bool StallFsyncs(FaultContext scene)
     {
         var (sentinels, stallMs) = (scene.World.SentinelHosts.ToList(), scene.Random.Pick(1_500, 3_000));
         sentinels.ForEach(sentinel => sentinel.Hardware.BlockingSyncMs = stallMs);

@@ -104,7 +104,7 @@ internal sealed class LossBudget
         // A removed node that is started again has given up its shard assignment.
         if (!host.IsWanted)
             _members.Remove(host);
-        if (_world.Options.AppendFsync is null || new QuorumFile(host.Disk.Mount(), host.Directory).Read() is { KeptBy: KeptBy.Memory, EndedAt: null })
+        if (_world.Options.AppendFsync is null || new QuorumFile(host.Disk.Mount(), host.Directory).Read() is { KeptBy: DurabilityLevel.Memory, EndedAt: null })
             Suspect(host, 0);
     }
 

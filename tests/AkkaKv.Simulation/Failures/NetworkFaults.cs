@@ -22,17 +22,17 @@ internal static class NetworkFaults
 
     private static List<string> AddressesOf(IEnumerable<Host> hosts) => [.. hosts.Select(host => host.Address)];
 
-    private static bool Split(FaultScene scene, Host host, IEnumerable<Host> others)
+    private static bool Split(FaultContext scene, Host host, IEnumerable<Host> others)
     {
         var side = AddressesOf(others.Append(host));
         return Cut(scene, side, [.. AddressesOf(scene.World.Hosts).Except(side)]);
     }
 
     /// <summary>A firewall that answers with resets. To the others the host looks as if its process had died.</summary>
-    private static bool RaiseFirewall(FaultScene scene, Host host)
+    private static bool RaiseFirewall(FaultContext scene, Host host)
     {
         var others = AddressesOf(scene.Random.Chance(0.5) ? scene.World.Hosts : scene.World.SentinelHosts);
-        Block(scene, [host.Address], others, port: null, Passage.Rejected, (true, true));
+        Block(scene, [host.Address], others, port: null, PacketFate.Rejected, (true, true));
         foreach (var end in scene.World.Fabric.OpenEnds.Where(end => end.Host == host.Address && end.Peer.Host != host.Address && others.Contains(end.Peer.Host)).ToList())
         {
             end.Reset();
@@ -43,23 +43,23 @@ internal static class NetworkFaults
     }
 
     /// <summary>Mostly both directions and all ports; sometimes one direction, one port, or a firewall that rejects.</summary>
-    private static bool Cut(FaultScene scene, List<string> one, List<string> other)
+    private static bool Cut(FaultContext scene, List<string> one, List<string> other)
     {
         var random = scene.Random;
         var port = random.Pick<int?>(null, null, null, null, Topology.DataPort, Topology.ClusterPort, Topology.ClusterPort);
-        var effect = random.Chance(0.2) ? Passage.Rejected : Passage.Dropped;
+        var effect = random.Chance(0.2) ? PacketFate.Rejected : PacketFate.Dropped;
         Block(scene, one, other, port, effect, random.Pick((true, true), (true, true), (true, true), (true, false), (false, true)));
         return true;
     }
 
-    private static void Block(FaultScene scene, List<string> one, List<string> other, int? port, Passage effect, (bool Out, bool In) directions)
+    private static void Block(FaultContext scene, List<string> one, List<string> other, int? port, PacketFate effect, (bool Out, bool In) directions)
     {
         var (blocksOut, blocksIn) = directions;
         var pairs = one.SelectMany(from => other.Where(to => to != from).Select(to => (From: from, To: to))).ToList();
-        List<Rule> rules =
+        List<FirewallRule> rules =
         [
-            .. pairs.Where(_ => blocksOut).Select(pair => new Rule(pair.From, pair.To, port, effect)),
-            .. pairs.Where(_ => blocksIn).Select(pair => new Rule(pair.To, pair.From, port, effect)),
+            .. pairs.Where(_ => blocksOut).Select(pair => new FirewallRule(pair.From, pair.To, port, effect)),
+            .. pairs.Where(_ => blocksIn).Select(pair => new FirewallRule(pair.To, pair.From, port, effect)),
         ];
         var text = $"{string.Join(' ', one)} {(blocksIn ? "<" : "")}-{(blocksOut ? ">" : "")} {string.Join(' ', other)}{(port is null ? "" : $", port {port}")}";
         scene.World.Trace.Note("network", $"{effect}: {text}");
@@ -71,7 +71,7 @@ internal static class NetworkFaults
         });
     }
 
-    private static bool ForSomeConnections(FaultScene scene, Host host, Action<TcpEnd> fault)
+    private static bool ForSomeConnections(FaultContext scene, Host host, Action<TcpEnd> fault)
     {
         var share = scene.Random.Pick(0.2, 1);
         foreach (var end in scene.World.Fabric.OpenEnds.Where(end => end.Host == host.Address && scene.Random.Chance(share)).ToList())
@@ -79,10 +79,10 @@ internal static class NetworkFaults
         return true;
     }
 
-    private static void Stall(FaultScene scene, TcpEnd end) => end.Stall(1000 * Math.Min(scene.DrawDurationMs(), 5_000));
+    private static void Stall(FaultContext scene, TcpEnd end) => end.Stall(1000 * Math.Min(scene.DrawDurationMs(), 5_000));
 
     /// <summary>The stream or its acknowledgements stall for some seconds at all replicas of a master. Held replies time out, but the master mostly stays, and with it their writes.</summary>
-    private static bool StallReplication(FaultScene scene, Host host)
+    private static bool StallReplication(FaultContext scene, Host host)
     {
         var shard = scene.GroupOf(host);
         if (!host.HasData || scene.World.Monitoring.Masters.Intersect(shard).FirstOrDefault() is not { } master)
@@ -93,7 +93,7 @@ internal static class NetworkFaults
         return true;
     }
 
-    private static bool Storm(FaultScene scene)
+    private static bool Storm(FaultContext scene)
     {
         var usual = scene.World.Options.Weather;
         scene.World.Fabric.Weather = usual with { DelayMaxUs = scene.Random.Pick(20_000, 100_000), SpikeChance = scene.Random.Pick(0.02, 0.2), SpikeMaxUs = scene.Random.Pick(200_000, 1_000_000) };

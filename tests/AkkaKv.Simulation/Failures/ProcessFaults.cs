@@ -21,13 +21,13 @@ internal static class ProcessFaults
         new("date-jump", JumpDate) { Fits = options => options.DateErrorMaxMs > 0 },
     ];
 
-    private static bool ForEach(IEnumerable<Host> hosts, FaultScene scene, Func<FaultScene, Host, bool> fault) => hosts.Count(host => fault(scene, host)) > 0;
+    private static bool ForEach(IEnumerable<Host> hosts, FaultContext scene, Func<FaultContext, Host, bool> fault) => hosts.Count(host => fault(scene, host)) > 0;
 
-    private static bool MayKill(FaultScene scene, Host host) => host.Process is not null && (scene.World.Options.AppendFsync is not null || scene.Budget.TrySpend(host));
+    private static bool MayKill(FaultContext scene, Host host) => host.Process is not null && (scene.World.Options.AppendFsync is not null || scene.Budget.TrySpend(host));
 
-    private static bool MayCutPower(FaultScene scene, Host host) => host.Process is not null && (scene.World.Options.AppendFsync == "always" || scene.Budget.TrySpend(host));
+    private static bool MayCutPower(FaultContext scene, Host host) => host.Process is not null && (scene.World.Options.AppendFsync == "always" || scene.Budget.TrySpend(host));
 
-    private static bool Kill(FaultScene scene, Host host)
+    private static bool Kill(FaultContext scene, Host host)
     {
         if (!MayKill(scene, host))
             return false;
@@ -36,7 +36,7 @@ internal static class ProcessFaults
         return true;
     }
 
-    private static bool CutPower(FaultScene scene, Host host)
+    private static bool CutPower(FaultContext scene, Host host)
     {
         if (!MayCutPower(scene, host))
             return false;
@@ -46,7 +46,7 @@ internal static class ProcessFaults
     }
 
     /// <summary>The process or the machine dies between two system calls.</summary>
-    private static bool CrashAtDisk(FaultScene scene, Host host)
+    private static bool CrashAtDisk(FaultContext scene, Host host)
     {
         var isArmed = true;
         scene.RepairAfter(scene.DrawDurationMs(), () => isArmed = false);
@@ -55,7 +55,7 @@ internal static class ProcessFaults
     }
 
     /// <summary>A restart by the service manager, which kills a process that has not ended in time.</summary>
-    private static bool Terminate(FaultScene scene, Host host)
+    private static bool Terminate(FaultContext scene, Host host)
     {
         if (host.Process is not { } process || !MayKill(scene, host))
             return false;
@@ -69,7 +69,7 @@ internal static class ProcessFaults
         return true;
     }
 
-    private static bool Pause(FaultScene scene, Host host, bool isSuspend)
+    private static bool Pause(FaultContext scene, Host host, bool isSuspend)
     {
         if (host.Process?.Life is not { IsPaused: false } life)
             return false;
@@ -87,14 +87,14 @@ internal static class ProcessFaults
         return true;
     }
 
-    private static bool SlowDown(FaultScene scene, Host host)
+    private static bool SlowDown(FaultContext scene, Host host)
     {
         host.Hardware.ClockReadingNs = scene.Random.Pick(50_000, 500_000);
         scene.RepairAfter(scene.DrawDurationMs(), () => host.Hardware.ClockReadingNs = scene.World.Options.ClockReadingNs);
         return true;
     }
 
-    private static bool JumpDate(FaultScene scene, Host host)
+    private static bool JumpDate(FaultContext scene, Host host)
     {
         host.Hardware.DateErrorMs = scene.Random.Pick(-1, 1) * scene.World.Options.DateErrorMaxMs;
         return true;

@@ -14,12 +14,12 @@ internal static class ReplicaLag
     private const int KeyTriesMax = 16;
     private const long AbsenceMs = 600;
 
-    private static bool FallBehind(FaultScene scene, Host replica)
+    private static bool FallBehind(FaultContext scene, Host replica)
     {
         var world = scene.World;
         if (world.Monitoring.InfoOf(replica) is not { IsMaster: false } info || world.Monitoring.Masters.FirstOrDefault(host => host.Address == info.MasterHost) is not { } master)
             return false;
-        List<Rule> rules = [new Rule(replica.Address, master.Address, Topology.DataPort, Passage.Rejected)];
+        List<FirewallRule> rules = [new FirewallRule(replica.Address, master.Address, Topology.DataPort, PacketFate.Rejected)];
         world.Fabric.Add(rules);
         scene.RepairAfter(AbsenceMs, () => world.Fabric.Remove(rules));
         foreach (var end in world.Fabric.OpenEnds.Where(end => end.Host == replica.Address && end.Peer.Host == master.Address && end.Peer.Port == Topology.DataPort).ToList())

@@ -3,7 +3,7 @@ using AkkaKv.Simulation.Workloads;
 namespace AkkaKv.Simulation.Links;
 
 /// <summary>The network of a host that runs clients or an operator's tools.</summary>
-internal sealed class ClientNetwork(Fabric fabric, string ownHost) : IClientNetwork
+internal sealed class ClientNetwork(NetworkFabric fabric, string ownHost) : IClientNetwork
 {
     private const long ConnectTimeoutUs = 2_000_000;
 

@@ -8,7 +8,7 @@ using AkkaKv.Simulation.Machines;
 namespace AkkaKv.Simulation.Links;
 
 /// <summary>The network as one process sees it. Hosts are known by their addresses; there is no name service and no TLS.</summary>
-internal sealed class ProcessNetwork(Fabric fabric, string host, Life life, IWorkers workers) : INetwork
+internal sealed class ProcessNetwork(NetworkFabric fabric, string host, ProcessLifetime life, IWorkers workers) : INetwork
 {
     private readonly List<Listener> _listeners = [];
     private uint _eventQuestions;
@@ -80,13 +80,13 @@ internal sealed class ProcessNetwork(Fabric fabric, string host, Life life, IWor
 
     private sealed class Listener : IListener
     {
-        private readonly Fabric _fabric;
+        private readonly NetworkFabric _fabric;
         private readonly string _host;
         private readonly Action<TcpEnd> _accepted;
         private List<TcpEnd>? _backlog = [];
         private bool _isClosed;
 
-        public Listener(Fabric fabric, string host, int port, Action<TcpEnd> accepted)
+        public Listener(NetworkFabric fabric, string host, int port, Action<TcpEnd> accepted)
         {
             (_fabric, _host, _accepted, EndPoints) = (fabric, host, accepted, [new IPEndPoint(IPAddress.Parse(host), port)]);
             fabric.Listen(host, port, end => (_backlog is null ? accepted : _backlog.Add)(end));

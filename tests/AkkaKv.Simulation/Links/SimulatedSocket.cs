@@ -8,7 +8,7 @@ using AkkaKv.Simulation.Machines;
 namespace AkkaKv.Simulation.Links;
 
 /// <summary>A process's socket, over which the product's connections run unchanged.</summary>
-internal sealed class SimulatedSocket(TcpEnd end, Life life, IWorkers workers) : ConnectedSocket
+internal sealed class SimulatedSocket(TcpEnd end, ProcessLifetime life, IWorkers workers) : ConnectedSocket
 {
     /// <summary>Whether it throws an <see cref="InjectedDefect"/> when a connection takes it over.</summary>
     public bool IsDefective { get; init; }
@@ -50,7 +50,7 @@ internal sealed class SimulatedSocket(TcpEnd end, Life life, IWorkers workers) :
     private sealed class Io : SocketIo
     {
         private readonly TcpEnd _end;
-        private readonly Life _life;
+        private readonly ProcessLifetime _life;
         private readonly ISocketIoOwner _owner;
         private readonly Action _look;
         private bool _isWaiting;
@@ -58,7 +58,7 @@ internal sealed class SimulatedSocket(TcpEnd end, Life life, IWorkers workers) :
         private bool _isEndTold;
         private bool _isStarted;
 
-        public Io(TcpEnd end, Life life, ISocketIoOwner owner)
+        public Io(TcpEnd end, ProcessLifetime life, ISocketIoOwner owner)
         {
             (_end, _life, _owner, _look) = (end, life, owner, Look);
             end.Changed += () => life.Deliver(_look);

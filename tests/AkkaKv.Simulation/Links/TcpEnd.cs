@@ -3,7 +3,7 @@ namespace AkkaKv.Simulation.Links;
 /// <summary>One end of a TCP connection, as its kernel has it: bytes on their way to the peer, and bytes that have arrived and were not read.</summary>
 internal sealed class TcpEnd
 {
-    private readonly Fabric _fabric;
+    private readonly NetworkFabric _fabric;
     private readonly int _servicePort;
     private readonly Queue<(byte[] Bytes, long ArrivesUs)> _sent = new();
     private readonly Queue<byte[]> _arrived = new();
@@ -16,7 +16,7 @@ internal sealed class TcpEnd
     private bool _isTransmitting;
     private bool _hasVanished;
 
-    private TcpEnd(Fabric fabric, string host, int port, int servicePort) => (_fabric, Host, Port, _servicePort) = (fabric, host, port, servicePort);
+    private TcpEnd(NetworkFabric fabric, string host, int port, int servicePort) => (_fabric, Host, Port, _servicePort) = (fabric, host, port, servicePort);
 
     /// <summary>Bytes, the end of the stream or a reset have arrived, or there is room to send again.</summary>
     public event Action? Changed;
@@ -44,7 +44,7 @@ internal sealed class TcpEnd
     /// <summary>Extra delay for this end's bytes, on top of the network's usual delay.</summary>
     public long ExtraDelayUs { get; set; }
 
-    public static (TcpEnd Client, TcpEnd Server) CreatePair(Fabric fabric, string clientHost, int clientPort, string serverHost, int serverPort)
+    public static (TcpEnd Client, TcpEnd Server) CreatePair(NetworkFabric fabric, string clientHost, int clientPort, string serverHost, int serverPort)
     {
         var (client, server) = (new TcpEnd(fabric, clientHost, clientPort, serverPort), new TcpEnd(fabric, serverHost, serverPort, serverPort));
         (client._peer, server._peer) = (server, client);
@@ -137,7 +137,7 @@ internal sealed class TcpEnd
     private void PlanProbe()
     {
         if (_keepaliveUs > 0 && Peer._hasVanished && !IsClosed)
-            _fabric.Queue.After(_keepaliveUs, () => _fabric.Queue.After(_fabric.Check(Host, Peer.Host, _servicePort) == Passage.Open ? 0 : _keepaliveUs, Reset));
+            _fabric.Queue.After(_keepaliveUs, () => _fabric.Queue.After(_fabric.Check(Host, Peer.Host, _servicePort) == PacketFate.Open ? 0 : _keepaliveUs, Reset));
     }
 
     private void Release()
@@ -183,7 +183,7 @@ internal sealed class TcpEnd
         }
 
         // Linux does not end an established connection for the ICMP message of a REJECT rule.
-        if (_fabric.Check(Host, Peer.Host, _servicePort) != Passage.Open)
+        if (_fabric.Check(Host, Peer.Host, _servicePort) != PacketFate.Open)
         {
             _fabric.RetryLater(Transmit);
             return;

@@ -7,9 +7,9 @@ internal sealed class SimulatedBeacons : IBeacons
 {
     private readonly List<SimulatedBeacons> _all;
     private readonly Hardware _hardware;
-    private readonly Life _life;
+    private readonly ProcessLifetime _life;
 
-    public SimulatedBeacons(List<SimulatedBeacons> all, Hardware hardware, Life life)
+    public SimulatedBeacons(List<SimulatedBeacons> all, Hardware hardware, ProcessLifetime life)
     {
         (_all, _hardware, _life, Own) = (all, hardware, life, $"beacon-{all.Count}");
         all.Add(this);

@@ -3,7 +3,7 @@ using AkkaKv.Platform;
 namespace AkkaKv.Simulation.Machines;
 
 /// <summary>The clocks of one process.</summary>
-internal sealed class SimulatedClock(Life life, Hardware hardware) : IClock
+internal sealed class SimulatedClock(ProcessLifetime life, Hardware hardware) : IClock
 {
     /// <summary>Each clock has an origin of its own, so that code that mixes their readings fails here.</summary>
     private const long PreciseOriginMs = 70_000_000, LeaseOriginMs = 900_000_000;

@@ -4,7 +4,7 @@ using AkkaKv.Simulation.Engine;
 namespace AkkaKv.Simulation.Machines;
 
 /// <summary>The background work of one process. Each piece runs whole, after a random delay.</summary>
-internal sealed class SimulatedWorkers(Life life, Hardware hardware, SimulatedClock clock, SimulationRandom random) : IWorkers
+internal sealed class SimulatedWorkers(ProcessLifetime life, Hardware hardware, SimulatedClock clock, SimulationRandom random) : IWorkers
 {
     private const long PoolDelayMaxUs = 100;
     private const int StepsPerWaitMax = 100_000;
@@ -17,7 +17,7 @@ internal sealed class SimulatedWorkers(Life life, Hardware hardware, SimulatedCl
 
     public void RunLong(string name, Action work) => Plan(random.Between(0, hardware.BackgroundDelayMaxUs), work);
 
-    public IWorker StartWorker(string name, Func<NextStep> step) => new Worker(this, step);
+    public IWorker StartWorker(string name, Func<WorkerNextStep> step) => new Worker(this, step);
 
     public IDisposable RunAfter(TimeSpan delay, Action work)
     {
@@ -67,7 +67,7 @@ internal sealed class SimulatedWorkers(Life life, Hardware hardware, SimulatedCl
         });
     }
 
-    private sealed class Worker(SimulatedWorkers workers, Func<NextStep> step) : IWorker
+    private sealed class Worker(SimulatedWorkers workers, Func<WorkerNextStep> step) : IWorker
     {
         private IDisposable? _timeout;
         private bool _isParked = true;

@@ -7,7 +7,7 @@ using AkkaKv.Slots;
 namespace AkkaKv.Simulation.Moves;
 
 /// <summary>A client overwrites a large value again and again while its slot moves. Whether the target keeps up depends on the other faults.</summary>
-internal sealed class BulkWriter(FaultScene scene, WatchedMove move, ClientLink link, string key)
+internal sealed class BulkWriter(FaultContext scene, WatchedMove move, ClientLink link, string key)
 {
     public static readonly Fault[] All =
     [
@@ -33,7 +33,7 @@ internal sealed class BulkWriter(FaultScene scene, WatchedMove move, ClientLink 
 
     private static bool MayWrite(ClusterWorld world) => world.Counts.GetValueOrDefault(Counted) < WritesMax;
 
-    private static void Begin(FaultScene scene, WatchedMove move, Host target)
+    private static void Begin(FaultContext scene, WatchedMove move, Host target)
     {
         if (!MayWrite(scene.World))
             return;

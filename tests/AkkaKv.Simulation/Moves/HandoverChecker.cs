@@ -11,7 +11,7 @@ namespace AkkaKv.Simulation.Moves;
 internal sealed class HandoverChecker
 {
     private readonly ClusterWorld _world;
-    private readonly Dictionary<WatchedMove, Progress> _moves = [];
+    private readonly Dictionary<WatchedMove, HandoverProgress> _moves = [];
 
     private HandoverChecker(ClusterWorld world) => _world = world;
 
@@ -26,7 +26,7 @@ internal sealed class HandoverChecker
     private void OnReported(WatchedMove move)
     {
         if (!_moves.TryGetValue(move, out var progress))
-            _moves[move] = progress = new Progress(move.Target, [.. _world.Hosts.Where(host => host.HasData && host.Plan.Shard == move.Target?.Plan.Shard).Select(host => (host, host.Process))]);
+            _moves[move] = progress = new HandoverProgress(move.Target, [.. _world.Hosts.Where(host => host.HasData && host.Plan.Shard == move.Target?.Plan.Shard).Select(host => (host, host.Process))]);
         progress.IsExempt |= !move.HasTargetReplica || move.Target != progress.Target;
         if (progress is not { IsExempt: false, Target: { } target })
             return;
@@ -43,7 +43,7 @@ internal sealed class HandoverChecker
         }
     }
 
-    private void CheckReplicas(WatchedMove move, Progress progress, long offsetBeforeCopy)
+    private void CheckReplicas(WatchedMove move, HandoverProgress progress, long offsetBeforeCopy)
     {
         var replicas = progress.Shard.Where(node => node.Host != progress.Target && node.Process is not null).ToList();
         var behind = 0;
@@ -61,7 +61,7 @@ internal sealed class HandoverChecker
             answered(new NodeInfo(reply.Text, _world.Queue.NowMs));
     });
 
-    private sealed class Progress(Host? target, List<(Host Host, HostProcess? Process)> shard)
+    private sealed class HandoverProgress(Host? target, List<(Host Host, HostProcess? Process)> shard)
     {
         public Host? Target => target;
 

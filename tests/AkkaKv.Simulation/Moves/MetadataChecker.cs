@@ -20,7 +20,7 @@ internal sealed class MetadataChecker
     private static readonly string[] Keys = [.. Enumerable.Range(0, 12).Select(number => $"{KeyPrefix}{number}")];
 
     private readonly ClusterWorld _world;
-    private readonly Dictionary<WatchedMove, Before> _before = [];
+    private readonly Dictionary<WatchedMove, StateBeforeMove> _before = [];
 
     private MetadataChecker(ClusterWorld world) => _world = world;
 
@@ -46,12 +46,12 @@ internal sealed class MetadataChecker
             {
                 // The source still serves the key, so the target was looked at before the handover.
                 if (atSource.Idle is { IsError: false, IsNull: false } && atTarget.Info.IsMaster)
-                    _before[move] = new Before(key, atSource, target, atTarget.Info["master_replid"]);
+                    _before[move] = new StateBeforeMove(key, atSource, target, atTarget.Info["master_replid"]);
             }));
         }
     }
 
-    private void Compare(WatchedMove move, Before before, Sight after)
+    private void Compare(WatchedMove move, StateBeforeMove before, KeyObservation after)
     {
         // A restart or a failover gives the target another replication id.
         if (after.Idle is not { IsError: false, IsNull: false } || !after.Info.IsMaster || after.Info["master_replid"] != before.TargetHistory)
@@ -61,18 +61,18 @@ internal sealed class MetadataChecker
             _world.Fail("metadata", $"{before.Key} was a {atSource.Encoding} and idle for {atSource.Idle} s; after {move} it is a {after.Encoding} and idle for {after.Idle} s");
     }
 
-    private void Look(Host node, string key, Action<Sight> seen)
+    private void Look(Host node, string key, Action<KeyObservation> seen)
     {
         var link = _world.Cli.Connect(node, Topology.DataPort);
         link.Send([["OBJECT", "ENCODING", key], ["OBJECT", "IDLETIME", key], ["INFO", "replication"]], TimeoutMs, (replies, _) =>
         {
             link.Close();
             if (replies is [{ } encoding, { } idle, { IsError: false } info])
-                seen(new Sight(encoding, encoding.IsError ? encoding : idle, new NodeInfo(info.Text, _world.Queue.NowMs)));
+                seen(new KeyObservation(encoding, encoding.IsError ? encoding : idle, new NodeInfo(info.Text, _world.Queue.NowMs)));
         });
     }
 
-    private sealed record Sight(RespValue Encoding, RespValue Idle, NodeInfo Info);
+    private sealed record KeyObservation(RespValue Encoding, RespValue Idle, NodeInfo Info);
 
-    private sealed record Before(string Key, Sight AtSource, Host Target, string TargetHistory);
+    private sealed record StateBeforeMove(string Key, KeyObservation AtSource, Host Target, string TargetHistory);
 }

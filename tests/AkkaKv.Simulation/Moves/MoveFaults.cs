@@ -15,7 +15,7 @@ internal static class MoveFaults
     ];
 
     /// <summary>Connections between masters are far slower than all others, as between regions.</summary>
-    private static bool SlowDown(FaultScene scene, Host host)
+    private static bool SlowDown(FaultContext scene, Host host)
     {
         var world = scene.World;
         List<TcpEnd> slowed = [];
@@ -40,7 +40,7 @@ internal static class MoveFaults
     }
 
     /// <summary>Until the world is healed, strikes with a chance whenever a move enters a state. The action gets the move and its target.</summary>
-    public static bool DuringMoves(FaultScene scene, Func<string, double> chanceOf, Action<FaultScene, WatchedMove, Host> strike)
+    public static bool DuringMoves(FaultContext scene, Func<string, double> chanceOf, Action<FaultContext, WatchedMove, Host> strike)
     {
         scene.World.Moves.Entered += OnEntered;
         scene.RepairWhenHealed(() => scene.World.Moves.Entered -= OnEntered);
@@ -71,7 +71,7 @@ internal static class MoveFaults
     };
 
     /// <summary>Cuts one of the three links that a move needs, mostly for less time than a failover takes.</summary>
-    private static void Cut(FaultScene scene, WatchedMove move, Host target)
+    private static void Cut(FaultContext scene, WatchedMove move, Host target)
     {
         var world = scene.World;
         var roll = scene.Random.Between(0, 9) + (move.State == WatchedMove.Paused ? 5 : 0);
@@ -81,10 +81,10 @@ internal static class MoveFaults
             < 8 => (move.Source, [target], Topology.DataPort),
             _ => (move.Source, world.SentinelHosts.ToList(), Topology.ClusterPort),
         };
-        var rules = MoveObstacles.Block(world, [one], others, port, Passage.Dropped);
+        var rules = MoveObstacles.Block(world, [one], others, port, PacketFate.Dropped);
         scene.RepairAfter(scene.Random.Between(200, 3_000), () => MoveObstacles.Open(world, rules));
     }
 
-    private static void FailOver(FaultScene scene, WatchedMove move, Host target) =>
+    private static void FailOver(FaultContext scene, WatchedMove move, Host target) =>
         scene.Cause(scene.Random.Pick("failover", "failover", "kill"), scene.Random.Chance(0.7) ? target : move.Source);
 }

@@ -28,21 +28,21 @@ internal static class MoveObstacles
     ];
 
     /// <summary>Blocks a port between two groups of hosts, in both directions.</summary>
-    public static List<Rule> Block(ClusterWorld world, IReadOnlyList<Host> one, IReadOnlyList<Host> other, int port, Passage effect)
+    public static List<FirewallRule> Block(ClusterWorld world, IReadOnlyList<Host> one, IReadOnlyList<Host> other, int port, PacketFate effect)
     {
         world.Trace.Note("network", $"{effect}: {string.Join(' ', one)} <-> {string.Join(' ', other.Except(one))}, port {port}");
-        List<Rule> rules = [.. one.SelectMany(near => other.Except(one).SelectMany(far => new Rule[] { new(near.Address, far.Address, port, effect), new(far.Address, near.Address, port, effect) }))];
+        List<FirewallRule> rules = [.. one.SelectMany(near => other.Except(one).SelectMany(far => new FirewallRule[] { new(near.Address, far.Address, port, effect), new(far.Address, near.Address, port, effect) }))];
         world.Fabric.Add(rules);
         return rules;
     }
 
-    public static void Open(ClusterWorld world, List<Rule> rules)
+    public static void Open(ClusterWorld world, List<FirewallRule> rules)
     {
         world.Trace.Note("network", $"open again: {string.Join(' ', rules.Select(rule => rule.From).Distinct())}");
         world.Fabric.Remove(rules);
     }
 
-    private static bool ForAWhile(FaultScene scene, Action<FaultScene, Host> mistake)
+    private static bool ForAWhile(FaultContext scene, Action<FaultContext, Host> mistake)
     {
         scene.Later(scene.Random.Between(0, 5_000), () =>
         {
@@ -53,10 +53,10 @@ internal static class MoveObstacles
     }
 
     /// <summary>Masters run short of memory at some time, and targets when an import is about to fill it.</summary>
-    private static bool LimitMemory(FaultScene scene) =>
+    private static bool LimitMemory(FaultContext scene) =>
         ForAWhile(scene, LimitMemory) && MoveFaults.DuringMoves(scene, state => state == WatchedMove.Connecting ? 0.4 : 0, (_, _, target) => LimitMemory(scene, target));
 
-    private static void LimitMemory(FaultScene scene, Host master)
+    private static void LimitMemory(FaultContext scene, Host master)
     {
         long? usedBytes = null;
         scene.World.Cli.Ask(master, Topology.DataPort, ["INFO", "memory"], reply =>
@@ -68,10 +68,10 @@ internal static class MoveObstacles
         });
     }
 
-    private static void RevokeRights(FaultScene scene, Host master) =>
+    private static void RevokeRights(FaultContext scene, Host master) =>
         Change(scene, master, ["ACL", "SETUSER", "default", "-cluster|importslots"], ["ACL", "SETUSER", "default", "+@all"]);
 
-    private static void Change(FaultScene scene, Host node, string[] change, string[] reversal)
+    private static void Change(FaultContext scene, Host node, string[] change, string[] reversal)
     {
         var world = scene.World;
         var link = world.Cli.Connect(node, Topology.DataPort);
@@ -90,7 +90,7 @@ internal static class MoveObstacles
     }
 
     /// <summary>This fault costs half a minute of waiting, so not every round has it.</summary>
-    private static bool SeparateShards(FaultScene scene)
+    private static bool SeparateShards(FaultContext scene)
     {
         var world = scene.World;
         if (scene.Random.Chance(0.5))
@@ -98,7 +98,7 @@ internal static class MoveObstacles
         scene.Later(scene.Random.Between(0, 8_000), () =>
         {
             var nodes = world.Hosts.Where(host => host.HasData).ToList();
-            var rules = Block(world, nodes.FindAll(node => node.Plan.Shard == 0), nodes, Topology.DataPort, scene.Random.Pick(Passage.Rejected, Passage.Dropped));
+            var rules = Block(world, nodes.FindAll(node => node.Plan.Shard == 0), nodes, Topology.DataPort, scene.Random.Pick(PacketFate.Rejected, PacketFate.Dropped));
             world.MoveChecker.RepairAfterMoves(() => Open(world, rules));
         });
         return true;

@@ -36,7 +36,7 @@ internal sealed class BackupRestore
     }
 
     /// <summary>Simulates a mistake: the operator restores one node as if it had no quorum, and keeps its <c>quorum.json</c>. The shard must keep its current data.</summary>
-    public static bool RestoreOneNode(FaultScene scene, Host node)
+    public static bool RestoreOneNode(FaultContext scene, Host node)
     {
         const int StopTriesMax = 30;
         if (!node.HasData || !node.IsServing)
@@ -86,7 +86,7 @@ internal sealed class BackupRestore
     }
 
     /// <summary>Waits for the node to stop, and kills it if it takes too long.</summary>
-    private static void ReplaceWhenStopped(FaultScene scene, Host node, byte[] backup, int triesLeft) => scene.Later(LookEveryMs, () =>
+    private static void ReplaceWhenStopped(FaultContext scene, Host node, byte[] backup, int triesLeft) => scene.Later(LookEveryMs, () =>
     {
         if (node.Process is not null && triesLeft > 0)
         {

@@ -21,7 +21,7 @@ internal sealed partial class CarelessRollback(ClusterWorld world, Host master, 
     private bool _isWarned;
 
     /// <summary>Runs in a healthy cluster, until the replica has caught up.</summary>
-    public static void Check(FaultScene scene)
+    public static void Check(FaultContext scene)
     {
         var world = scene.World;
         if (scene.Pick(world.Monitoring.Masters) is not { } master || world.Monitoring.InfoOf(master)!.Quorum is not { } quorum)

@@ -7,7 +7,7 @@ using AkkaKv.Simulation.Failures;
 namespace AkkaKv.Simulation.Operators;
 
 /// <summary>Follows the manual's steps for a shard whose majority has lost data.</summary>
-internal sealed class LossRecovery(ClusterWorld world, Convergence convergence)
+internal sealed class LossRecovery(ClusterWorld world, ConvergenceChecker convergence)
 {
     private const long AttemptMs = 15_000;
 
@@ -18,7 +18,7 @@ internal sealed class LossRecovery(ClusterWorld world, Convergence convergence)
     {
         world.Count("accept-data-loss");
         world.Workload.AllowLoss();
-        var accepted = new AcceptedLoss(world);
+        var accepted = new AcceptedLossChecker(world);
         accepted.Prepare();
         string? missing;
         var endMs = world.Queue.NowMs + timeoutMs;
@@ -27,7 +27,7 @@ internal sealed class LossRecovery(ClusterWorld world, Convergence convergence)
             // A node whose files are damaged exits until it has evidence of a complete copy, so it is emptied unless it can be repaired.
             foreach (var node in world.DataHosts.Where(node => node is { IsServing: false, FailedStarts: > 2 }))
             {
-                if (!IncrementRepair.TryTruncate(world, node))
+                if (!AofIncrementRepair.TryTruncate(world, node))
                     Empty(node);
             }
             StartNewNodes();

@@ -80,7 +80,7 @@ internal sealed class Monitoring(ClusterWorld world)
     {
         if (message is NodeAnnouncement announcement)
             _shardNames[sender.Host] = announcement.MasterName;
-        else if (message is ShardsTold { Map: { } map })
+        else if (message is ShardsUpdate { Map: { } map })
             _map = map;
     }
 

@@ -21,14 +21,14 @@ internal static class NodeActions
     public static void AskMasterNames(ClusterWorld world, Host sentinel, Action<List<string>> done) =>
         world.Cli.Ask(sentinel, Topology.SentinelPort, ["SENTINEL", "MASTERS"], reply => done([.. (reply?.Items ?? []).Select(master => master[1].Text)]));
 
-    private static bool AtNode(FaultScene scene, Host host, params string[] command)
+    private static bool AtNode(FaultContext scene, Host host, params string[] command)
     {
         if (host.HasData)
             scene.World.Cli.Order(host, command);
         return host.HasData;
     }
 
-    private static bool AtSentinel(FaultScene scene, string subcommand, params string[] options)
+    private static bool AtSentinel(FaultContext scene, string subcommand, params string[] options)
     {
         var sentinel = scene.Pick(scene.World.SentinelHosts)!;
         AskMasterNames(scene.World, sentinel, names =>
@@ -40,7 +40,7 @@ internal static class NodeActions
     }
 
     /// <summary>The manual's steps: start the new node with the new list, tell the master, and write the list into the other members' files.</summary>
-    private static bool ReplaceMember(FaultScene scene, Host host)
+    private static bool ReplaceMember(FaultContext scene, Host host)
     {
         var world = scene.World;
         var members = world.Topology.QuorumNodes;

@@ -9,7 +9,7 @@ internal static class ShardActions
 {
     public static readonly Fault[] All =
     [
-        .. MoveOrders.All,
+        .. SlotMoveOperations.All,
         .. MoveFaults.All,
         .. MoveObstacles.All,
         .. BulkWriter.All,
@@ -18,14 +18,14 @@ internal static class ShardActions
         new("shrink", Shrink) { Fits = options => options.Layout == Layout.FoundShards, ChanceMin = 0.4 },
     ];
 
-    private static bool Send(FaultScene scene, Host host, params string[] command)
+    private static bool Send(FaultContext scene, Host host, params string[] command)
     {
         if (host.HasData)
             scene.World.Cli.Order(host, command);
         return host.HasData;
     }
 
-    private static bool Drain(FaultScene scene, Host host)
+    private static bool Drain(FaultContext scene, Host host)
     {
         if (!Send(scene, host, "CLUSTER", "LEAVE", "ON"))
             return false;
@@ -33,7 +33,7 @@ internal static class ShardActions
         return true;
     }
 
-    private static bool Grow(FaultScene scene)
+    private static bool Grow(FaultContext scene)
     {
         var world = scene.World;
         var added = world.Hosts.Where(host => host is { HasData: true, IsWanted: false, Process: null }).ToList();
@@ -49,7 +49,7 @@ internal static class ShardActions
     }
 
     /// <summary>Stops some nodes for good, as scaling down does.</summary>
-    private static bool Shrink(FaultScene scene, Host host)
+    private static bool Shrink(FaultContext scene, Host host)
     {
         var world = scene.World;
         var perShard = world.Options.NodesPerShard;

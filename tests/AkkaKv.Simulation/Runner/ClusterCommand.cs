@@ -21,7 +21,7 @@ internal static class ClusterCommand
 
     public static int Run(string[] arguments)
     {
-        var (plan, seed, trace) = (new SwarmPlan(), (ulong?)null, TraceLevel.None);
+        var (plan, seed, trace) = (new SimulationBatchPlan(), (ulong?)null, TraceLevel.None);
         for (var index = 0; index < arguments.Length; index++)
         {
             var text = arguments.ElementAtOrDefault(index + 1) ?? "";
@@ -53,7 +53,7 @@ internal static class ClusterCommand
 
         return seed is { } one ? Replay(one, trace, plan.Faults)
             : plan.Count == ulong.MaxValue && plan.Duration == TimeSpan.MaxValue ? ShowUsage()
-            : new ClusterSwarm(plan, Console.Out).Run() ? 0 : 1;
+            : new SimulationBatch(plan, Console.Out).Run() ? 0 : 1;
     }
 
     private static int ShowUsage()

@@ -76,7 +76,7 @@ public sealed class CoordinatedFailoverTests(ITestOutputHelper output) : Scripte
         Launch(new() { HasQuorum = false });
         Await("replicas", () => World.Monitoring.Masters.Any() && Call(Sentinel, "SENTINEL", "REPLICAS", "mymaster").Items.Count == 2);
         var (master, replicas) = (Master, Replicas);
-        Rule[] cut = [.. World.SentinelHosts.SelectMany(sentinel => replicas.Select(replica => new Rule(sentinel.Address, replica.Address, Topology.ClusterPort, Passage.Dropped)))];
+        FirewallRule[] cut = [.. World.SentinelHosts.SelectMany(sentinel => replicas.Select(replica => new FirewallRule(sentinel.Address, replica.Address, Topology.ClusterPort, PacketFate.Dropped)))];
         World.Fabric.Add(cut);
         AwaitLog(master, "The cluster id is");
 

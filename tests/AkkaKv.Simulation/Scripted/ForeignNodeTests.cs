@@ -16,7 +16,7 @@ public sealed class ForeignNodeTests(ITestOutputHelper output) : ScriptedTest(ou
         Start(new ClusterOptions());
         var node = Master;
         var (id, path) = (Info(node, "replication", "cluster_id"), PathOf(node, "cluster.json"));
-        var rules = MoveObstacles.Block(World, [node], World.Hosts, Topology.ClusterPort, Passage.Dropped);
+        var rules = MoveObstacles.Block(World, [node], World.Hosts, Topology.ClusterPort, PacketFate.Dropped);
         Kill(node);
         WriteFile(node, path, ReadFile(node, path).Replace(id, new string('f', ClusterIds.Length), StringComparison.Ordinal));
         Restart(node);
@@ -57,7 +57,7 @@ public sealed class ForeignNodeTests(ITestOutputHelper output) : ScriptedTest(ou
         var node = Master;
         var id = Info(node, "replication", "cluster_id");
         Kill(node);
-        ForeignDirectory.ChangeId(node, id, new string('f', ClusterIds.Length));
+        ForeignDirectoryFault.ChangeId(node, id, new string('f', ClusterIds.Length));
         World.Run(2_000);
         Restart(node);
         AwaitLog(Sentinel, "so they ignore each other");

@@ -35,8 +35,8 @@ public sealed class LostShardTests(ITestOutputHelper output) : ScriptedTest(outp
         Start(new() { Layout = Layout.FoundShards });
         Host[] first = [.. World.DataHosts];
         Host[] second = [Node(4), Node(5), Node(6)];
-        MoveObstacles.Block(World, first, second, Topology.DataPort, Passage.Dropped);
-        new Upheavals(World).Grow();
+        MoveObstacles.Block(World, first, second, Topology.DataPort, PacketFate.Dropped);
+        new ClusterDisturbances(World).Grow();
         AwaitLog(Sentinel, "from shard1 to shard2");
         var master = MasterOf("shard2");
 

@@ -41,7 +41,7 @@ public sealed class ModuleTypeTests(ITestOutputHelper output) : ScriptedTest(out
         var isVerified = false;
         World.Workload.Verify(() => isVerified = true);
         Await("the final check", () => isVerified);
-        new Convergence(World).CompareReplicas();
+        new ConvergenceChecker(World).CompareReplicas();
         Assert.Equal(0, World.Workload.UncheckedGroups);
     }
 

@@ -72,7 +72,7 @@ public sealed class MoveWithQuorumTests(ITestOutputHelper output) : ScriptedTest
         World.Fabric.Opened += client => client.ExtraDelayUs = client.Host == source.Address && client.Peer.Host == target.Address ? 700_000 : 0;
         Assert.Equal("OK", Ask(source, "CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", "866", "866", "NODE", Ask(target, "CLUSTER", "MYID")));
         Await("the end of the copy", () => Field(Call(source, "CLUSTER", "GETSLOTMIGRATIONS")[0], "state") == "replicating");
-        MoveObstacles.Block(World, [source], [target], Topology.DataPort, Passage.Dropped);
+        MoveObstacles.Block(World, [source], [target], Topology.DataPort, PacketFate.Dropped);
         var eventsBefore = EventsOfOneSecond();
 
         for (var count = 2; count < 100; count++)

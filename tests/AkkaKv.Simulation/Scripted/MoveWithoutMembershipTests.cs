@@ -14,7 +14,7 @@ public sealed class MoveWithoutMembershipTests(ITestOutputHelper output) : Scrip
         var (source, target) = (Node(1), Node(2));
         AwaitReply("OK", source, "SET", "hello", "1");
         var targetId = Ask(target, "CLUSTER", "MYID");
-        World.Fabric.Add([new Rule(target.Address, Router.Address, Topology.ClusterPort, Passage.Dropped)]);
+        World.Fabric.Add([new FirewallRule(target.Address, Router.Address, Topology.ClusterPort, PacketFate.Dropped)]);
         Pause(target);
         Assert.Equal("OK", Ask(source, "CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", "866", "866", "NODE", targetId));
         AwaitLog(Sentinel, "moving 866");

@@ -13,7 +13,7 @@ public sealed class RestartedShardTests(ITestOutputHelper output) : ScriptedTest
     {
         Start(TwoNodes);
         Assert.Equal("OK", Ask(Router, "ACL", "SETUSER", "worker", "on", ">secret", "+@all"));
-        Links.Rule[] cut = [new(Node(1).Address, Node(2).Address, Topology.ClusterPort, Links.Passage.Dropped)];
+        Links.FirewallRule[] cut = [new(Node(1).Address, Node(2).Address, Topology.ClusterPort, Links.PacketFate.Dropped)];
 
         Kill(Node(1));
         World.Run(10_000);

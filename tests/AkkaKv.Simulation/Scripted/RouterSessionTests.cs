@@ -41,6 +41,6 @@ public sealed class RouterSessionTests(ITestOutputHelper output) : SessionTest(o
 
     private static int Setting(string variable, int otherwise) => int.TryParse(Environment.GetEnvironmentVariable(variable), out var wanted) ? wanted : otherwise;
 
-    private void Compare(ClusterOptions cluster, Disturbance disturbance, Action<Upheavals> begin) => Compare(
+    private void Compare(ClusterOptions cluster, Disturbance disturbance, Action<ClusterDisturbances> begin) => Compare(
         cluster, disturbance, begin, Enumerable.Range(Setting("DIFFERENTIAL_FIRST_SESSION", 1), Setting("DIFFERENTIAL_SESSIONS", SessionsDefault)), SessionGenerator.Draw);
 }

@@ -109,7 +109,7 @@ public abstract class ScriptedTest(ITestOutputHelper output) : IDisposable
     private protected void AwaitLog(Host host, string text) =>
         Await($"'{text}' in the log of {host}", () => _log.Exists(logged => logged.Host == host && logged.Line.Contains(text, StringComparison.Ordinal)));
 
-    private protected void AwaitOrder(ClusterWorld? cluster = null) => Assert.Null(new Convergence(cluster ?? World).Await(PatienceMs));
+    private protected void AwaitOrder(ClusterWorld? cluster = null) => Assert.Null(new ConvergenceChecker(cluster ?? World).Await(PatienceMs));
 
     /// <summary>A handover fails between a node that has learned the id and one that has not.</summary>
     private protected void AwaitClusterId(ClusterWorld? cluster = null) =>

@@ -26,20 +26,20 @@ public abstract class SessionTest(ITestOutputHelper output) : ScriptedTest(outpu
         Routers = 0,
         HasQuorum = false,
         AppendFsync = null,
-        Weather = Weather.Calm with { DelayMinUs = 20, DelayMaxUs = 20, SplitChance = 0 },
+        Weather = NetworkConditions.Calm with { DelayMinUs = 20, DelayMaxUs = 20, SplitChance = 0 },
     };
 
     private readonly ITestOutputHelper _output = output;
 
     /// <summary>Plays sessions one after the other, during the disturbances that <c>begin</c> starts.</summary>
-    private protected void Compare(ClusterOptions cluster, Disturbance disturbance, Action<Upheavals> begin, IEnumerable<int> seeds, Func<int, SessionOptions, List<SessionStep>> draw)
+    private protected void Compare(ClusterOptions cluster, Disturbance disturbance, Action<ClusterDisturbances> begin, IEnumerable<int> seeds, Func<int, SessionOptions, List<SessionStep>> draw)
     {
         using var single = new ClusterWorld(SingleNode with { HasPassword = cluster.HasPassword }, new SimulationRandom(1), TraceLevel.None);
         single.Start();
         Assert.True(single.RunUntil(() => single.Monitoring.Masters.Any(), 30_000));
         Start(cluster);
         World.MoveChecker.ExpectsFlushes = true;
-        begin(new Upheavals(World));
+        begin(new ClusterDisturbances(World));
 
         var options = new SessionOptions(cluster.HasShards) { Disturbance = disturbance, HasNewerCommands = true, Password = cluster.HasPassword ? Topology.Password : null };
         Dictionary<string, string> failures = [];

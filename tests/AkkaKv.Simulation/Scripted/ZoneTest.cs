@@ -25,7 +25,7 @@ public abstract class ZoneTest(ITestOutputHelper output) : ScriptedTest(output)
         Assert.All(Keys, key => AwaitReply("OK", Router, "SET", key, "0"));
         World.Logged += (_, line) =>
         {
-            if (line.StartsWith(ZoneSpread.RepairLine, StringComparison.Ordinal))
+            if (line.StartsWith(ZoneSpreadCheck.RepairLine, StringComparison.Ordinal))
                 Repairs.Add(line);
         };
     }

@@ -38,10 +38,10 @@ internal sealed class Client
     /// <summary>Added to the timeout, for requests that block or have long replies.</summary>
     public long ExtraTimeoutMs { get; init; }
 
-    public void Send(Request request, Action<Answer> done) => Send([request], answers => done(answers[0]));
+    public void Send(Request request, Action<RequestResult> done) => Send([request], answers => done(answers[0]));
 
     /// <summary>Sends a pipeline; the next one may follow when it is done.</summary>
-    public void Send(IReadOnlyList<Request> requests, Action<Answer[]> done) => Connect(MasterSearchMax, link => Send(link, requests, RedirectsMax, done));
+    public void Send(IReadOnlyList<Request> requests, Action<RequestResult[]> done) => Connect(MasterSearchMax, link => Send(link, requests, RedirectsMax, done));
 
     public void Disconnect()
     {
@@ -81,12 +81,12 @@ internal sealed class Client
         });
     }
 
-    private void Send(ClientLink? link, IReadOnlyList<Request> requests, int redirects, Action<Answer[]> done)
+    private void Send(ClientLink? link, IReadOnlyList<Request> requests, int redirects, Action<RequestResult[]> done)
     {
         var sentMs = _context.Queue.NowMs;
         if (link is null)
         {
-            done([.. requests.Select(request => new Answer(request, Outcome.Refused, null, "no master", sentMs, sentMs))]);
+            done([.. requests.Select(request => new RequestResult(request, Outcome.Refused, null, "no master", sentMs, sentMs))]);
             return;
         }
         if (_context.Trace.IsDetailed)
@@ -102,14 +102,14 @@ internal sealed class Client
         });
     }
 
-    private Answer[] Judge(IReadOnlyList<Request> requests, RespValue?[] replies, bool wasSent, string server, long sentMs)
+    private RequestResult[] Judge(IReadOnlyList<Request> requests, RespValue?[] replies, bool wasSent, string server, long sentMs)
     {
-        var answers = new Answer[requests.Count];
+        var answers = new RequestResult[requests.Count];
         for (int index = 0, position = 0; index < answers.Length; position += requests[index++].Commands.Length)
         {
             var own = replies[position..(position + requests[index].Commands.Length)];
             var outcome = wasSent ? Replies.Judge(requests[index], own, _isDirect) : Outcome.Refused;
-            answers[index] = new Answer(requests[index], outcome, own[^1], server, sentMs, _context.Queue.NowMs);
+            answers[index] = new RequestResult(requests[index], outcome, own[^1], server, sentMs, _context.Queue.NowMs);
             _context.Count(answers[index]);
             if (_context.Trace.IsDetailed)
                 _context.Trace.Note(_name, answers[index].ToString());

@@ -96,7 +96,7 @@ internal sealed class FinalCheck(WorkloadContext context, SimulationRandom rando
             Scan(answer.Result[0].Text, listed, then);
     });
 
-    private void Ask(string[] command, Action<Answer> then) => _client.Send(Request.Read(command), answer =>
+    private void Ask(string[] command, Action<RequestResult> then) => _client.Send(Request.Read(command), answer =>
     {
         if (answer.Outcome == Outcome.Executed)
             then(answer);

@@ -9,7 +9,7 @@ internal interface ICheckedKeys
     IEnumerable<Request> FinalReads { get; }
 
     /// <summary>Checks one of <see cref="FinalReads"/> that was executed after all clients had stopped.</summary>
-    void CheckFinal(Answer answer);
+    void CheckFinal(RequestResult answer);
 
     /// <summary>Whether a SCAN that began after the final reads may list the key, or may leave it out.</summary>
     bool AllowsScan(string key, bool isListed) => true;

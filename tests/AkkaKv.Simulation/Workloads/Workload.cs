@@ -151,9 +151,9 @@ internal sealed class Workload(WorkloadOptions options, WorkloadTarget target, I
 
     private DataShape[] ShapesOf(WorkloadKind kind) => kind switch
     {
-        WorkloadKind.Strings when options.HasNewerCommands => [NewerShapes.Counter, NewerShapes.Texts, DataShapes.Text],
-        WorkloadKind.Hashes when options.HasNewerCommands => [NewerShapes.Hash],
-        WorkloadKind.Streams when options.HasNewerCommands => [NewerShapes.Stream],
+        WorkloadKind.Strings when options.HasNewerCommands => [NewerCommandShapes.Counter, NewerCommandShapes.Texts, DataShapes.Text],
+        WorkloadKind.Hashes when options.HasNewerCommands => [NewerCommandShapes.Hash],
+        WorkloadKind.Streams when options.HasNewerCommands => [NewerCommandShapes.Stream],
         WorkloadKind.Strings => [DataShapes.Counter, DataShapes.Text],
         WorkloadKind.Hashes => [DataShapes.Hash],
         WorkloadKind.Lists => [DataShapes.Lists],

@@ -61,10 +61,10 @@ internal sealed class WorkloadContext(WorkloadOptions options, WorkloadTarget ta
     /// <summary>Whether a state that a key had at this true time or later may have been lost by now.</summary>
     public bool MayHaveLostSince(long timeMs) => !Target.KeepsAcknowledgedWrites || timeMs <= _lossAllowedUntilMs;
 
-    public void NoteShortTtl(Answer write, long ttlMs) =>
+    public void NoteShortTtl(RequestResult write, long ttlMs) =>
         ExpiriesEndMs = Math.Max(ExpiriesEndMs, Queue.NowMs + (write.Outcome == Outcome.Unknown ? LateMaxMs : 0) + ttlMs + ClockMarginMs);
 
-    public void Count(Answer answer)
+    public void Count(RequestResult answer)
     {
         if (answer is { Request.IsWrite: true, Outcome: Outcome.Executed })
             (Acknowledged, LastAcknowledgedMs) = (Acknowledged + 1, answer.EndedMs);

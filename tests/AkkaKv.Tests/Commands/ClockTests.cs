@@ -78,7 +78,7 @@ public sealed class ClockTests : IDisposable
     [Fact]
     public void A_clock_change_is_detected_by_comparison_with_the_monotonic_clock()
     {
-        var comparison = new ClockComparison();
+        var comparison = new ClockJumpDetector();
         Assert.Equal(0, comparison.Compare(1_700_000_000_000, 5000));
         Assert.Equal(0, comparison.Compare(1_700_000_060_050, 65_000));
         Assert.Equal(-Hour, comparison.Compare(1_700_000_061_000 - Hour, 66_000));

@@ -283,7 +283,7 @@ public sealed class ClusterCommandTests : IDisposable
     [Fact]
     public void A_node_without_a_shard_follows_no_master()
     {
-        _node.Engine.Cluster = new ClusterState("", Self) { IsArranged = true };
+        _node.Engine.Cluster = new ClusterState("", Self) { IsAssignedBySentinels = true };
         Assert.StartsWith("(error) ERR This node belongs to no shard", _node.Line("REPLICAOF 10.0.0.2 7002"), StringComparison.Ordinal);
         Assert.Null(_node.Replication.ReplicaOfRequested);
     }
@@ -294,7 +294,7 @@ public sealed class ClusterCommandTests : IDisposable
     [InlineData(false, true, null)]
     public void REPLICATE_NO_ONE_takes_only_a_replica_of_an_arranged_cluster_out_of_its_shard(bool isArranged, bool isReplica, string? chosen)
     {
-        _node.Engine.Cluster = new ClusterState("a", Self) { IsArranged = isArranged };
+        _node.Engine.Cluster = new ClusterState("a", Self) { IsAssignedBySentinels = isArranged };
         _node.Engine.Cluster.Learn(ClusterView.Unknown.With(SlotMap.Even(["a"])).With(new Shard("a", 0, Self, [])));
         _node.Replication.IsReplica = isReplica;
         Assert.Equal(isArranged, _node.Line("CLUSTER REPLICATE NO ONE") == "OK");

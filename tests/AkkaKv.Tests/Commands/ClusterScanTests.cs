@@ -15,7 +15,7 @@ public sealed class ClusterScanTests : IDisposable
 
     public ClusterScanTests()
     {
-        _nodes = _map.Shards.ToDictionary(shard => shard, shard => MovingSlot.NodeOf(shard, _map));
+        _nodes = _map.Shards.ToDictionary(shard => shard, shard => SlotMoveFixture.NodeOf(shard, _map));
         Array.ForEach(Keys, key => OwnerOf(key).Line($"SET {key} 1"));
     }
 

@@ -10,7 +10,7 @@ public sealed class ClusterScriptTests : IDisposable
     private const string TwoSlots = "redis.call('SET', 'hello', 1) return redis.call('INCR', 'bar')";
     private const string CrossSlot = "(error) ERR Script attempted to access keys that do not hash to the same slot";
 
-    private readonly TestNode _node = MovingSlot.NodeOf("a", MovingSlot.First);
+    private readonly TestNode _node = SlotMoveFixture.NodeOf("a", SlotMoveFixture.First);
 
     public void Dispose() => _node.Dispose();
 
@@ -41,7 +41,7 @@ public sealed class ClusterScriptTests : IDisposable
     [InlineData("'SWAPDB', 0, 1")]
     public void A_routed_script_gets_the_whole_keyspace_or_an_error(string call)
     {
-        using TestNode only = MovingSlot.NodeOf("a", SlotMap.Even(["a"]));
+        using TestNode only = SlotMoveFixture.NodeOf("a", SlotMap.Even(["a"]));
         only.Line("CLIENT ROUTED 77");
         _node.Line("CLIENT ROUTED 77");
         string script = $"redis.call({call}) return 1";
@@ -55,8 +55,8 @@ public sealed class ClusterScriptTests : IDisposable
     [InlineData("'FLUSHALL'")]
     public void A_script_with_a_key_of_another_slot_does_not_write_to_one_that_is_changing_its_shard(string call)
     {
-        _node.Engine.Slots.SetOwnMove(MovingSlot.Move, 0);
-        _node.Learn(MovingSlot.Begun);
+        _node.Engine.Slots.SetOwnMove(SlotMoveFixture.Move, 0);
+        _node.Learn(SlotMoveFixture.Begun);
         _node.Engine.Slots.Hold(true, 0);
 
         Assert.Contains("is changing its shard", _node.Ask("EVAL", $"return redis.call({call})", "1", "bar"), StringComparison.Ordinal);

@@ -1,6 +1,6 @@
 using AkkaKv.Commands.Cluster;
 using AkkaKv.Tests.Commands.Harness;
-using static AkkaKv.Tests.Commands.Imports.MovingSlot;
+using static AkkaKv.Tests.Commands.Imports.SlotMoveFixture;
 
 namespace AkkaKv.Tests.Commands;
 

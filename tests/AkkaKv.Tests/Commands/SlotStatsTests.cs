@@ -9,7 +9,7 @@ public sealed class SlotStatsTests : IDisposable
 {
     private const string SetHello = "*3\r\n$3\r\nSET\r\n$5\r\nhello\r\n$1\r\n1\r\n";
 
-    private readonly TestNode _node = MovingSlot.NodeOf("a", MovingSlot.First);
+    private readonly TestNode _node = SlotMoveFixture.NodeOf("a", SlotMoveFixture.First);
 
     public void Dispose() => _node.Dispose();
 
@@ -44,10 +44,10 @@ public sealed class SlotStatsTests : IDisposable
     {
         Enable("net");
         _node.Line("GET hello");
-        _node.Learn(MovingSlot.Begun, MovingSlot.Completed);
+        _node.Learn(SlotMoveFixture.Begun, SlotMoveFixture.Completed);
         Assert.Empty(_node.Do("CLUSTER", "SLOT-STATS", "SLOTSRANGE", "866", "866").Items);
 
-        _node.Learn(MovingSlot.Completed.With(MovingSlot.Move.Slots, "a"));
+        _node.Learn(SlotMoveFixture.Completed.With(SlotMoveFixture.Move.Slots, "a"));
 
         Assert.Equal(0, Stats()["network-bytes-in"]);
     }

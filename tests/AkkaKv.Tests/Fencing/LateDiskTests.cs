@@ -20,8 +20,8 @@ public sealed class LateDiskTests : IMailbox
     public LateDiskTests()
     {
         var monitor = new MonitorProbe(restored: new MasterState("mymaster", MonitorProbe.Master, 0, 0, "", 0, [], [], null)).Monitor;
-        var links = new MonitorLinks(this, DispatchProxy.Create<INetwork, Idle>(), tls: null, new TrafficCounters());
-        _driver = new MonitorDriver(monitor, links, this, () => 0, DispatchProxy.Create<ITurnScheduler, Idle>(), new SteppedMachine());
+        var links = new MonitorLinks(this, DispatchProxy.Create<INetwork, IdleProxy>(), tls: null, new TrafficCounters());
+        _driver = new MonitorDriver(monitor, links, this, () => 0, DispatchProxy.Create<ITurnScheduler, IdleProxy>(), new SteppedMachine());
         Ask(First);
         FinishWrites();
         Assert.Single(_grants);
@@ -85,7 +85,7 @@ public sealed class LateDiskTests : IMailbox
     }
 
     /// <summary>A network that never connects, and timers that never fire.</summary>
-    public class Idle : DispatchProxy
+    public class IdleProxy : DispatchProxy
     {
         protected override object? Invoke(MethodInfo? targetMethod, object?[]? args) => null;
     }

@@ -85,7 +85,7 @@ public class WriteLeaseTests
         // The process is paused for a minute and resumes.
         Assert.Equal(long.MaxValue, _lease.RefusesFrom);
         _lease.Ask(60_000);
-        Assert.Equal(60_000 + WriteLease.PatienceMs, _lease.RefusesFrom);
+        Assert.Equal(60_000 + WriteLease.WriteWaitMs, _lease.RefusesFrom);
 
         Grant("s1", askedAt: 60_000, now: 60_002);
         Grant("s2", askedAt: 60_000, now: 60_002);

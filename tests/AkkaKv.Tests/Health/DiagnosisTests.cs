@@ -10,7 +10,7 @@ public sealed class DiagnosisTests
 {
     private static readonly RouterReport Router = new("shard1", new HostPort("n0", 6379), 1, 0, 10, 0, 0);
 
-    private static readonly Dictionary<string, (string Verdict, Func<ClusterSketch, ClusterSketch> Damage)> Cases = new()
+    private static readonly Dictionary<string, (string Verdict, Func<ClusterFactsBuilder, ClusterFactsBuilder> Damage)> Cases = new()
     {
         ["nothing is wrong"] = ("Healthy", c => c),
         ["a replica is dead"] = ("Degraded node_down no_failover", c => c.Kill(1)),
@@ -43,7 +43,7 @@ public sealed class DiagnosisTests
         ["two sentinels are dead"] = ("Down no_sentinel_majority no_lease sentinel_down", c => c.KillSentinels(0, 1).Info(0, "write_lease:lost")),
         ["all sentinels are dead"] = ("Down no_sentinel", c => c.KillSentinels(0, 1, 2)),
         ["only the router misses the sentinels"] =
-            ("Degraded no_sentinel", c => c.KillSentinels(0, 1, 2).AskedAt(new() { Router = Router with { IsReady = true, Survey = new MasterSurvey { TakeWrites = true } } })),
+            ("Degraded no_sentinel", c => c.KillSentinels(0, 1, 2).AskedAt(new() { Router = Router with { IsReady = true, Survey = new MasterHealthSummary { TakeWrites = true } } })),
         ["only the router misses the master"] = ("Down router_cut_off", c => c.AskedAt(new() { Router = Router })),
         ["one sentinel is cut off"] = ("Degraded sentinel_cut_off", c => c.Shard(shard => shard with { Nodes = [.. shard.Nodes.Select(node => node with { State = "down" })] }, at: "s0")),
         ["the sentinels do not hear each other"] = ("Degraded no_failover", c => c.Shard(shard => shard with { QuorumProblem = "Not enough available Sentinels" })),
@@ -81,7 +81,7 @@ public sealed class DiagnosisTests
     [MemberData(nameof(Situations))]
     public void Each_situation_has_its_health_and_problems(string situation)
     {
-        var status = Cases[situation].Damage(new ClusterSketch()).Diagnose();
+        var status = Cases[situation].Damage(new ClusterFactsBuilder()).Diagnose();
 
         Assert.Equal(Cases[situation].Verdict, VerdictOf(StatusJson.TryRead(StatusJson.Write(status))!));
         Assert.DoesNotMatch(@"6379|shard1|\b[nsz]\d\b|asked", StatusJson.Write(status.Redact()));
@@ -105,31 +105,31 @@ public sealed class DiagnosisTests
     [InlineData(2_000, 0)]
     public void An_older_or_newer_INFO_of_the_replica_invents_no_lag(long ownOffset, long lag)
     {
-        var cluster = new ClusterSketch().Info(0, "master_repl_offset:1000|slave0:ip=n1,port=6379,state=online,offset=990,lag=0").Info(1, $"slave_repl_offset:{ownOffset}");
+        var cluster = new ClusterFactsBuilder().Info(0, "master_repl_offset:1000|slave0:ip=n1,port=6379,state=online,offset=990,lag=0").Info(1, $"slave_repl_offset:{ownOffset}");
 
         Assert.Equal(lag, cluster.Diagnose().Shards[0].Nodes[1].LagBytes);
     }
 
     [Fact]
-    public void The_figures_of_a_dead_master_are_unknown() => Assert.Equal((7, null), (new ClusterSketch().Diagnose().Totals.Keys, new ClusterSketch().Kill(0).Diagnose().Totals.Keys));
+    public void The_figures_of_a_dead_master_are_unknown() => Assert.Equal((7, null), (new ClusterFactsBuilder().Diagnose().Totals.Keys, new ClusterFactsBuilder().Kill(0).Diagnose().Totals.Keys));
 
     [Fact]
-    public void Failed_elections_of_all_sentinels_are_one_entry() => Assert.Equal(3, Assert.Single(FailElections(new ClusterSketch()).Diagnose().Failovers).Count);
+    public void Failed_elections_of_all_sentinels_are_one_entry() => Assert.Equal(3, Assert.Single(FailElections(new ClusterFactsBuilder()).Diagnose().Failovers).Count);
 
     [Fact]
     public void The_command_for_lost_data_only_shows_the_plan_at_a_living_sentinel() =>
-        Assert.Equal("redis-cli -h s1 -p 26379 sentinel accept-data-loss shard1 dryrun", LoseWrites(new ClusterSketch().KillSentinels(0)).Diagnose().Problems[0].Command);
+        Assert.Equal("redis-cli -h s1 -p 26379 sentinel accept-data-loss shard1 dryrun", LoseWrites(new ClusterFactsBuilder().KillSentinels(0)).Diagnose().Problems[0].Command);
 
     [Fact]
     public void The_command_for_full_memory_lowers_no_limit() =>
-        Assert.Equal("redis-cli -h n0 -p 6379 config set maxmemory 1mb", new ClusterSketch().Info(0, "maxmemory:1000").Info(1, "maxmemory:50000000").Diagnose().Problems[0].Command);
+        Assert.Equal("redis-cli -h n0 -p 6379 config set maxmemory 1mb", new ClusterFactsBuilder().Info(0, "maxmemory:1000").Info(1, "maxmemory:50000000").Diagnose().Problems[0].Command);
 
     [Theory]
     [InlineData(0, "replication.quorum.nodes")]
     [InlineData(3, "akkakv cluster plan")]
     public void The_advice_for_a_quorum_of_two_depends_on_who_chooses_its_nodes(int nodesPerShard, string advice)
     {
-        var cluster = new ClusterSketch().Info(0, "quorum_standing:epoch=1,whole=1,name=n0:6379,members=n0:6379 n1:6379").Views(view => view with { NodesPerShard = nodesPerShard });
+        var cluster = new ClusterFactsBuilder().Info(0, "quorum_standing:epoch=1,whole=1,name=n0:6379,members=n0:6379 n1:6379").Views(view => view with { NodesPerShard = nodesPerShard });
 
         Assert.Contains(advice, Assert.Single(cluster.Diagnose().Problems).Advice, StringComparison.Ordinal);
     }
@@ -141,11 +141,11 @@ public sealed class DiagnosisTests
 
     private static SentinelOutlook Downgrade(SentinelOutlook view) => OutlookJson.TryRead(SentinelViewWriter.Write(view))!;
 
-    private static ClusterSketch AddReplica(ClusterSketch cluster, string info) =>
+    private static ClusterFactsBuilder AddReplica(ClusterFactsBuilder cluster, string info) =>
         cluster.Shard(shard => shard with { Nodes = [.. shard.Nodes, new("n3:6379", false, "ok", 0) { Info = info, IsConnected = true }] });
 
-    private static ClusterSketch LoseWrites(ClusterSketch cluster) => cluster.Info(0, "quorum_serving:0|quorum_nodes_present:1/3").Standing(1, "whole=0").Standing(2, "whole=0");
+    private static ClusterFactsBuilder LoseWrites(ClusterFactsBuilder cluster) => cluster.Info(0, "quorum_serving:0|quorum_nodes_present:1/3").Standing(1, "whole=0").Standing(2, "whole=0");
 
-    private static ClusterSketch FailElections(ClusterSketch cluster) =>
+    private static ClusterFactsBuilder FailElections(ClusterFactsBuilder cluster) =>
         cluster.Kill(0).Shard(shard => shard with { Failovers = [new FailoverOutlook(2, "n0:6379", null, false, "-failover-abort-not-elected", 0, [])] });
 }

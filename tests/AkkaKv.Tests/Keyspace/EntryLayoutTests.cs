@@ -89,7 +89,7 @@ public sealed unsafe class EntryLayoutTests
         entry.AccessClock = uint.MaxValue;
         entry.SnapshotMarks = byte.MaxValue;
         if (expires)
-            (entry.ExpireAtMs, entry.ExpiryPlace) = (long.MaxValue, uint.MaxValue);
+            (entry.ExpireAtMs, entry.ExpiryPosition) = (long.MaxValue, uint.MaxValue);
 
         Assert.True(entry.Key.SequenceEqual(key) && entry.Value.SequenceEqual(Bytes.AsSpan(0, capacity)));
         Assert.True(entry is { Type: DataType.String, AccessClock: 0xFFFFFF, SnapshotMarks: byte.MaxValue });

@@ -70,8 +70,8 @@ public sealed unsafe class LargeValueTests
     [Fact]
     public void Freed_blocks_are_reused_for_the_same_size_and_released_when_unused()
     {
-        var stock = new LargeBlockStock(_source);
-        var size = LargeBlockStock.RoundUp(1_000_000);
+        var stock = new LargeBlockCache(_source);
+        var size = LargeBlockCache.RoundUp(1_000_000);
         Assert.InRange(size, 1_000_000u, 1_125_000u);
         Assert.True(stock.Take(size) == null);
 
@@ -96,7 +96,7 @@ public sealed unsafe class LargeValueTests
     {
         var (block, page) = ((long)_source.Allocate(Length), Environment.SystemPageSize);
 
-        new LargeBlockStock(_source).Discard((byte*)block, Length);
+        new LargeBlockCache(_source).Discard((byte*)block, Length);
 
         var (start, end) = _source.Released;
         Assert.InRange(start - block, 0, page - 1);

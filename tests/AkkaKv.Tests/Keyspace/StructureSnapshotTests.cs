@@ -28,13 +28,13 @@ public sealed class StructureSnapshotTests
         var model = new Model(store, random);
         for (var i = 0; i < Names; i++)
             model.Create(random.Next(Databases), $"key{i}");
-        List<Collected> walking = [];
+        List<CollectedSnapshot> walking = [];
         var finished = 0;
         for (var i = 0; i < 12_000; i++)
         {
             model.Step();
             if (walking.Count < 3 && random.Next(100) == 0)
-                walking.Add(new Collected(store, model));
+                walking.Add(new CollectedSnapshot(store, model));
             if (i % 3 == 0)
                 store.ReclaimSome(20);
             if (walking.Count == 0 || random.Next(3) != 0)
@@ -299,7 +299,7 @@ public sealed class StructureSnapshotTests
     }
 
     /// <summary>A snapshot with its expected and its actual contents.</summary>
-    private sealed class Collected
+    private sealed class CollectedSnapshot
     {
         private readonly Store _store;
         private readonly Model _model;
@@ -310,7 +310,7 @@ public sealed class StructureSnapshotTests
         private int _pieces;
         private bool _isAbandoned;
 
-        public Collected(Store store, Model model)
+        public CollectedSnapshot(Store store, Model model)
         {
             (_store, _model) = (store, model);
             _expected = model.Copy();
@@ -327,7 +327,7 @@ public sealed class StructureSnapshotTests
         {
             var self = this;
             if (!_snapshot.Continue(
-                steps, ref self, static (ref Collected it, int database, Entry entry) => it.Whole(database, entry), static (ref Collected it, int database, in SnapshotPart part) => it.Part(database, part)))
+                steps, ref self, static (ref CollectedSnapshot it, int database, Entry entry) => it.Whole(database, entry), static (ref CollectedSnapshot it, int database, in SnapshotPart part) => it.Part(database, part)))
             {
                 return false;
             }

@@ -8,7 +8,7 @@ using AkkaKv.Persistence.Rdb;
 using AkkaKv.Platform;
 using AkkaKv.Protocol;
 using AkkaKv.Tests.Commands.Harness;
-using static AkkaKv.Tests.Commands.Imports.MovingSlot;
+using static AkkaKv.Tests.Commands.Imports.SlotMoveFixture;
 
 namespace AkkaKv.Tests.Keyspace;
 

@@ -35,7 +35,7 @@ internal sealed class ManualWorkers : IWorkers
 
     public void RunLong(string name, Action work) => throw new NotSupportedException();
 
-    public IWorker StartWorker(string name, Func<NextStep> step) => throw new NotSupportedException();
+    public IWorker StartWorker(string name, Func<WorkerNextStep> step) => throw new NotSupportedException();
 
     public bool WaitUntil(Func<bool> isDone, TimeSpan timeout) => throw new NotSupportedException();
 

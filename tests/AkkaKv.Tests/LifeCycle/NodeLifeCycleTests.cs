@@ -9,7 +9,7 @@ namespace AkkaKv.Tests.LifeCycle;
 public sealed class NodeLifeCycleTests
 {
     private readonly ManualWorkers _workers = new();
-    private readonly ScriptedParts _parts = new();
+    private readonly ScriptedNodeActors _parts = new();
     private readonly NodeLifeCycle _life;
 
     public NodeLifeCycleTests() => _life = new NodeLifeCycle(_parts, new SerialQueue(_workers, error => throw error), _parts);
@@ -38,7 +38,7 @@ public sealed class NodeLifeCycleTests
         _workers.Advance(TimeSpan.FromMilliseconds(1));
         _parts.Answer("save");
         _parts.Answer("find successor", false);
-        Assert.Equal(new NodeStop(), Finish());
+        Assert.Equal(new NodeStopResult(), Finish());
         Assert.Equal(["leave", "find successor", "hand over", "save", "find successor", "final save", "terminate"], _parts.Calls);
         Assert.Equal(0, _workers.TimerCount);
     }
@@ -100,17 +100,17 @@ public sealed class NodeLifeCycleTests
         Serve();
         _life.Signal(isInterrupt: false);
         _life.Stop();
-        _parts.Answer("leave", LeaveVerdict.GoForGood);
-        Assert.Equal(new PlaceChange(null), Finish().PlaceChange);
+        _parts.Answer("leave", LeaveVerdict.GoAndRelease);
+        Assert.Equal(new AssignmentChange(null), Finish().AssignmentChange);
     }
 
     [Fact]
     public void A_reassigned_node_stops_without_a_handover_and_reports_its_new_shard()
     {
         Serve(hasLease: true);
-        var change = new PlaceChange(new DeclaredShard("second", []));
+        var change = new AssignmentChange(new DeclaredShard("second", []));
         _life.Reassign(change);
-        Assert.Same(change, Finish().PlaceChange);
+        Assert.Same(change, Finish().AssignmentChange);
         Assert.Equal(["final save", "terminate"], _parts.Calls);
     }
 
@@ -222,12 +222,12 @@ public sealed class NodeLifeCycleTests
         _parts.Calls.Clear();
     }
 
-    private NodeStop Finish(string? unsaved = null)
+    private NodeStopResult Finish(string? unsaved = null)
     {
         _parts.Answer("final save", unsaved);
         _life.OnActorsEnded();
         _parts.Answer("terminate");
         Assert.Equal(NodeState.Stopped, _life.State);
-        return Assert.IsType<NodeStop>(_parts.Outcome);
+        return Assert.IsType<NodeStopResult>(_parts.Outcome);
     }
 }

@@ -25,7 +25,7 @@ public sealed class MoveProgressTests
         }
 
         Assert.Equal([100, 200, 400, 800, 1600, 3200, 3200], delays.Take(7));
-        Assert.InRange(now, MoveProgress.PatienceMs, MoveProgress.PatienceMs + 3200);
+        Assert.InRange(now, MoveProgress.StallTimeoutMs, MoveProgress.StallTimeoutMs + 3200);
     }
 
     [Fact]
@@ -44,8 +44,8 @@ public sealed class MoveProgressTests
     public void An_attempt_that_gets_no_further_is_stalled()
     {
         _progress.Reached(Copying, 10, 0);
-        _progress.Reached(Copying, 10, MoveProgress.PatienceMs - 1);
-        Assert.True(_progress.IsStalled(MoveProgress.PatienceMs));
+        _progress.Reached(Copying, 10, MoveProgress.StallTimeoutMs - 1);
+        Assert.True(_progress.IsStalled(MoveProgress.StallTimeoutMs));
     }
 
     [Fact]

@@ -42,13 +42,13 @@ public sealed class DowningPolicyTests
     public void A_member_that_was_back_for_a_moment_gets_the_whole_time_again()
     {
         var policy = new DowningPolicy(StableAfterMs);
-        policy.Look([Here("s1"), Away("d1")], 0);
-        policy.Look([Here("s1"), Away("d1")], StableAfterMs - 1);
-        policy.Look([], 1);
-        policy.Look([Here("s1"), Away("d1")], 1);
+        policy.SelectMembersToDown([Here("s1"), Away("d1")], 0);
+        policy.SelectMembersToDown([Here("s1"), Away("d1")], StableAfterMs - 1);
+        policy.SelectMembersToDown([], 1);
+        policy.SelectMembersToDown([Here("s1"), Away("d1")], 1);
 
-        Assert.Empty(policy.Look([Here("s1"), Away("d1")], StableAfterMs - 1));
-        Assert.Equal(["d1"], policy.Look([Here("s1"), Away("d1")], 1));
+        Assert.Empty(policy.SelectMembersToDown([Here("s1"), Away("d1")], StableAfterMs - 1));
+        Assert.Equal(["d1"], policy.SelectMembersToDown([Here("s1"), Away("d1")], 1));
     }
 
     private static (long AfterMs, string Removed)? FirstRemoval(MemberView[] members)
@@ -56,7 +56,7 @@ public sealed class DowningPolicyTests
         var policy = new DowningPolicy(StableAfterMs);
         for (long now = 0; now < 600_000; now += 500)
         {
-            if (policy.Look(members, 500) is { Count: > 0 } removed)
+            if (policy.SelectMembersToDown(members, 500) is { Count: > 0 } removed)
                 return (now, string.Join(' ', removed.Order(StringComparer.Ordinal)));
         }
 

@@ -19,7 +19,7 @@ public sealed class EpollIoTests
         using var peer = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         await peer.ConnectAsync(listener.LocalEndPoint!);
         using var accepted = await listener.AcceptAsync();
-        var owner = new Owner();
+        var owner = new FakeSocketOwner();
         var io = new EpollIo(accepted, owner);
         owner.SendAll = () => owner.Unsent.Length > 0 && io.Send(owner.Unsent) is > 0 and var sent && owner.Consume(sent);
         io.Start();
@@ -40,7 +40,7 @@ public sealed class EpollIoTests
         io.Stop();
     }
 
-    private sealed class Owner : ISocketIoOwner
+    private sealed class FakeSocketOwner : ISocketIoOwner
     {
         public TaskCompletionSource Readable { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 

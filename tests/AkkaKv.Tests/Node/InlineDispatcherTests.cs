@@ -12,7 +12,7 @@ public sealed class InlineDispatcherTests()
     [Fact]
     public async Task A_message_runs_on_the_sending_thread_unless_that_thread_is_exempt()
     {
-        var actor = Sys.ActorOf(Props.Create(() => new ThreadTeller()).WithDispatcher("inline"));
+        var actor = Sys.ActorOf(Props.Create(() => new ThreadReportingActor()).WithDispatcher("inline"));
         await actor.Ask<int>("are you there?", TimeSpan.FromSeconds(10));
         var (borrowed, teller) = await TellFromThread(actor, spared: false);
         Assert.Equal(teller, borrowed);
@@ -24,9 +24,9 @@ public sealed class InlineDispatcherTests()
     [Fact]
     public async Task A_borrowed_thread_is_given_back_though_the_work_never_ends()
     {
-        var actor = Sys.ActorOf(Props.Create(() => new Endless()).WithDispatcher("inline"));
+        var actor = Sys.ActorOf(Props.Create(() => new EndlessWorkActor()).WithDispatcher("inline"));
         await actor.Ask<int>("how often?", TimeSpan.FromSeconds(10));
-        var thread = new Thread(() => actor.Tell(Endless.Again));
+        var thread = new Thread(() => actor.Tell(EndlessWorkActor.Again));
         thread.Start();
         Assert.True(thread.Join(TimeSpan.FromSeconds(10)));
         var before = await actor.Ask<int>("how often?", TimeSpan.FromSeconds(10));
@@ -42,7 +42,7 @@ public sealed class InlineDispatcherTests()
         {
             teller = Environment.CurrentManagedThreadId;
             if (spared)
-                InlineDispatcher.SpareThisThread();
+                InlineDispatcher.ExcludeThisThread();
             actor.Tell(ran);
 
             // Keeps the thread alive until the message has run, so that its id is not reused.
@@ -52,7 +52,7 @@ public sealed class InlineDispatcherTests()
         return (await ran.Task.WaitAsync(TimeSpan.FromSeconds(10)), teller);
     }
 
-    private sealed class Endless : UntypedActor
+    private sealed class EndlessWorkActor : UntypedActor
     {
         public const string Again = "again";
 
@@ -72,7 +72,7 @@ public sealed class InlineDispatcherTests()
         }
     }
 
-    private sealed class ThreadTeller : UntypedActor
+    private sealed class ThreadReportingActor : UntypedActor
     {
         protected override void OnReceive(object message)
         {

@@ -20,7 +20,7 @@ public sealed class KeyspaceProbeTests : IMailbox, IDisposable
         _turn.Begin();
         ((IKeyspaceWork)_probe).Execute(_turn);
         _turn.End();
-        _probe.Look(1_000, lateMs: 0);
+        _probe.Check(1_000, lateMs: 0);
     }
 
     public void Dispose() => _node.Dispose();
@@ -35,7 +35,7 @@ public sealed class KeyspaceProbeTests : IMailbox, IDisposable
     {
         _turn.Begin();
         _turn.End();
-        Assert.Equal(0, _probe.Look(1_100, lateMs: 50));
+        Assert.Equal(0, _probe.Check(1_100, lateMs: 50));
         Assert.True(_probe.IsIdle);
     }
 
@@ -43,16 +43,16 @@ public sealed class KeyspaceProbeTests : IMailbox, IDisposable
     public void A_long_turn_counts_from_the_skipped_probe()
     {
         _turn.Begin();
-        _probe.Look(1_100, lateMs: 50);
+        _probe.Check(1_100, lateMs: 50);
         Assert.False(_probe.IsIdle);
-        Assert.Equal(100, _probe.Look(1_150, lateMs: 0));
+        Assert.Equal(100, _probe.Check(1_150, lateMs: 0));
     }
 
     [Fact]
     public void A_keyspace_that_gets_no_turn_counts_as_waiting_since_its_last()
     {
-        _probe.Look(1_100, lateMs: 50);
+        _probe.Check(1_100, lateMs: 50);
         Assert.False(_probe.IsIdle);
-        Assert.Equal(150, _probe.Look(1_150, lateMs: 0));
+        Assert.Equal(150, _probe.Check(1_150, lateMs: 0));
     }
 }

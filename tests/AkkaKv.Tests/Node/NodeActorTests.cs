@@ -43,11 +43,11 @@ public sealed class NodeActorTests : IAsyncLifetime
     public async Task A_router_without_a_slot_map_asks_the_sentinel_in_its_own_process()
     {
         using var process = new NodeSystem(settings: "akka.cluster.roles = [sentinel, gateway]");
-        var self = new NodeAnnouncement(["sentinel", "gateway"], "10.0.0.3", 26379, new string('c', 40), "") { Knows = 0 };
+        var self = new NodeAnnouncement(["sentinel", "gateway"], "10.0.0.3", 26379, new string('c', 40), "") { ViewDigest = 0 };
 
         process.Sys.ActorOf(NodeActor.Props(Machine.Real, self, ActorRefs.Nobody, process.TestActor, process.CreateTestProbe().Ref), "node");
 
-        Assert.Equal(ClusterView.Unknown.Digest, (await process.FishForMessageAsync<NodeAnnouncement>(_ => true, Deadline)).Knows);
+        Assert.Equal(ClusterView.Unknown.Digest, (await process.FishForMessageAsync<NodeAnnouncement>(_ => true, Deadline)).ViewDigest);
     }
 
     [Fact]
@@ -69,7 +69,7 @@ public sealed class NodeActorTests : IAsyncLifetime
         _sentinelNode.Tell(new MasterChanged("mymaster", "10.0.0.1", 6379, 7), _sentinel.TestActor);
         _sentinelNode.Tell(new MasterChanged("mymaster", "10.0.0.3", 6380, 8), _sentinel.TestActor);
 
-        Assert.True((await _data.FishForMessageAsync<MasterHeard>(m => m.Change.ConfigEpoch == 7, Deadline)).IsSelf);
-        Assert.False((await _data.FishForMessageAsync<MasterHeard>(m => m.Change.ConfigEpoch == 8, Deadline)).IsSelf);
+        Assert.True((await _data.FishForMessageAsync<MasterNotice>(m => m.Change.ConfigEpoch == 7, Deadline)).IsSelf);
+        Assert.False((await _data.FishForMessageAsync<MasterNotice>(m => m.Change.ConfigEpoch == 8, Deadline)).IsSelf);
     }
 }

@@ -22,24 +22,24 @@ public sealed class NodeMessageSerializerTests : IDisposable
         new DataNodeStatus("10.0.0.1", 6379, "", true, "", 0, false, 5, 100) { Hostname = "db-1.example", NodeTimeoutMs = 5_000 },
         new DataNodeStatus("10.0.0.1", 6379, "", true, "", 0, false, 5, 100) { Zone = "north" },
         new DataNodeStatus("10.0.0.1", 6379, "", true, "", 0, false, 5, 100) { Zone = "" },
-        new ShardLoadTold(new ShardLoad("shard1", 1L << 40, 30_000) { IsIndivisible = true }),
-        new ShareAsked(new ShareToMove("shard1", "shard2", 0.25), 7),
-        new ShareAsked(new ShareToMove("shard1", "shard2", 0.25) { Weights = new LoadWeights(0.125, 0.375, 0.5) }, 7),
+        new ShardLoadReport(new ShardLoad("shard1", 1L << 40, 30_000) { IsIndivisible = true }),
+        new RebalanceRequest(new RebalanceMove("shard1", "shard2", 0.25), 7),
+        new RebalanceRequest(new RebalanceMove("shard1", "shard2", 0.25) { Weights = new LoadWeights(0.125, 0.375, 0.5) }, 7),
         new MasterChanged("mymaster", "db-1.example", 65535, 42),
         new MasterChanged("mymaster", "db-1.example", 65535, 42) { ClusterId = new string('c', 32) },
-        new MasterLeaves("mymaster"),
-        new SlotMapAsked(),
-        new SlotMapRecalled(SlotMap.Even(["shard1", "shard2"])),
-        new SentinelViewAsked(),
-        new SentinelViewAsked { OutlookVersion = 1 },
+        new HandoverNotice("mymaster"),
+        new SlotMapRequest(),
+        new SlotMapResponse(SlotMap.Even(["shard1", "shard2"])),
+        new SentinelViewRequest(),
+        new SentinelViewRequest { OutlookVersion = 1 },
         new SentinelView("{\"masters\":[],\"events\":[\"\u00e4\"]}"),
         new SentinelView(new string(' ', 300_000)),
-        new MembershipAsked(-5) { IsStranger = true },
-        new OtherCluster(7),
-        new OtherCluster(7) { Rank = new ClusterRank(2, 7, "10.0.0.1:7000"), Uid = -5 },
-        new QuorumNodesTold("shard1", "10.0.0.1:6379 10.0.0.2:6379"),
-        new LeaveAsked("10.0.0.1", 6379, "shard1", 1_200),
-        new LeaveAnswered(LeaveVerdict.GoForGood),
+        new MembershipRequest(-5) { IsStranger = true },
+        new OtherClusterNotice(7),
+        new OtherClusterNotice(7) { Rank = new ClusterRank(2, 7, "10.0.0.1:7000"), Uid = -5 },
+        new QuorumNodesUpdate("shard1", "10.0.0.1:6379 10.0.0.2:6379"),
+        new LeavePermissionRequest("10.0.0.1", 6379, "shard1", 1_200),
+        new LeavePermissionResponse(LeaveVerdict.GoAndRelease),
     ];
 
     [Theory]
@@ -61,8 +61,8 @@ public sealed class NodeMessageSerializerTests : IDisposable
     [Fact]
     public void Remembered_cluster_state_follows_the_announcement_layout_of_earlier_versions()
     {
-        var earlier = new NodeAnnouncement(["data"], "10.0.0.1", 6379, "", "shard1") { Knows = 5 };
-        var announcement = earlier with { ClusterId = ClusterIds.Pending, Witness = new DataWitness("shard1", 3, HasQuorum: true, 7), AsksForSettings = true, Zone = "a" };
+        var earlier = new NodeAnnouncement(["data"], "10.0.0.1", 6379, "", "shard1") { ViewDigest = 5 };
+        var announcement = earlier with { ClusterId = ClusterIds.Pending, Witness = new DataNodeEvidence("shard1", 3, HasQuorum: true, 7), AsksForSettings = true, Zone = "a" };
 
         var back = Assert.IsType<NodeAnnouncement>(_serializer.FromBinary(_serializer.ToBinary(announcement), _serializer.Manifest(earlier)));
 
@@ -72,13 +72,13 @@ public sealed class NodeMessageSerializerTests : IDisposable
 
     [Fact]
     public void A_node_of_an_earlier_version_asks_for_a_view_without_Hyperion() =>
-        Assert.Equal(new SentinelViewAsked { OutlookVersion = 0 }, _serializer.FromBinary([], "sentinel-view-asked/1"));
+        Assert.Equal(new SentinelViewRequest { OutlookVersion = 0 }, _serializer.FromBinary([], "sentinel-view-asked/1"));
 
     [Fact]
     public void Settings_come_back_word_by_word()
     {
-        var told = new SettingsTold([["CONFIG"u8.ToArray(), "SET"u8.ToArray(), "save"u8.ToArray(), []], ["ACL"u8.ToArray(), "DELUSER"u8.ToArray(), [0xff]]]);
-        Assert.Equal(told.Requests, Assert.IsType<SettingsTold>(_serializer.FromBinary(_serializer.ToBinary(told), _serializer.Manifest(told))).Requests);
+        var told = new SettingsUpdate([["CONFIG"u8.ToArray(), "SET"u8.ToArray(), "save"u8.ToArray(), []], ["ACL"u8.ToArray(), "DELUSER"u8.ToArray(), [0xff]]]);
+        Assert.Equal(told.Requests, Assert.IsType<SettingsUpdate>(_serializer.FromBinary(_serializer.ToBinary(told), _serializer.Manifest(told))).Requests);
     }
 
     [Fact]
@@ -93,25 +93,25 @@ public sealed class NodeMessageSerializerTests : IDisposable
     public void A_shards_update_survives_a_round_trip()
     {
         var shard = new Shard("shard1", 7, new ShardNode("10.0.0.1", 6379), [new ShardNode("::1", 6380) { IsDown = true }]);
-        var told = new ShardsTold(SlotMap.Even(["shard1", "shard2"]), [shard with { Name = "shard2", Replicas = [] }, shard with { Hostnames = ["db-1.example", ""] }]);
-        var back = Assert.IsType<ShardsTold>(_serializer.FromBinary(_serializer.ToBinary(told), _serializer.Manifest(told)));
+        var told = new ShardsUpdate(SlotMap.Even(["shard1", "shard2"]), [shard with { Name = "shard2", Replicas = [] }, shard with { Hostnames = ["db-1.example", ""] }]);
+        var back = Assert.IsType<ShardsUpdate>(_serializer.FromBinary(_serializer.ToBinary(told), _serializer.Manifest(told)));
         Assert.Equal(told.Map, back.Map);
         Assert.Equal(told.Shards, back.Shards);
         Assert.False(back.IsWhole);
-        Assert.Equal("pending", Assert.IsType<ShardsTold>(_serializer.FromBinary(_serializer.ToBinary(told with { ClusterId = "pending" }), _serializer.Manifest(told))).ClusterId);
-        Assert.True(Assert.IsType<ShardsTold>(_serializer.FromBinary(_serializer.ToBinary(told with { IsWhole = true }), _serializer.Manifest(told))).IsWhole);
-        var plain = new ShardsTold(told.Map, [shard]) { IsWhole = true };
-        var ofEarlierVersion = Assert.IsType<ShardsTold>(_serializer.FromBinary(_serializer.ToBinary(plain)[..^2], _serializer.Manifest(told)));
+        Assert.Equal("pending", Assert.IsType<ShardsUpdate>(_serializer.FromBinary(_serializer.ToBinary(told with { ClusterId = "pending" }), _serializer.Manifest(told))).ClusterId);
+        Assert.True(Assert.IsType<ShardsUpdate>(_serializer.FromBinary(_serializer.ToBinary(told with { IsWhole = true }), _serializer.Manifest(told))).IsWhole);
+        var plain = new ShardsUpdate(told.Map, [shard]) { IsWhole = true };
+        var ofEarlierVersion = Assert.IsType<ShardsUpdate>(_serializer.FromBinary(_serializer.ToBinary(plain)[..^2], _serializer.Manifest(told)));
         Assert.Equal((false, shard), (ofEarlierVersion.IsWhole, ofEarlierVersion.Shards.Single()));
-        var place = new PlaceTold("shard3", [shard.Master, new ShardNode("::1", 6380)]);
-        var placed = Assert.IsType<PlaceTold>(_serializer.FromBinary(_serializer.ToBinary(place), _serializer.Manifest(place)));
+        var place = new ShardAssignmentNotice("shard3", [shard.Master, new ShardNode("::1", 6380)]);
+        var placed = Assert.IsType<ShardAssignmentNotice>(_serializer.FromBinary(_serializer.ToBinary(place), _serializer.Manifest(place)));
         Assert.Equal("shard3", placed.ShardName);
         Assert.Equal(place.Nodes, placed.Nodes);
-        Assert.Equal("pending", Assert.IsType<PlaceTold>(_serializer.FromBinary(_serializer.ToBinary(place with { ClusterId = "pending" }), _serializer.Manifest(place))).ClusterId);
-        Assert.Null(Assert.IsType<ShardsTold>(_serializer.FromBinary(_serializer.ToBinary(told with { Map = null }), _serializer.Manifest(told))).Map);
+        Assert.Equal("pending", Assert.IsType<ShardAssignmentNotice>(_serializer.FromBinary(_serializer.ToBinary(place with { ClusterId = "pending" }), _serializer.Manifest(place))).ClusterId);
+        Assert.Null(Assert.IsType<ShardsUpdate>(_serializer.FromBinary(_serializer.ToBinary(told with { Map = null }), _serializer.Manifest(told))).Map);
 
-        var announcement = new NodeAnnouncement(["data"], "10.0.0.1", 6379, "", "shard1") { Knows = -3 };
-        Assert.Equal(-3, Assert.IsType<NodeAnnouncement>(_serializer.FromBinary(_serializer.ToBinary(announcement), _serializer.Manifest(announcement))).Knows);
+        var announcement = new NodeAnnouncement(["data"], "10.0.0.1", 6379, "", "shard1") { ViewDigest = -3 };
+        Assert.Equal(-3, Assert.IsType<NodeAnnouncement>(_serializer.FromBinary(_serializer.ToBinary(announcement), _serializer.Manifest(announcement))).ViewDigest);
 
         var message = new MessagePublished([1, 2], [], "shard1", AtReplica: true);
         var heard = Assert.IsType<MessagePublished>(_serializer.FromBinary(_serializer.ToBinary(message), _serializer.Manifest(message)));

@@ -15,16 +15,16 @@ public sealed class RejoinPolicyTests
     {
         var (lower, higher) = (new ClusterRank(sentinels, members, first), new ClusterRank(otherSentinels, otherMembers, otherFirst));
 
-        Assert.True(RejoinPolicy.GivesWay(ManyAnswers, lower, Answer(higher)));
-        Assert.False(RejoinPolicy.GivesWay(ManyAnswers, higher, Answer(lower)));
-        Assert.False(RejoinPolicy.GivesWay(answers: 1, lower, Answer(higher)));
+        Assert.True(RejoinPolicy.JoinsOtherCluster(ManyAnswers, lower, Answer(higher)));
+        Assert.False(RejoinPolicy.JoinsOtherCluster(ManyAnswers, higher, Answer(lower)));
+        Assert.False(RejoinPolicy.JoinsOtherCluster(answers: 1, lower, Answer(higher)));
     }
 
     [Fact]
     public void Only_a_lone_node_gives_way_to_a_node_of_an_earlier_version()
     {
-        Assert.True(RejoinPolicy.GivesWay(ManyAnswers, new ClusterRank(1, 1, "a"), new OtherCluster(5)));
-        Assert.False(RejoinPolicy.GivesWay(ManyAnswers, new ClusterRank(2, 2, "a"), new OtherCluster(5)));
+        Assert.True(RejoinPolicy.JoinsOtherCluster(ManyAnswers, new ClusterRank(1, 1, "a"), new OtherClusterNotice(5)));
+        Assert.False(RejoinPolicy.JoinsOtherCluster(ManyAnswers, new ClusterRank(2, 2, "a"), new OtherClusterNotice(5)));
     }
 
     [Fact]
@@ -44,5 +44,5 @@ public sealed class RejoinPolicyTests
         Assert.False(RejoinPolicy.AcceptsRemoval(whole, new ClusterRank(1, 5, "b")));
     }
 
-    private static OtherCluster Answer(ClusterRank rank) => new(rank.MemberCount) { Rank = rank };
+    private static OtherClusterNotice Answer(ClusterRank rank) => new(rank.MemberCount) { Rank = rank };
 }

@@ -14,14 +14,14 @@ using AkkaKv.Tests.Support;
 namespace AkkaKv.Tests.Node;
 
 /// <summary>Real connections and a real engine; the test is the socket thread and the keyspace's mailbox.</summary>
-public sealed class RequestRoundTests : ITurns, IDisposable
+public sealed class RequestRoundTests : ITurnRunner, IDisposable
 {
     private const long LeaseEndMs = 5_000;
     private const string LeaseEnded = "-UNKNOWNOUTCOME The command was executed, but this master's lease ended before it could answer\r\n";
 
     private readonly SteppedMachine _machine = new();
     private readonly TestNode _node = new();
-    private readonly Outside _outside = new();
+    private readonly FakeEnvironment _outside = new();
     private readonly List<MemorySocket> _clients = [];
     private readonly ClientContext _context;
     private readonly KeyspaceTurn _turn;
@@ -30,10 +30,10 @@ public sealed class RequestRoundTests : ITurns, IDisposable
 
     public RequestRoundTests()
     {
-        var fence = new Fence(_machine);
+        var fence = new WriteFence(_machine);
         fence.Renew(term: 0, LeaseEndMs, LeaseEndMs, grants: 2, quorum: null, slotMap: 0);
         _turn = new KeyspaceTurn(_node.Engine, new CommitGate(_machine, quorum: null), fence, _machine.Machine);
-        _context = new ClientContext(_outside, new Outside(), new TrafficCounters(), new BusyDesk(_machine), _machine, new ManualWorkers(), new RequestRound(_outside, _outside));
+        _context = new ClientContext(_outside, new FakeEnvironment(), new TrafficCounters(), new BusyScriptResponder(_machine), _machine, new ManualWorkers(), new RequestRound(_outside, _outside));
     }
 
     private IEnumerable<string> Replies => _clients.Select(client => client.Sent.TrimEnd());
@@ -131,7 +131,7 @@ public sealed class RequestRoundTests : ITurns, IDisposable
 
         _machine.MonotonicMs += LeaseEndMs;
         _machine.Drain("aof-writer");
-        _turn.Commits.Look();
+        _turn.Commits.ReleaseReady();
 
         Assert.Equal((LeaseEnded + LeaseEnded + LeaseEnded, false), (_clients[0].Sent, _clients[0].IsClosed));
     }
@@ -189,7 +189,7 @@ public sealed class RequestRoundTests : ITurns, IDisposable
         Assert.Equal(1, _node.Do("LLEN", "jobs").Integer);
     }
 
-    bool ITurns.Receive(object message)
+    bool ITurnRunner.Receive(object message)
     {
         _turn.Begin();
         _inTurn(++_turns);
@@ -198,7 +198,7 @@ public sealed class RequestRoundTests : ITurns, IDisposable
         return true;
     }
 
-    void ITurns.ReportDefect(Exception defect, object message) => Assert.Fail(defect.ToString());
+    void ITurnRunner.ReportDefect(Exception defect, object message) => Assert.Fail(defect.ToString());
 
     /// <summary>Each request comes from a new client, all in one round of the socket thread.</summary>
     private void Arrive(params string[] requests)
@@ -225,13 +225,13 @@ public sealed class RequestRoundTests : ITurns, IDisposable
             if (message is RequestRound round)
                 round.Execute(_turn, this);
             else
-                ((ITurns)this).Receive(message);
+                ((ITurnRunner)this).Receive(message);
         }
 
         return count;
     }
 
-    private sealed class Outside : INetwork, IMailbox
+    private sealed class FakeEnvironment : INetwork, IMailbox
     {
         public Queue<object> Messages { get; } = new();
 

@@ -24,15 +24,15 @@ public sealed class TcpConnectionTests
     });
 
     [Theory]
-    [InlineData(Way.Accepted)]
-    [InlineData(Way.Outgoing)]
-    [InlineData(Way.AcceptedTls)]
-    [InlineData(Way.OutgoingTls)]
-    [InlineData(Way.AcceptedUnix)]
-    [InlineData(Way.OutgoingUnix)]
-    public async Task Bytes_that_arrive_in_any_pieces_are_received_in_order(Way way)
+    [InlineData(TransportKind.Accepted)]
+    [InlineData(TransportKind.Outgoing)]
+    [InlineData(TransportKind.AcceptedTls)]
+    [InlineData(TransportKind.OutgoingTls)]
+    [InlineData(TransportKind.AcceptedUnix)]
+    [InlineData(TransportKind.OutgoingUnix)]
+    public async Task Bytes_that_arrive_in_any_pieces_are_received_in_order(TransportKind way)
     {
-        using var pair = await Pair.ConnectAsync(way);
+        using var pair = await ConnectionPair.ConnectAsync(way);
         var random = new Random(1);
         var sent = new byte[1_000_000];
         random.NextBytes(sent);
@@ -52,15 +52,15 @@ public sealed class TcpConnectionTests
     }
 
     [Theory]
-    [InlineData(Way.Accepted)]
-    [InlineData(Way.Outgoing)]
-    [InlineData(Way.AcceptedTls)]
-    [InlineData(Way.OutgoingTls)]
-    [InlineData(Way.AcceptedUnix)]
-    [InlineData(Way.OutgoingUnix)]
-    public async Task A_peer_that_reads_late_gets_everything_once_it_reads(Way way)
+    [InlineData(TransportKind.Accepted)]
+    [InlineData(TransportKind.Outgoing)]
+    [InlineData(TransportKind.AcceptedTls)]
+    [InlineData(TransportKind.OutgoingTls)]
+    [InlineData(TransportKind.AcceptedUnix)]
+    [InlineData(TransportKind.OutgoingUnix)]
+    public async Task A_peer_that_reads_late_gets_everything_once_it_reads(TransportKind way)
     {
-        using var pair = await Pair.ConnectAsync(way);
+        using var pair = await ConnectionPair.ConnectAsync(way);
         var output = new OutputBuffer();
         var expected = RandomNumberGenerator.GetBytes(20_000_000);
         output.Write(expected);
@@ -74,15 +74,15 @@ public sealed class TcpConnectionTests
     }
 
     [Theory]
-    [InlineData(Way.Accepted)]
-    [InlineData(Way.Outgoing)]
-    [InlineData(Way.AcceptedTls)]
-    [InlineData(Way.OutgoingTls)]
-    [InlineData(Way.AcceptedUnix)]
-    [InlineData(Way.OutgoingUnix)]
-    public async Task Input_behind_a_pause_is_received_when_the_owner_goes_on(Way way)
+    [InlineData(TransportKind.Accepted)]
+    [InlineData(TransportKind.Outgoing)]
+    [InlineData(TransportKind.AcceptedTls)]
+    [InlineData(TransportKind.OutgoingTls)]
+    [InlineData(TransportKind.AcceptedUnix)]
+    [InlineData(TransportKind.OutgoingUnix)]
+    public async Task Input_behind_a_pause_is_received_when_the_owner_goes_on(TransportKind way)
     {
-        using var pair = await Pair.ConnectAsync(way);
+        using var pair = await ConnectionPair.ConnectAsync(way);
         pair.Connection.PausesAfterInput = true;
         for (var round = 0; round < 200; round++)
         {
@@ -102,17 +102,17 @@ public sealed class TcpConnectionTests
     }
 
     [Theory]
-    [InlineData(Way.Accepted)]
-    [InlineData(Way.Outgoing)]
-    [InlineData(Way.AcceptedTls)]
-    [InlineData(Way.OutgoingTls)]
-    [InlineData(Way.AcceptedUnix)]
-    [InlineData(Way.OutgoingUnix)]
-    public async Task What_a_peer_said_before_it_hung_up_is_received_and_then_the_connection_closes(Way way)
+    [InlineData(TransportKind.Accepted)]
+    [InlineData(TransportKind.Outgoing)]
+    [InlineData(TransportKind.AcceptedTls)]
+    [InlineData(TransportKind.OutgoingTls)]
+    [InlineData(TransportKind.AcceptedUnix)]
+    [InlineData(TransportKind.OutgoingUnix)]
+    public async Task What_a_peer_said_before_it_hung_up_is_received_and_then_the_connection_closes(TransportKind way)
     {
         for (var round = 0; round < RoundsFor(way); round++)
         {
-            using var pair = await Pair.ConnectAsync(way);
+            using var pair = await ConnectionPair.ConnectAsync(way);
             await pair.Peer.WriteAsync("farewell"u8.ToArray());
             await pair.HangUpAsync();
             await pair.Connection.Closed.Task.WaitAsync(Deadline);
@@ -122,13 +122,13 @@ public sealed class TcpConnectionTests
     }
 
     [Theory]
-    [InlineData(Way.Accepted)]
-    [InlineData(Way.AcceptedTls)]
-    public async Task An_owner_that_is_busy_hears_that_its_peer_has_hung_up(Way way)
+    [InlineData(TransportKind.Accepted)]
+    [InlineData(TransportKind.AcceptedTls)]
+    public async Task An_owner_that_is_busy_hears_that_its_peer_has_hung_up(TransportKind way)
     {
         if (!OperatingSystem.IsLinux())
             return;
-        using var pair = await Pair.ConnectAsync(way);
+        using var pair = await ConnectionPair.ConnectAsync(way);
         pair.Connection.PausesAfterInput = true;
         await pair.Peer.WriteAsync("first"u8.ToArray());
         await pair.Connection.Paused.WaitAsync(Deadline);
@@ -141,17 +141,17 @@ public sealed class TcpConnectionTests
     }
 
     [Theory]
-    [InlineData(Way.Accepted)]
-    [InlineData(Way.Outgoing)]
-    [InlineData(Way.AcceptedTls)]
-    [InlineData(Way.OutgoingTls)]
-    [InlineData(Way.AcceptedUnix)]
-    [InlineData(Way.OutgoingUnix)]
-    public async Task Closing_from_elsewhere_while_bytes_pass_both_ways_ends_the_connection_once(Way way)
+    [InlineData(TransportKind.Accepted)]
+    [InlineData(TransportKind.Outgoing)]
+    [InlineData(TransportKind.AcceptedTls)]
+    [InlineData(TransportKind.OutgoingTls)]
+    [InlineData(TransportKind.AcceptedUnix)]
+    [InlineData(TransportKind.OutgoingUnix)]
+    public async Task Closing_from_elsewhere_while_bytes_pass_both_ways_ends_the_connection_once(TransportKind way)
     {
         for (var round = 0; round < RoundsFor(way); round++)
         {
-            using var pair = await Pair.ConnectAsync(way);
+            using var pair = await ConnectionPair.ConnectAsync(way);
             var talking = Task.Run(async () =>
             {
                 try
@@ -171,12 +171,12 @@ public sealed class TcpConnectionTests
     }
 
     [Theory]
-    [InlineData(Way.Accepted)]
-    [InlineData(Way.Outgoing)]
-    [InlineData(Way.AcceptedTls)]
-    public async Task A_peer_that_has_gone_before_the_connection_begins_is_a_connection_that_closes(Way way)
+    [InlineData(TransportKind.Accepted)]
+    [InlineData(TransportKind.Outgoing)]
+    [InlineData(TransportKind.AcceptedTls)]
+    public async Task A_peer_that_has_gone_before_the_connection_begins_is_a_connection_that_closes(TransportKind way)
     {
-        using var listener = Pair.Listen();
+        using var listener = ConnectionPair.Listen();
         using var peer = new Socket(SocketType.Stream, ProtocolType.Tcp);
         await peer.ConnectAsync(listener.LocalEndPoint!);
         var accepted = await listener.AcceptAsync();
@@ -184,20 +184,20 @@ public sealed class TcpConnectionTests
         peer.Dispose();
         Assert.True(SpinWait.SpinUntil(() => accepted.Poll(0, SelectMode.SelectRead), Deadline), "The reset did not arrive.");
 
-        var connection = new EchoConnection(accepted, new TrafficCounters(), way == Way.Outgoing, way == Way.AcceptedTls ? Tls.Value : null);
+        var connection = new EchoConnection(accepted, new TrafficCounters(), way == TransportKind.Outgoing, way == TransportKind.AcceptedTls ? Tls.Value : null);
         connection.StartReceiving();
 
         await connection.Closed.Task.WaitAsync(Deadline);
     }
 
     [Theory]
-    [InlineData(Way.Accepted)]
-    [InlineData(Way.Outgoing)]
-    [InlineData(Way.AcceptedTls)]
-    public async Task Unsent_bytes_are_held_and_counted_until_the_peer_reads_them_or_leaves(Way way)
+    [InlineData(TransportKind.Accepted)]
+    [InlineData(TransportKind.Outgoing)]
+    [InlineData(TransportKind.AcceptedTls)]
+    public async Task Unsent_bytes_are_held_and_counted_until_the_peer_reads_them_or_leaves(TransportKind way)
     {
         const int length = 12_000_000;
-        using var pair = await Pair.ConnectAsync(way);
+        using var pair = await ConnectionPair.ConnectAsync(way);
         pair.Connection.SendMuch(length);
         Assert.InRange(pair.Traffic.Held, length / 4, length + 100_000);
         pair.Connection.SendMuch(length);
@@ -206,7 +206,7 @@ public sealed class TcpConnectionTests
         Assert.True(SpinWait.SpinUntil(() => pair.Traffic.Held == 0, Deadline), $"{pair.Traffic.Held} bytes are held.");
 
         // Uses a new connection, because the kernel enlarges the buffers of a peer that has read much.
-        using var leaving = await Pair.ConnectAsync(way);
+        using var leaving = await ConnectionPair.ConnectAsync(way);
         leaving.Connection.SendMuch(length);
         Assert.InRange(leaving.Traffic.Held, length / 4, length + 100_000);
         leaving.Connection.Close();
@@ -217,7 +217,7 @@ public sealed class TcpConnectionTests
     public async Task The_beginning_of_a_request_is_held_and_counted_until_the_rest_is_there()
     {
         const int length = 300_000;
-        using var pair = await Pair.ConnectAsync(Way.Accepted);
+        using var pair = await ConnectionPair.ConnectAsync(TransportKind.Accepted);
         pair.Connection.RequestLength = length;
         await pair.Peer.WriteAsync(new byte[length - 1]);
         Assert.True(SpinWait.SpinUntil(() => pair.Traffic.Held == length - 1, Deadline), $"{pair.Traffic.Held} bytes are held.");
@@ -235,7 +235,7 @@ public sealed class TcpConnectionTests
     [InlineData(true)]
     public async Task TLS_that_is_disposed_just_before_a_receive_or_a_send_ends_only_the_connection(bool sends)
     {
-        using var listener = Pair.Listen();
+        using var listener = ConnectionPair.Listen();
         using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         await socket.ConnectAsync(listener.LocalEndPoint!);
         using var deadline = new CancellationTokenSource(Deadline);
@@ -258,8 +258,8 @@ public sealed class TcpConnectionTests
     [Fact]
     public async Task A_handshake_that_is_cancelled_at_its_very_end_fails_or_leaves_the_socket_open()
     {
-        using var listener = Pair.Listen();
-        for (var round = 0; round < RoundsFor(Way.OutgoingTls); round++)
+        using var listener = ConnectionPair.Listen();
+        for (var round = 0; round < RoundsFor(TransportKind.OutgoingTls); round++)
         {
             using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
             await socket.ConnectAsync(listener.LocalEndPoint!);
@@ -275,10 +275,10 @@ public sealed class TcpConnectionTests
     }
 
     /// <summary>How many rounds a race test runs. Each round has a new connection, and a TLS handshake costs as much as many rounds without one.</summary>
-    private static int RoundsFor(Way way) => way is Way.AcceptedTls or Way.OutgoingTls ? 20 : 50;
+    private static int RoundsFor(TransportKind way) => way is TransportKind.AcceptedTls or TransportKind.OutgoingTls ? 20 : 50;
 
     /// <summary>How bytes get through the socket.</summary>
-    public enum Way
+    public enum TransportKind
     {
         Accepted,
         Outgoing,
@@ -288,11 +288,11 @@ public sealed class TcpConnectionTests
         OutgoingUnix,
     }
 
-    private sealed class Pair : IDisposable
+    private sealed class ConnectionPair : IDisposable
     {
         private readonly Socket _socket;
 
-        private Pair(Socket socket, Stream peer, EchoConnection connection, TrafficCounters traffic) =>
+        private ConnectionPair(Socket socket, Stream peer, EchoConnection connection, TrafficCounters traffic) =>
             (_socket, Peer, Connection, Traffic) = (socket, peer, connection, traffic);
 
         public Stream Peer { get; }
@@ -301,23 +301,23 @@ public sealed class TcpConnectionTests
 
         public TrafficCounters Traffic { get; }
 
-        public static async Task<Pair> ConnectAsync(Way way)
+        public static async Task<ConnectionPair> ConnectAsync(TransportKind way)
         {
-            if (way is Way.AcceptedUnix or Way.OutgoingUnix)
+            if (way is TransportKind.AcceptedUnix or TransportKind.OutgoingUnix)
                 return await ConnectUnixAsync(way);
             using var listener = Listen();
             var traffic = new TrafficCounters();
             var port = ((IPEndPoint)listener.LocalEndPoint!).Port;
             switch (way)
             {
-                case Way.OutgoingTls:
+                case TransportKind.OutgoingTls:
                     var connecting = SecureAsync(await ConnectAsync(port));
                     var server = await listener.AcceptAsync();
                     var accepted = new SslStream(new NetworkStream(server, ownsSocket: true));
                     // If both sides fail, the first failure is reported: the other side only sees a disconnect.
                     await Task.WhenAll(connecting, accepted.AuthenticateAsServerAsync(Tls.Value.ServerOptions()));
                     return Start(server, accepted, new EchoConnection(await connecting, traffic), traffic);
-                case Way.AcceptedTls:
+                case TransportKind.AcceptedTls:
                     var client = await ConnectAsync(port);
                     var secured = new SslStream(new NetworkStream(client, ownsSocket: true));
                     var pair = Start(client, secured, new EchoConnection(await listener.AcceptAsync(), traffic, false, Tls.Value), traffic);
@@ -325,12 +325,12 @@ public sealed class TcpConnectionTests
                     return pair;
                 default:
                     var plain = await ConnectAsync(port);
-                    var connection = new EchoConnection(await listener.AcceptAsync(), traffic, way == Way.Outgoing, null);
+                    var connection = new EchoConnection(await listener.AcceptAsync(), traffic, way == TransportKind.Outgoing, null);
                     return Start(plain, new NetworkStream(plain, ownsSocket: true), connection, traffic);
             }
         }
 
-        private static async Task<Pair> ConnectUnixAsync(Way way)
+        private static async Task<ConnectionPair> ConnectUnixAsync(TransportKind way)
         {
             using var directory = new TestDirectory();
             var endPoint = new UnixDomainSocketEndPoint(Path.Combine(directory.FullName, "socket"));
@@ -340,7 +340,7 @@ public sealed class TcpConnectionTests
             var client = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
             await client.ConnectAsync(endPoint);
             var traffic = new TrafficCounters();
-            return Start(client, new NetworkStream(client, ownsSocket: true), new EchoConnection(await listener.AcceptAsync(), traffic, way == Way.OutgoingUnix, null), traffic);
+            return Start(client, new NetworkStream(client, ownsSocket: true), new EchoConnection(await listener.AcceptAsync(), traffic, way == TransportKind.OutgoingUnix, null), traffic);
         }
 
         public async Task HangUpAsync()
@@ -392,10 +392,10 @@ public sealed class TcpConnectionTests
             return SystemSocket.Outgoing(socket, await TlsSession.ConnectAsync(socket, "127.0.0.1", Tls.Value, deadline.Token));
         }
 
-        private static Pair Start(Socket socket, Stream peer, EchoConnection connection, TrafficCounters traffic)
+        private static ConnectionPair Start(Socket socket, Stream peer, EchoConnection connection, TrafficCounters traffic)
         {
             connection.StartReceiving();
-            return new Pair(socket, peer, connection, traffic);
+            return new ConnectionPair(socket, peer, connection, traffic);
         }
     }
 

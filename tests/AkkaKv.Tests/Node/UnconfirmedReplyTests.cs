@@ -20,12 +20,12 @@ public sealed class UnconfirmedReplyTests : IDisposable
     private readonly TestNode _node = new();
     private readonly Quorum _quorum = new();
     private readonly Mailbox _keyspace = new();
-    private readonly BusyDesk _desk;
+    private readonly BusyScriptResponder _desk;
     private readonly KeyspaceTurn _turn;
 
     public UnconfirmedReplyTests()
     {
-        _desk = new BusyDesk(_machine);
+        _desk = new BusyScriptResponder(_machine);
         _turn = new KeyspaceTurn(_node.Engine, new CommitGate(_machine, _quorum), fence: null, _machine.Machine);
     }
 
@@ -160,7 +160,7 @@ public sealed class UnconfirmedReplyTests : IDisposable
         _turn.Begin();
         work();
         _node.Engine.Housekeeping.EndTurn(_turn.NowMs);
-        _turn.Commits.Look();
+        _turn.Commits.ReleaseReady();
         _turn.End();
     }
 

@@ -17,7 +17,7 @@ public sealed class UpstreamClientTests : IDisposable
     private const string EmptySnapshot = "REDIS0010\u00ff\0\0\0\0\0\0\0\0";
 
     private readonly TestNode _node = new();
-    private readonly Outside _outside = new();
+    private readonly FakeEnvironment _outside = new();
     private readonly ReplicationController _replication;
     private readonly KeyspaceTurn _turn;
 
@@ -58,10 +58,10 @@ public sealed class UpstreamClientTests : IDisposable
 
         while (_outside.ToLink.Peek() is not UpstreamMessage.Received)
             _outside.Link.Handle((UpstreamMessage)_outside.ToLink.Dequeue());
-        Assert.DoesNotContain(_outside.ToKeyspace, message => message is AppliedCommands);
+        Assert.DoesNotContain(_outside.ToKeyspace, message => message is MasterCommandBatch);
 
         RunLink();
-        Assert.Single(_outside.ToKeyspace, message => message is AppliedCommands);
+        Assert.Single(_outside.ToKeyspace, message => message is MasterCommandBatch);
     }
 
     /// <summary>Runs until the loaded snapshot is posted to the keyspace.</summary>
@@ -97,7 +97,7 @@ public sealed class UpstreamClientTests : IDisposable
         public void Post(object message) => Enqueue(message);
     }
 
-    private sealed class Outside : UnreachableNetwork, IReplicationActors, ILinkActor, IReplicationListener
+    private sealed class FakeEnvironment : UnreachableNetwork, IReplicationActors, ILinkActor, IReplicationListener
     {
         public MemorySocket Socket { get; } = new();
 

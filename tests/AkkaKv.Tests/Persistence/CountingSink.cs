@@ -18,15 +18,15 @@ internal sealed class CountingSink : IRdbSink
 
     public void OnModuleSkipped(string module) => Count++;
 
-    public void OnString(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, in RdbKeyFacts facts) => Count++;
+    public void OnString(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, in RdbKeyMetadata facts) => Count++;
 
-    public void BeginList(ReadOnlySpan<byte> key, in RdbKeyFacts facts) => Count++;
+    public void BeginList(ReadOnlySpan<byte> key, in RdbKeyMetadata facts) => Count++;
 
     public void OnElement(ReadOnlySpan<byte> element) => Count++;
 
     public void OnElements(ReadOnlySpan<byte> listpack) => Count++;
 
-    public void BeginSet(ReadOnlySpan<byte> key, long count, in RdbKeyFacts facts) => Count++;
+    public void BeginSet(ReadOnlySpan<byte> key, long count, in RdbKeyMetadata facts) => Count++;
 
     public void OnMember(ReadOnlySpan<byte> member) => Count++;
 
@@ -34,7 +34,7 @@ internal sealed class CountingSink : IRdbSink
 
     public void OnIntegers(ReadOnlySpan<byte> intset) => Count++;
 
-    public void BeginHash(ReadOnlySpan<byte> key, long count, in RdbKeyFacts facts) => Count++;
+    public void BeginHash(ReadOnlySpan<byte> key, long count, in RdbKeyMetadata facts) => Count++;
 
     public void OnField(ReadOnlySpan<byte> field, ReadOnlySpan<byte> value) => Count++;
 
@@ -44,13 +44,13 @@ internal sealed class CountingSink : IRdbSink
 
     public void OnExpiringFields(ReadOnlySpan<byte> listpack) => Count++;
 
-    public void BeginSortedSet(ReadOnlySpan<byte> key, long count, in RdbKeyFacts facts) => Count++;
+    public void BeginSortedSet(ReadOnlySpan<byte> key, long count, in RdbKeyMetadata facts) => Count++;
 
     public void OnScored(ReadOnlySpan<byte> member, double score) => Count++;
 
     public void OnScoredMembers(ReadOnlySpan<byte> listpack) => Count++;
 
-    public void BeginStream(ReadOnlySpan<byte> key, in RdbKeyFacts facts) => Count++;
+    public void BeginStream(ReadOnlySpan<byte> key, in RdbKeyMetadata facts) => Count++;
 
     public void OnStreamNode(RdbStreamId master, ReadOnlySpan<byte> listpack, int count) => Count++;
 

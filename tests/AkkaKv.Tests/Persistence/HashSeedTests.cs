@@ -48,11 +48,11 @@ public sealed class HashSeedTests
     public void A_replica_with_the_right_data_by_another_seed_gets_everything()
     {
         var replica = new ReplicaHandshake();
-        Assert.Null(replica.Apply("capa"u8, Encoding.ASCII.GetBytes("hash-seed-" + HashSeedMark.Of(5))));
+        Assert.Null(replica.Apply("capa"u8, Encoding.ASCII.GetBytes("hash-seed-" + HashSeedFingerprint.Of(5))));
 
-        Assert.True(replica.Decide(SyncDecision.Continue(17), HashSeedMark.Of(5)).IsContinue);
-        Assert.Equal(FullSyncReason.OtherHashSeed, replica.Decide(SyncDecision.Continue(17), HashSeedMark.Of(6)).Reason);
-        Assert.True(new ReplicaHandshake().Decide(SyncDecision.Continue(17), HashSeedMark.Of(6)).IsContinue);
+        Assert.True(replica.Decide(SyncDecision.Continue(17), HashSeedFingerprint.Of(5)).IsContinue);
+        Assert.Equal(FullSyncReason.OtherHashSeed, replica.Decide(SyncDecision.Continue(17), HashSeedFingerprint.Of(6)).Reason);
+        Assert.True(new ReplicaHandshake().Decide(SyncDecision.Continue(17), HashSeedFingerprint.Of(6)).IsContinue);
     }
 
     private static ulong Scan(Store store, ulong cursor, HashSet<string> seen) =>

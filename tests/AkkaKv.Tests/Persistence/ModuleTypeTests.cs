@@ -23,7 +23,7 @@ public sealed class ModuleTypeTests : IDisposable
     {
         var buffer = new ArrayBufferWriter<byte>();
         var output = new RdbOutput(buffer, checksum: false, compress: false);
-        new Sample().Save(_store[0].SetString("key"u8, "abc"u8, Database.NoExpiry), new ValueWriter(output));
+        new SampleModuleType().Save(_store[0].SetString("key"u8, "abc"u8, Database.NoExpiry), new ValueWriter(output));
         output.Flush();
         Assert.Equal(Id + Fields + "00", Convert.ToHexString(buffer.WrittenSpan));
     }
@@ -51,7 +51,7 @@ public sealed class ModuleTypeTests : IDisposable
     {
         var bytes = Convert.FromHexString(hex);
         var reader = new RdbValueReader(new SampleLoader(_store[0]), RdbLimits.Default);
-        var facts = RdbKeyFacts.Plain with { ExpireAtMs = 5000 };
+        var facts = RdbKeyMetadata.Plain with { ExpireAtMs = 5000 };
         for (int start = 0, end = 1; end <= bytes.Length; end++)
         {
             var cursor = new RdbCursor(bytes.AsSpan(start..end));
@@ -64,11 +64,11 @@ public sealed class ModuleTypeTests : IDisposable
 
     private sealed class SampleLoader(Database database) : ValueLoader(database), IModuleValueSink
     {
-        public ModuleOperations? FindModule(string name) => name == "ReJSON-RL" ? new Sample() : null;
+        public ModuleOperations? FindModule(string name) => name == "ReJSON-RL" ? new SampleModuleType() : null;
     }
 
     /// <summary>Keeps its values as strings, and saves a field of every kind.</summary>
-    private sealed class Sample() : ModuleOperations("ReJSON-RL", version: 3)
+    private sealed class SampleModuleType() : ModuleOperations("ReJSON-RL", version: 3)
     {
         public override DataType Type => DataType.String;
 

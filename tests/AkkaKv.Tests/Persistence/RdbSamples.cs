@@ -16,18 +16,18 @@ internal static class RdbSamples
         writer.Aux("redis-bits"u8, 64);
         writer.SelectDatabase(0);
         writer.ResizeDatabase(20000, 1);
-        writer.String("text"u8, "value"u8, RdbKeyFacts.None);
-        writer.String("int8"u8, "-128"u8, RdbKeyFacts.None);
-        writer.String("int16"u8, "32767"u8, RdbKeyFacts.None);
-        writer.String("int32"u8, "-2147483648"u8, RdbKeyFacts.None);
-        writer.String("too wide"u8, "2147483648"u8, RdbKeyFacts.None);
-        writer.String("not canonical"u8, "007"u8, RdbKeyFacts.None);
+        writer.String("text"u8, "value"u8, RdbKeyMetadata.None);
+        writer.String("int8"u8, "-128"u8, RdbKeyMetadata.None);
+        writer.String("int16"u8, "32767"u8, RdbKeyMetadata.None);
+        writer.String("int32"u8, "-2147483648"u8, RdbKeyMetadata.None);
+        writer.String("too wide"u8, "2147483648"u8, RdbKeyMetadata.None);
+        writer.String("not canonical"u8, "007"u8, RdbKeyMetadata.None);
         writer.String("expiring"u8, "soon"u8, 1_900_000_000_123);
-        writer.String("empty"u8, ""u8, RdbKeyFacts.None);
-        writer.String("fourteen bits"u8, new byte[300], RdbKeyFacts.None);
+        writer.String("empty"u8, ""u8, RdbKeyMetadata.None);
+        writer.String("fourteen bits"u8, new byte[300], RdbKeyMetadata.None);
         writer.String("long"u8, new byte[5000], 1);
         writer.SelectDatabase(15);
-        writer.String("42"u8, "the key is an integer"u8, RdbKeyFacts.None);
+        writer.String("42"u8, "the key is an integer"u8, RdbKeyMetadata.None);
         writer.End();
         return output.WrittenSpan.ToArray();
     }

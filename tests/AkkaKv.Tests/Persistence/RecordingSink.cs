@@ -52,19 +52,19 @@ internal sealed class RecordingSink : IRdbSink
 
     public void OnModuleSkipped(string module) => Records.Add($"module {module}");
 
-    public void OnString(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, in RdbKeyFacts facts)
+    public void OnString(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, in RdbKeyMetadata facts)
     {
         Strings[(_database, Latin(key))] = (value.ToArray(), facts.ExpireAtMs);
         Records.Add($"string {Latin(key)}={Latin(value)} expire {facts.ExpireAtMs} idle {facts.IdleSeconds} frequency {facts.Frequency}");
     }
 
-    public void BeginList(ReadOnlySpan<byte> key, in RdbKeyFacts facts) => Begin("list", key, facts);
+    public void BeginList(ReadOnlySpan<byte> key, in RdbKeyMetadata facts) => Begin("list", key, facts);
 
     public void OnElement(ReadOnlySpan<byte> element) => Add('e', Latin(element));
 
     public void OnElements(ReadOnlySpan<byte> listpack) => Add('E', Entries(listpack));
 
-    public void BeginSet(ReadOnlySpan<byte> key, long count, in RdbKeyFacts facts) => Begin($"set {count}", key, facts);
+    public void BeginSet(ReadOnlySpan<byte> key, long count, in RdbKeyMetadata facts) => Begin($"set {count}", key, facts);
 
     public void OnMember(ReadOnlySpan<byte> member) => Add('m', Latin(member));
 
@@ -87,7 +87,7 @@ internal sealed class RecordingSink : IRdbSink
         Add('I', [.. texts]);
     }
 
-    public void BeginHash(ReadOnlySpan<byte> key, long count, in RdbKeyFacts facts) => Begin($"hash {count}", key, facts);
+    public void BeginHash(ReadOnlySpan<byte> key, long count, in RdbKeyMetadata facts) => Begin($"hash {count}", key, facts);
 
     public void OnField(ReadOnlySpan<byte> field, ReadOnlySpan<byte> value) => Add('f', $"{Latin(field)}={Latin(value)}");
 
@@ -98,7 +98,7 @@ internal sealed class RecordingSink : IRdbSink
     public void OnExpiringFields(ReadOnlySpan<byte> listpack) =>
         Add('E', string.Join(", ", Entries(listpack).Chunk(3).Select(field => $"{field[0]}={field[1]}" + (field[2] == "0" ? "" : $" until {field[2]}"))));
 
-    public void BeginSortedSet(ReadOnlySpan<byte> key, long count, in RdbKeyFacts facts) => Begin($"zset {count}", key, facts);
+    public void BeginSortedSet(ReadOnlySpan<byte> key, long count, in RdbKeyMetadata facts) => Begin($"zset {count}", key, facts);
 
     public void OnScored(ReadOnlySpan<byte> member, double score) => Add('z', $"{Latin(member)}={Score(score)}");
 
@@ -114,7 +114,7 @@ internal sealed class RecordingSink : IRdbSink
         Add('Z', Pairs(entries));
     }
 
-    public void BeginStream(ReadOnlySpan<byte> key, in RdbKeyFacts facts) => Begin("stream", key, facts);
+    public void BeginStream(ReadOnlySpan<byte> key, in RdbKeyMetadata facts) => Begin("stream", key, facts);
 
     public void OnStreamNode(RdbStreamId master, ReadOnlySpan<byte> listpack, int count) => Add('n', $"node {Id(master)} has {count}");
 
@@ -145,7 +145,7 @@ internal sealed class RecordingSink : IRdbSink
         Records.Add($"{_type}|{_key}|{_expiry} {string.Join(", ", _elements)}");
     }
 
-    private void Begin(string type, ReadOnlySpan<byte> key, in RdbKeyFacts facts)
+    private void Begin(string type, ReadOnlySpan<byte> key, in RdbKeyMetadata facts)
     {
         (_type, _key, _expiry) = (type, Latin(key), facts.ExpireAtMs < 0 ? "" : $"{facts.ExpireAtMs}");
         Calls[_key] = "";

@@ -11,7 +11,7 @@ namespace AkkaKv.Tests.Persistence;
 public sealed class StoreRdbTests
 {
     private static readonly RdbPreamble Preamble = new(
-        RdbPreamble.CompatibleVersion, 1_700_000_000, 12345, new RdbReplicationFacts(3, new string('a', 40), 420));
+        RdbPreamble.CompatibleVersion, 1_700_000_000, 12345, new RdbReplicationPosition(3, new string('a', 40), 420));
 
     [Fact]
     public void A_store_that_is_dumped_and_loaded_is_the_same()
@@ -92,26 +92,26 @@ public sealed class StoreRdbTests
     public void Access_metadata_is_written_and_read_according_to_the_policy(string policy, long idleSeconds, int frequency, long remembered)
     {
         const long savedAtMs = 1_700_000_000_000;
-        var saving = new KeyUse(EvictionPolicy.Named(policy), DecayMinutes: 1, savedAtMs);
+        var saving = new AccessClockConverter(EvictionPolicy.Named(policy), DecayMinutes: 1, savedAtMs);
         using var store = new Store(16, hashSeed: 0x5EED);
         store[0].SetString("key"u8, "x"u8, Database.NoExpiry);
         var key = store[0].Find("key"u8);
-        key.AccessClock = saving.Policy.CountsUses ? UseCounter.With(77, savedAtMs) : AccessClock.At(savedAtMs - 5_000_000);
+        key.AccessClock = saving.Policy.CountsUses ? LfuCounter.With(77, savedAtMs) : AccessClock.At(savedAtMs - 5_000_000);
         var bytes = Dump(store, long.MaxValue, saving);
-        Assert.Equal(new RdbKeyFacts(RdbKeyFacts.None, idleSeconds, frequency), saving.FactsOf(key.AccessClock, RdbKeyFacts.None));
+        Assert.Equal(new RdbKeyMetadata(RdbKeyMetadata.None, idleSeconds, frequency), saving.FactsOf(key.AccessClock, RdbKeyMetadata.None));
 
         var loading = saving with { NowMs = savedAtMs + 3_600_000 };
         using var loaded = new Store(16, hashSeed: 0x5EED) { NewEntryClock = loading.NewClock };
         Load(bytes, loaded, loading);
         var clock = loaded[0].Find("key"u8).AccessClock;
-        Assert.Equal(remembered, saving.Policy.CountsUses ? UseCounter.At(clock, loading.NowMs, 1) : AccessClock.IdleSeconds(clock, loading.NowMs));
+        Assert.Equal(remembered, saving.Policy.CountsUses ? LfuCounter.At(clock, loading.NowMs, 1) : AccessClock.IdleSeconds(clock, loading.NowMs));
     }
 
     [Fact]
     public void A_key_that_is_used_while_the_file_is_written_is_not_idle()
     {
-        var use = new KeyUse(EvictionPolicy.Named("allkeys-lru"), DecayMinutes: 1, 1_700_000_000_000);
-        Assert.Equal(0, use.FactsOf(AccessClock.At(use.NowMs + 60_000), RdbKeyFacts.None).IdleSeconds);
+        var use = new AccessClockConverter(EvictionPolicy.Named("allkeys-lru"), DecayMinutes: 1, 1_700_000_000_000);
+        Assert.Equal(0, use.FactsOf(AccessClock.At(use.NowMs + 60_000), RdbKeyMetadata.None).IdleSeconds);
     }
 
     [Fact]
@@ -155,7 +155,7 @@ public sealed class StoreRdbTests
         return store;
     }
 
-    private static byte[] Dump(Store store, long slice, IKeyUse? use = null, bool hasHistory = true)
+    private static byte[] Dump(Store store, long slice, IAccessClockConverter? use = null, bool hasHistory = true)
     {
         using var snapshot = store.TryBeginSnapshot()!;
         var output = new OutputBuffer();
@@ -173,7 +173,7 @@ public sealed class StoreRdbTests
         return bytes.WrittenSpan.ToArray();
     }
 
-    private static StoreLoader Load(byte[] bytes, Store store, IKeyUse? use = null)
+    private static StoreLoader Load(byte[] bytes, Store store, IAccessClockConverter? use = null)
     {
         var loader = new StoreLoader(store, use: use);
         var reader = new RdbReader(loader);

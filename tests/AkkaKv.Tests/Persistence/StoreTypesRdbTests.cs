@@ -180,14 +180,14 @@ public sealed class StoreTypesRdbTests
     {
         foreach (var (policy, option, value) in new[] { ("allkeys-lru", "IDLETIME", 50_000), ("volatile-lfu", "FREQ", 200) })
         {
-            var use = new KeyUse(EvictionPolicy.Named(policy), DecayMinutes: 1, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
+            var use = new AccessClockConverter(EvictionPolicy.Named(policy), DecayMinutes: 1, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
             using var redis = RedisServer.Start(null, "--maxmemory-policy", policy);
             redis.Cli("SET", "new", "value");
             Assert.Equal("OK", redis.Cli("EVAL", $"return redis.call('RESTORE', 'known', 0, redis.call('DUMP', 'new'), '{option}', {value})", "0"));
             Assert.Equal("OK", redis.Cli("SAVE"));
             using var store = new Store(16, hashSeed: 0x5EED) { NewEntryClock = use.NewClock };
             Load(File.ReadAllBytes(Path.Combine(redis.Folder, "dump.rdb")), store, use);
-            var facts = use.FactsOf(store[0].Find("known"u8).AccessClock, RdbKeyFacts.None);
+            var facts = use.FactsOf(store[0].Find("known"u8).AccessClock, RdbKeyMetadata.None);
             Assert.InRange(Math.Max(facts.IdleSeconds, facts.Frequency), value, value + 60);
 
             var folder = Directory.CreateTempSubdirectory("akkakv-rdb-").FullName;
@@ -219,7 +219,7 @@ public sealed class StoreTypesRdbTests
         Assert.Fail("The stores differ in their keys.");
     }
 
-    private static byte[] Dump(Store store, long slice, bool inParts, bool compress, IKeyUse? use = null)
+    private static byte[] Dump(Store store, long slice, bool inParts, bool compress, IAccessClockConverter? use = null)
     {
         using var snapshot = store.TryBeginSnapshot(inParts)!;
         var output = new OutputBuffer();
@@ -237,7 +237,7 @@ public sealed class StoreTypesRdbTests
         return bytes.WrittenSpan.ToArray();
     }
 
-    private static void Load(byte[] bytes, Store store, IKeyUse? use = null)
+    private static void Load(byte[] bytes, Store store, IAccessClockConverter? use = null)
     {
         var reader = new RdbReader(new StoreLoader(store, use: use));
         Assert.Equal(bytes.Length, reader.Feed(bytes));

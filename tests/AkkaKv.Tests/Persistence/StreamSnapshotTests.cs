@@ -132,7 +132,7 @@ public sealed class StreamSnapshotTests
                 stream.Groups.RemovePending(group, id);
                 break;
             case < 12:
-                stream.Groups.Saw(group, consumer, random.Next());
+                stream.Groups.SetSeen(group, consumer, random.Next());
                 break;
             case < 14:
                 stream.Groups.SetPosition(group, id, StreamGroup.UnknownRead);

@@ -106,7 +106,7 @@ public sealed class AbandonedCallTests
         var address = node.Address.WithPort(((IPEndPoint)listener.LocalEndpoint).Port);
 
         node.Sys.ActorSelection(new RootActorPath(address) / "user" / "echo").Tell("first");
-        using var stream = new EndsBehindWelcome(await listener.AcceptSocketAsync());
+        using var stream = new CloseAfterHandshakeStream(await listener.AcceptSocketAsync());
         await new NodeHandshake(NodeSystem.Secret, address.WithProtocol("tcp").ToString()).AnswerAsync(stream, objection: null, CancellationToken.None);
 
         await node.ExpectMsgAsync<AssociationErrorEvent>(Deadline);
@@ -148,7 +148,7 @@ public sealed class AbandonedCallTests
     }
 
     /// <summary>An empty frame ends a connection as its loss does, and can be in one packet with the handshake's last frame.</summary>
-    private sealed class EndsBehindWelcome(Socket socket) : NetworkStream(socket, ownsSocket: true)
+    private sealed class CloseAfterHandshakeStream(Socket socket) : NetworkStream(socket, ownsSocket: true)
     {
         private int _frameCount;
 

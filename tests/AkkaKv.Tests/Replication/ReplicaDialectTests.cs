@@ -59,5 +59,5 @@ public sealed class ReplicaDialectTests
     [InlineData("local t = { server = 'server' } t.server = function(server) return server end -- server", false)]
     [InlineData("server(", false)]
     public void A_library_needs_Valkey_only_if_it_uses_the_global_server(string code, bool needsValkey) =>
-        Assert.Equal(needsValkey, NewerKey.OfLibraries([Encoding.ASCII.GetBytes("#!lua name=server\n" + code)]) is not null);
+        Assert.Equal(needsValkey, IncompatibleKey.OfLibraries([Encoding.ASCII.GetBytes("#!lua name=server\n" + code)]) is not null);
 }

@@ -83,7 +83,7 @@ public sealed class ReplicaSessionTests
     public void A_replica_that_waits_for_its_snapshot_to_begin_gets_newlines_before_the_answer()
     {
         var session = NewSession(capa: ["eof"]);
-        Assert.Equal(["state wait_bgsave"], Step(session, 0, ReplicaInput.Waits.Instance));
+        Assert.Equal(["state wait_bgsave"], Step(session, 0, ReplicaInput.WaitingForSnapshot.Instance));
         Assert.Equal(["send \n"], Step(session, 1000, new ReplicaInput.Tick(0, false)));
         Assert.Equal([$"send +FULLRESYNC {Id} 9\r\n", "state wait_bgsave"], Step(session, 1500, Full(9)));
         Assert.Equal("snapshot", Step(session, 1500, new ReplicaInput.SnapshotReady(null, Mark))[^1]);

@@ -11,8 +11,8 @@ public sealed class ReplicationHistoryTests
     [Fact]
     public void A_master_without_replicas_shows_what_redis_shows()
     {
-        var view = HistoryView.Of(new ReplicationHistory(new ReplicationBuffer(), A));
-        Assert.Equal(new HistoryView(A, ReplicationId.None, 0, -1, false, 1048576, 0, 0), view);
+        var view = ReplicationHistoryView.Of(new ReplicationHistory(new ReplicationBuffer(), A));
+        Assert.Equal(new ReplicationHistoryView(A, ReplicationId.None, 0, -1, false, 1048576, 0, 0), view);
         Assert.Equal(new string('0', 40), view.SecondId.ToString());
     }
 
@@ -64,7 +64,7 @@ public sealed class ReplicationHistoryTests
 
         history = WithStream(A, 420);
         history.Promote(B);
-        history.Tell();
+        history.MarkIdShared();
         history.Follow();
         Assert.Equal((B, A), (history.Id, history.SecondId));
 
@@ -80,7 +80,7 @@ public sealed class ReplicationHistoryTests
         var history = WithStream(A, 420);
         history.Promote(B);
         var cursor = history.Buffer.OpenCursor(400, 0);
-        history.StartAnew(C);
+        history.Reset(C);
         Assert.True(cursor.IsOverrun);
         Assert.Equal((C, ReplicationId.None, 420L), (history.Id, history.SecondId, history.Offset));
         Assert.False(history.Decide(A, 420).IsContinue);
@@ -127,7 +127,7 @@ public sealed class ReplicationHistoryTests
         var history = WithStream(A, 10);
         history.Promote(B);
         history.AdoptFullSync(C, 5000);
-        Assert.Equal(new HistoryView(C, ReplicationId.None, 5000, -1, true, 1048576, 5001, 0), HistoryView.Of(history));
+        Assert.Equal(new ReplicationHistoryView(C, ReplicationId.None, 5000, -1, true, 1048576, 5001, 0), ReplicationHistoryView.Of(history));
         Assert.False(history.Decide(B, 10).IsContinue);
         Assert.True(history.Decide(C, 5000).IsContinue);
     }
@@ -137,7 +137,7 @@ public sealed class ReplicationHistoryTests
     {
         var history = WithStream(A, 10);
         history.StopBacklog(B);
-        Assert.Equal(new HistoryView(B, ReplicationId.None, 10, -1, false, 1048576, 0, 0), HistoryView.Of(history));
+        Assert.Equal(new ReplicationHistoryView(B, ReplicationId.None, 10, -1, false, 1048576, 0, 0), ReplicationHistoryView.Of(history));
         Assert.False(history.Decide(A, 10).IsContinue);
     }
 

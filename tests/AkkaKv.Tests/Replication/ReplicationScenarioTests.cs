@@ -38,7 +38,7 @@ public sealed class ReplicationScenarioTests
         Assert.Equal(1, _a.Roster.CountAcked(_a.History.Offset));
         _a.Write("two");
         var written = _a.History.Offset;
-        _a.Append(StreamCommands.GetAck);
+        _a.Append(ReplicationStreamCommands.GetAck);
         cluster.Settle();
         Assert.Equal(1, _a.Roster.CountAcked(written));
     }
@@ -129,7 +129,7 @@ public sealed class ReplicationScenarioTests
         _c.Follow(_b, cluster.Now);
         cluster.Settle();
         _a.Write("two");
-        _a.Append(StreamCommands.Ping);
+        _a.Append(ReplicationStreamCommands.Ping);
         cluster.Settle();
         Same(_a, _b);
         Same(_b, _c);

@@ -90,8 +90,8 @@ internal sealed class TestUplink
         for (var index = 0; index < _batch.Count; index++)
         {
             var raw = _batch[index].Raw;
-            var asksForAck = raw.SequenceEqual(StreamCommands.GetAck);
-            if (!asksForAck && !raw.SequenceEqual(StreamCommands.Ping))
+            var asksForAck = raw.SequenceEqual(ReplicationStreamCommands.GetAck);
+            if (!asksForAck && !raw.SequenceEqual(ReplicationStreamCommands.Ping))
                 _node.Data.Add(Encoding.ASCII.GetString(raw));
             _node.History.Buffer.Append(raw);
             Step(now, asksForAck ? new UpstreamInput.AckRequested(_node.History.Offset) : new UpstreamInput.Applied(_node.History.Offset));

@@ -307,15 +307,15 @@ public sealed class UpstreamLinkTests
     public void A_target_of_a_failover_is_asked_to_take_over_until_it_has_answered_once()
     {
         var position = new UpstreamInput.Position(ReplicationId.Parse(Id), 420);
-        var (link, last) = UntilSync(position, TakeoverRequest.WithEverything);
+        var (link, last) = UntilSync(position, TakeoverRequest.Lossless);
         Assert.Equal($"send PSYNC {Id} 421 FAILOVER", last);
         Assert.Equal("failover accepted True", Receive(link, $"+CONTINUE {OtherId}\r\n")[0]);
         Step(link, new UpstreamInput.Disconnected("cut"));
         Assert.Equal($"send PSYNC {Id} 421", AgainUntilSync(link, position));
 
-        (link, _) = UntilSync(position, TakeoverRequest.WithEverything);
+        (link, _) = UntilSync(position, TakeoverRequest.Lossless);
         Assert.Equal("failover accepted False", Receive(link, "-ERR PSYNC FAILOVER replid must match my replid.\r\n")[0]);
-        (link, _) = UntilSync(position, TakeoverRequest.WithEverything);
+        (link, _) = UntilSync(position, TakeoverRequest.Lossless);
         Assert.Equal("failover accepted False", Receive(link, "-ERR PSYNC FAILOVER can't be sent to a master.\r\n")[0]);
     }
 
@@ -323,7 +323,7 @@ public sealed class UpstreamLinkTests
     public void A_target_that_took_over_when_its_answer_was_lost_is_followed()
     {
         var position = new UpstreamInput.Position(ReplicationId.Parse(Id), 420);
-        var (link, _) = UntilSync(position, TakeoverRequest.WithEverything);
+        var (link, _) = UntilSync(position, TakeoverRequest.Lossless);
         Step(link, new UpstreamInput.Disconnected("cut"));
         Assert.Equal($"send PSYNC {Id} 421 FAILOVER", AgainUntilSync(link, position));
         Assert.Equal("failover accepted True", Receive(link, "-ERR PSYNC FAILOVER can't be sent to a master.\r\n")[0]);

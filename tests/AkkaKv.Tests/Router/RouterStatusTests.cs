@@ -44,7 +44,7 @@ public sealed class RouterStatusTests() : RouterTest(shards: 1), IStatusSource
     public void A_router_is_not_ready_while_all_its_masters_refuse_everything(int shardCount, bool isReady)
     {
         World = new RouterWorld(shardCount);
-        World.Master.Node.Engine.Shard.Refusal = ShardAccess.NoCertainty;
+        World.Master.Node.Engine.Shard.Refusal = QuorumAccessState.NoCertainty;
         Assert.Equal(isReady, Probe());
 
         World.Master.Node.Engine.Shard.Refusal = null;

@@ -33,7 +33,7 @@ public class BusyNodeTests
     {
         var probe = new MonitorProbe().Connect();
         for (var forMs = 600; forMs <= 6_000; forMs += 600)
-            probe.Pass(600).Feed(new NodeAtWork(MonitorProbe.Master, "", forMs));
+            probe.Pass(600).Feed(new NodeBusyReported(MonitorProbe.Master, "", forMs));
         probe.Pass(1_500);
         Assert.DoesNotContain(SdownMaster, probe.Events);
         probe.Pass(400);
@@ -64,7 +64,7 @@ public class BusyNodeTests
     {
         var probe = new MonitorProbe().Connect();
         for (var i = 0; i < 30; i++)
-            probe.Pass(50).Feed(new NodeAtWork(MonitorProbe.Master, "bbbb", 100));
+            probe.Pass(50).Feed(new NodeBusyReported(MonitorProbe.Master, "bbbb", 100));
         Assert.Contains(SdownMaster, probe.Events);
     }
 
@@ -85,6 +85,6 @@ public class BusyNodeTests
     private static void Work(MonitorProbe probe, long fromMs, long untilMs)
     {
         for (var forMs = fromMs; forMs < untilMs; forMs += 50)
-            probe.Pass(50).Feed(new NodeAtWork(MonitorProbe.Master, "aaaa", forMs + 50));
+            probe.Pass(50).Feed(new NodeBusyReported(MonitorProbe.Master, "aaaa", forMs + 50));
     }
 }

@@ -42,7 +42,7 @@ public sealed class ClusterIdChoiceTests
             if (third is not null)
                 choice.HearSentinel("s3", third, now);
             foreach (var (port, id) in dataNodes.Index())
-                choice.HearDataNode(new ShardNode("host", port), id, new DataWitness("", ShardSize: 3, HasQuorum: true, MapVersion: 0), now);
+                choice.HearDataNode(new ShardNode("host", port), id, new DataNodeEvidence("", ShardSize: 3, HasQuorum: true, MapVersion: 0), now);
             var (creates, recalled) = (choice.MayCreate(now), choice.Recall(now));
             if (creates || recalled is not null)
                 return (creates, recalled);

@@ -80,7 +80,7 @@ public class FoundSentinelsTests
         world.OpenLinkTo(26002).OpenLinkTo(26003);
         world.MasterFallsSilent();
         foreach (var request in world.Sent("SENTINEL").ToList())
-            world.Feed(request.Arguments[5] == "s1" ? new OpinionArrived(request.Link, true, Second, 1) : new OpinionArrived(request.Link, true, "", 0));
+            world.Feed(request.Arguments[5] == "s1" ? new MasterDownReplyArrived(request.Link, true, Second, 1) : new MasterDownReplyArrived(request.Link, true, "", 0));
         Assert.Contains($"-failover-abort-not-elected master {Master}", world.Events);
         world.Pass(9_000);
         Assert.Single(world.Events, happened => happened.StartsWith("+try-failover", StringComparison.Ordinal));
@@ -107,8 +107,8 @@ public class FoundSentinelsTests
 
     private static HostPort At(int port) => new("127.0.0.1", port);
 
-    private static HelloHeard Greeting(string id, int port, long epoch = 0) =>
-        new($"{new SentinelGreeting(id, At(port), epoch, "mymaster", MonitorProbe.Master, 0)}");
+    private static RedisHelloArrived Greeting(string id, int port, long epoch = 0) =>
+        new($"{new RedisSentinelHello(id, At(port), epoch, "mymaster", MonitorProbe.Master, 0)}");
 
     private static IReadOnlyList<KnownSentinel> Remembered(RedisSentinelProbe world) => world.Effects.OfType<Persist>().Last().State.Sentinels;
 }

@@ -24,7 +24,7 @@ public sealed class MasterWithoutShardTests
     public void A_master_without_a_shard_is_replaced_although_it_answers()
     {
         foreach (var sentinel in _world.Sentinels)
-            sentinel.Feed(new MasterPlaceHeard(_master.Address, IsElsewhere: true));
+            sentinel.Feed(new MasterAssignmentReported(_master.Address, IsElsewhere: true));
         _world.Run(5_000);
 
         Assert.Equal((7002, 1L), (Monitor.CurrentAddress.Port, Monitor.ConfigEpoch));
@@ -34,7 +34,7 @@ public sealed class MasterWithoutShardTests
     public void Its_state_in_the_quorum_of_another_shard_does_not_count_in_its_former_one()
     {
         foreach (var sentinel in _world.Sentinels)
-            sentinel.Feed(new MasterPlaceHeard(_master.Address, IsElsewhere: true));
+            sentinel.Feed(new MasterAssignmentReported(_master.Address, IsElsewhere: true));
         var other = _world.AddInstance(7003, masterPort: 0);
         var replica = _world.Instance(7002)!;
         _master.MasterPort = other.Port;
@@ -48,11 +48,11 @@ public sealed class MasterWithoutShardTests
     [Fact]
     public void A_master_counts_as_up_again_when_it_has_returned_to_its_shard()
     {
-        _world.Sentinel("s1").Feed(new MasterPlaceHeard(_master.Address, IsElsewhere: true));
+        _world.Sentinel("s1").Feed(new MasterAssignmentReported(_master.Address, IsElsewhere: true));
         _world.Run(100);
         Assert.Equal("sdown", _world.Sentinel("s1").Summary!.Status);
 
-        _world.Sentinel("s1").Feed(new MasterPlaceHeard(_master.Address, IsElsewhere: false));
+        _world.Sentinel("s1").Feed(new MasterAssignmentReported(_master.Address, IsElsewhere: false));
         _world.Run(100);
         Assert.Equal("ok", _world.Sentinel("s1").Summary!.Status);
     }

@@ -14,7 +14,7 @@ public sealed class MissedFailoverTests
     [Fact]
     public void A_recalled_epoch_is_never_saved_with_the_former_master()
     {
-        _probe.Feed(new ConfigurationRecalled(Known, ConfigEpoch: 3));
+        _probe.Feed(new NewerConfigurationReported(Known, ConfigEpoch: 3));
 
         var saved = _probe.Effects.OfType<Persist>().Select(persist => persist.State).Where(state => state.ConfigEpoch == 3);
         Assert.Equal([Known], saved.Select(state => state.Address).Distinct());
@@ -23,7 +23,7 @@ public sealed class MissedFailoverTests
     [Fact]
     public void A_recalled_epoch_of_the_same_master_is_saved()
     {
-        _probe.Feed(new ConfigurationRecalled(MonitorProbe.Master, ConfigEpoch: 3));
+        _probe.Feed(new NewerConfigurationReported(MonitorProbe.Master, ConfigEpoch: 3));
 
         Assert.Equal(3, _probe.Effects.OfType<Persist>().Last().State.ConfigEpoch);
     }

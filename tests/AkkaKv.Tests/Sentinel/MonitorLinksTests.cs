@@ -11,7 +11,7 @@ namespace AkkaKv.Tests.Sentinel;
 /// <summary>A monitor that stops leaves no socket open.</summary>
 public sealed class MonitorLinksTests
 {
-    private readonly Outside _outside = new();
+    private readonly FakeEnvironment _outside = new();
     private readonly MemorySocket _socket = new();
     private readonly MonitorLinks _links;
 
@@ -39,7 +39,7 @@ public sealed class MonitorLinksTests
         Assert.True(_socket.IsClosed);
     }
 
-    private sealed class Outside : INetwork, IMailbox
+    private sealed class FakeEnvironment : INetwork, IMailbox
     {
         public List<Action<ConnectResult>> Connects { get; } = [];
 

@@ -14,7 +14,7 @@ public class RedisSentinelsTests
     [Theory]
     [InlineData(Greeting)]
     [InlineData("db1,1,a,7,m,db2,65535,9223372036854775807")]
-    public void A_greeting_is_read_and_written(string payload) => Assert.Equal(payload, SentinelGreeting.Parse(payload)?.ToString());
+    public void A_greeting_is_read_and_written(string payload) => Assert.Equal(payload, RedisSentinelHello.Parse(payload)?.ToString());
 
     [Theory]
     [InlineData("")]
@@ -25,7 +25,7 @@ public class RedisSentinelsTests
     [InlineData("127.0.0.1,26002,id,-1,m,127.0.0.1,7001,0")]
     [InlineData("127.0.0.1,26002,id,0,m,127.0.0.1,70010,0")]
     [InlineData("127.0.0.1,26002,,0,m,127.0.0.1,7001,0")]
-    public void An_invalid_greeting_is_ignored(string payload) => Assert.Null(SentinelGreeting.Parse(payload));
+    public void An_invalid_greeting_is_ignored(string payload) => Assert.Null(RedisSentinelHello.Parse(payload));
 
     [Fact]
     public void Without_a_redis_sentinel_among_the_voters_greetings_are_neither_published_nor_subscribed_to()
@@ -49,10 +49,10 @@ public class RedisSentinelsTests
     public void A_declared_sentinel_is_discovered_by_its_greeting_and_a_stranger_is_only_reported()
     {
         var world = new RedisSentinelProbe(Mixed).Settle();
-        world.Feed(new HelloHeard(Greeting));
+        world.Feed(new RedisHelloArrived(Greeting));
         Assert.Contains($"+sentinel sentinel {Foreign} 127.0.0.1 26002 @ mymaster 127.0.0.1 7001", world.Events);
         Assert.Contains(world.Effects.OfType<OpenLink>(), open => open.Address.Port == 26002);
-        world.Feed(new HelloHeard(Greeting.Replace(Foreign, new string('e', 40), StringComparison.Ordinal)));
+        world.Feed(new RedisHelloArrived(Greeting.Replace(Foreign, new string('e', 40), StringComparison.Ordinal)));
         Assert.DoesNotContain(world.Effects.OfType<OpenLink>(), open => open.Address.Port != 26002 && open.Address.Port != 7001);
         Assert.Contains(world.Effects.OfType<WriteLog>(), line => line.Line.Contains("is no declared voter", StringComparison.Ordinal));
     }
@@ -61,14 +61,14 @@ public class RedisSentinelsTests
     public void The_opinion_of_a_redis_sentinel_counts_for_the_quorum_and_its_vote_for_the_majority()
     {
         var world = new RedisSentinelProbe(Mixed, quorum: 2).Settle();
-        world.Feed(new HelloHeard(Greeting));
+        world.Feed(new RedisHelloArrived(Greeting));
         world.OpenLinkTo(26002);
         world.MasterFallsSilent();
         Assert.Contains("+sdown master mymaster 127.0.0.1 7001", world.Events);
         var question = world.Sent("SENTINEL").Last();
         Assert.Equal(["SENTINEL", "is-master-down-by-addr", "127.0.0.1", "7001", "0", "*"], question.Arguments);
 
-        world.Feed(new OpinionArrived(question.Link, true, "", 0));
+        world.Feed(new MasterDownReplyArrived(question.Link, true, "", 0));
         Assert.Contains("+odown master mymaster 127.0.0.1 7001 #quorum 2/2", world.Events);
         world.Pass(100);
         Assert.Contains("+try-failover master mymaster 127.0.0.1 7001", world.Events);
@@ -76,7 +76,7 @@ public class RedisSentinelsTests
         Assert.Equal(["SENTINEL", "is-master-down-by-addr", "127.0.0.1", "7001", "1", "s1"], request.Arguments);
         Assert.DoesNotContain("+elected-leader master mymaster 127.0.0.1 7001", world.Events);
 
-        world.Feed(new OpinionArrived(request.Link, true, "s1", 1));
+        world.Feed(new MasterDownReplyArrived(request.Link, true, "s1", 1));
         Assert.Contains("+elected-leader master mymaster 127.0.0.1 7001", world.Events);
     }
 
@@ -84,7 +84,7 @@ public class RedisSentinelsTests
     public void A_question_for_a_vote_comes_after_the_own_vote_is_written()
     {
         var world = new RedisSentinelProbe(Mixed, quorum: 1).Settle();
-        world.Feed(new HelloHeard(Greeting));
+        world.Feed(new RedisHelloArrived(Greeting));
         world.OpenLinkTo(26002);
         world.MasterFallsSilent();
         world.Pass(100);
@@ -97,7 +97,7 @@ public class RedisSentinelsTests
     public void A_sentinel_that_voted_for_a_redis_sentinel_gives_it_time_to_promote()
     {
         var world = new RedisSentinelProbe(Mixed, quorum: 1).Settle();
-        world.Feed(new HelloHeard(Greeting));
+        world.Feed(new RedisHelloArrived(Greeting));
         world.OpenLinkTo(26002);
         var vote = world.Monitor.Vote(world.Now, Foreign, 1, new SentinelOutbox());
         Assert.Equal((Foreign, 1L), vote);
@@ -113,8 +113,8 @@ public class RedisSentinelsTests
     public void A_newer_configuration_in_its_greeting_is_followed()
     {
         var world = new RedisSentinelProbe(Mixed).Settle();
-        world.Feed(new HelloHeard(Greeting));
-        world.Feed(new HelloHeard($"127.0.0.1,26002,{Foreign},3,mymaster,127.0.0.1,7002,3"));
+        world.Feed(new RedisHelloArrived(Greeting));
+        world.Feed(new RedisHelloArrived($"127.0.0.1,26002,{Foreign},3,mymaster,127.0.0.1,7002,3"));
         Assert.Contains($"+config-update-from sentinel {Foreign} 127.0.0.1 26002 @ mymaster 127.0.0.1 7001", world.Events);
         Assert.Contains("+switch-master mymaster 127.0.0.1 7001 127.0.0.1 7002", world.Events);
         Assert.Equal(3, world.Monitor.ConfigEpoch);
@@ -125,7 +125,7 @@ public class RedisSentinelsTests
     {
         var world = new RedisSentinelProbe(Mixed).Settle();
         world.Feed(new IdentityChanged(new SentinelIdentity("s1", new HostPort("127.0.0.1", 26001)) { Credentials = new("", new("sesame")) }));
-        world.Feed(new HelloHeard(Greeting));
+        world.Feed(new RedisHelloArrived(Greeting));
         world.OpenLinkTo(26002);
         Assert.Equal(["AUTH", "sesame"], world.Sent("AUTH").Single().Arguments);
     }

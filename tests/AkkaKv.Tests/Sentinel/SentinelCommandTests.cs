@@ -8,7 +8,7 @@ namespace AkkaKv.Tests.Sentinel;
 public class SentinelCommandTests
 {
     private readonly SentinelWorld _world = new();
-    private readonly FakeDirectory _directory;
+    private readonly FakeSentinelDirectory _directory;
 
     public SentinelCommandTests()
     {
@@ -22,7 +22,7 @@ public class SentinelCommandTests
                 DeclaredVoters.Of("s1", "s2", "s3"));
         }
         _world.Run(3000);
-        _directory = new FakeDirectory(_world, "s1");
+        _directory = new FakeSentinelDirectory(_world, "s1");
     }
 
     [Theory]
@@ -81,7 +81,7 @@ public class SentinelCommandTests
     public void Instances_that_do_not_take_the_password_are_shown_as_disconnected()
     {
         foreach (var instance in _world.Instances)
-            instance.KnowsNobody = true;
+            instance.RefusesLogins = true;
         _world.Run(5_000);
         Assert.Contains("flags, s_down,o_down,master,disconnected,", _directory.Type("SENTINEL master mymaster"), StringComparison.Ordinal);
         Assert.Contains("flags, s_down,slave,disconnected,", _directory.Type("SENTINEL replicas mymaster"), StringComparison.Ordinal);
@@ -149,7 +149,7 @@ public class SentinelCommandTests
         _world.Kill(7001);
         _world.Run(3000);
         var leader = _world.Sentinels.Single(sentinel => sentinel.Timelines.Count > 0);
-        var fields = Fields(Assert.Single(new FakeDirectory(_world, leader.Id).Send("SENTINEL timeline mymaster").Items))
+        var fields = Fields(Assert.Single(new FakeSentinelDirectory(_world, leader.Id).Send("SENTINEL timeline mymaster").Items))
             .ToDictionary(field => field.Name, field => field.Value);
         Assert.Equal(("1", "127.0.0.1:7001", "127.0.0.1:7002", "no", "switched"), (fields["epoch"], fields["from"], fields["to"], fields["manual"], fields["outcome"]));
         var steps = new[] { "detected", "agreed", "tried", "elected", "selected", "promoted", "switched" }.Select(step => long.Parse(fields[step])).ToList();
@@ -162,7 +162,7 @@ public class SentinelCommandTests
         var options = new SentinelOptions { DenyScriptsReconfig = false };
         foreach (var sentinel in _world.Sentinels)
         {
-            var directory = new FakeDirectory(_world, sentinel.Id);
+            var directory = new FakeSentinelDirectory(_world, sentinel.Id);
             directory.ChangeOptions(options);
             Assert.Equal("ERR Notification script seems non existing or non executable", directory.Type("SENTINEL set mymaster notification-script /nowhere"));
             Assert.Equal("OK", directory.Type("SENTINEL set mymaster notification-script /bin/n client-reconfig-script /bin/r"));

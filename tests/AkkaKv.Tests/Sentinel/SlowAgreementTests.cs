@@ -20,7 +20,7 @@ public sealed class SlowAgreementTests
     private static long TimeToAgree(int count, long fsyncMs, Random random)
     {
         string[] names = [.. Enumerable.Range(0, count).Select(i => $"s{i}")];
-        var sentinels = Array.ConvertAll(names, name => new SlotAgreement(name, DeclaredVoters.Of(names), new SlotMemory(Ballot.None, Ballot.None, null), ["a"], 0, (ulong)random.NextInt64()));
+        var sentinels = Array.ConvertAll(names, name => new SlotMapConsensus(name, DeclaredVoters.Of(names), new SlotConsensusState(Ballot.None, Ballot.None, null), ["a"], 0, (ulong)random.NextInt64()));
         var effects = Array.ConvertAll(names, _ => new List<SlotEffect>());
         var busyUntil = new long[count];
         long now = 0;
@@ -38,9 +38,9 @@ public sealed class SlowAgreementTests
 
         void Perform(int from, SlotEffect effect)
         {
-            if (effect is RememberSlots)
+            if (effect is PersistSlotState)
                 busyUntil[from] = now + fsyncMs;
-            if (effect is not TellOfSlots tell)
+            if (effect is not SendSlotMessage tell)
                 return;
             foreach (var to in Enumerable.Range(0, count).Where(to => to != from && (tell.SentinelId ?? names[to]) == names[to]))
                 sentinels[to].Step(now, tell.Message, effects[to]);

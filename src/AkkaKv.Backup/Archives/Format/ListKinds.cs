@@ -18,11 +18,11 @@ internal static class ListKinds
     public static ListKind<RestorePoint> Points { get; } = new(
         256, point => (point.TimeMs, point.TimeMs), point => IsTime(point.TimeMs) && point.Shards.All(shard => IsOffset(shard.Offset)));
 
-    public static ListKind<Period> Periods { get; } = new(
+    public static ListKind<RestorePeriod> Periods { get; } = new(
         64, period => (period.FromMs, period.ToMs), period => IsTime(period.FromMs) && IsTime(period.ToMs));
 
-    public static ListKind<Segment> Segments { get; } = new(
-        32, segment => (segment.Offset, segment.End() - 1), segment => IsOffset(segment.Offset) && segment.File.Bytes > 0 && IsValid(segment.File, Segment.BytesMax));
+    public static ListKind<LogSegment> Segments { get; } = new(
+        32, segment => (segment.Offset, segment.End() - 1), segment => IsOffset(segment.Offset) && segment.File.Bytes > 0 && IsValid(segment.File, LogSegment.BytesMax));
 
     public static ListKind<DatabaseEvent> Events { get; } = new(
         64, item => (item.Offset, item.Offset), item => IsTime(item.TimeMs) && item.Databases.All(database => database >= 0));

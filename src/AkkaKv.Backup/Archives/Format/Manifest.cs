@@ -10,7 +10,7 @@ namespace AkkaKv.Backup.Archives.Format;
 /// <param name="Chains">The chains that may still grow.</param>
 /// <param name="EndedChains">The chains that have ended, in the order in which they did.</param>
 internal sealed record Manifest(
-    long Sequence, int Run, string Writer, string ClusterId, PagedList<RestorePoint> Points, PagedList<Period> Periods, StoredChain[] Chains, PagedList<StoredChain> EndedChains)
+    long Sequence, int Run, string Writer, string ClusterId, PagedList<RestorePoint> Points, PagedList<RestorePeriod> Periods, StoredChain[] Chains, PagedList<StoredChain> EndedChains)
 {
     public static Manifest Empty { get; } = new(0, 0, "", "", new([], []), new([], []), [], new([], []));
 
@@ -27,7 +27,7 @@ internal sealed record PageLink(StoredFile File, int Level, long Min, long Max);
 internal sealed record StoredFile(string Name, long Bytes, string Sha256);
 
 /// <summary>The part of a log that begins at a replication offset.</summary>
-internal sealed record Segment(long Offset, StoredFile File)
+internal sealed record LogSegment(long Offset, StoredFile File)
 {
     public const int BytesMax = 4 << 20;
 
@@ -35,14 +35,14 @@ internal sealed record Segment(long Offset, StoredFile File)
 }
 
 /// <summary>The first and the last of a series of points, and the number of shards in the last.</summary>
-internal sealed record Period(long FromMs, long ToMs, int Shards)
+internal sealed record RestorePeriod(long FromMs, long ToMs, int Shards)
 {
     public const long GapMaxMs = 2_000;
 }
 
 /// <summary>A <see cref="Chain"/> with its files, and the times of the first and last point that name it.</summary>
 internal sealed record StoredChain(
-    string Id, string Shard, long BaseOffset, StoredFile Base, StreamPosition End, PagedList<Segment> Log, PagedList<DatabaseEvent> Events,
+    string Id, string Shard, long BaseOffset, StoredFile Base, StreamPosition End, PagedList<LogSegment> Log, PagedList<DatabaseEvent> Events,
     string? Replaces = null, long? FirstPointMs = null, long? LastPointMs = null)
 {
     public long CountBytes() => Base.Bytes + End.Offset - BaseOffset;

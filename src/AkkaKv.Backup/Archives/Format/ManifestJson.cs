@@ -18,26 +18,26 @@ internal static class ManifestJson
 
     public static string Hash(ReadOnlySpan<byte> bytes) => Convert.ToHexStringLower(SHA256.HashData(bytes));
 
-    public static byte[] Write<T>(T content) => AddChecksum([.. Opening, .. JsonSerializer.SerializeToUtf8Bytes(content, typeof(T), ManifestTypes.Default), .. Closing]);
+    public static byte[] Write<T>(T content) => AddChecksum([.. Opening, .. JsonSerializer.SerializeToUtf8Bytes(content, typeof(T), ManifestJsonContext.Default), .. Closing]);
 
     public static byte[] AddChecksum(ReadOnlySpan<byte> rest) => [.. Header(rest), .. rest];
 
     public static T Read<T>(string path, ReadOnlySpan<byte> bytes, Func<T, bool> isValid)
     {
         if (bytes.Length < HeaderLength || !bytes.StartsWith(Header(bytes[HeaderLength..])))
-            throw new BackupException(Failure.Damaged, $"{path} is damaged: its checksum is wrong.");
+            throw new BackupException(BackupFailureKind.Damaged, $"{path} is damaged: its checksum is wrong.");
         var rest = bytes[HeaderLength..];
         if (!rest.StartsWith(Opening) || !rest.EndsWith(Closing))
-            throw new BackupException(Failure.Other, $"{path} has an unknown format version. This program reads version 1; use the release that wrote the archive.");
+            throw new BackupException(BackupFailureKind.Other, $"{path} has an unknown format version. This program reads version 1; use the release that wrote the archive.");
         try
         {
             var json = rest[Opening.Length..^Closing.Length];
             RefuseNulls(json);
-            return JsonSerializer.Deserialize(json, typeof(T), ManifestTypes.Default) is T content && isValid(content) ? content : throw new JsonException();
+            return JsonSerializer.Deserialize(json, typeof(T), ManifestJsonContext.Default) is T content && isValid(content) ? content : throw new JsonException();
         }
         catch (JsonException)
         {
-            throw new BackupException(Failure.Damaged, $"{path} is damaged: its content is not valid.");
+            throw new BackupException(BackupFailureKind.Damaged, $"{path} is damaged: its content is not valid.");
         }
     }
 
@@ -62,4 +62,4 @@ internal static class ManifestJson
     Converters = [typeof(PointsConverter)])]
 [JsonSerializable(typeof(Manifest))]
 [JsonSerializable(typeof(List<PointGroup>))]
-internal sealed partial class ManifestTypes : JsonSerializerContext;
+internal sealed partial class ManifestJsonContext : JsonSerializerContext;

@@ -14,7 +14,7 @@ internal sealed class PointsConverter : JsonConverter<RestorePoint[]>
     public override RestorePoint[] Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
     {
         var points = new List<RestorePoint>();
-        foreach (var group in JsonSerializer.Deserialize(ref reader, ManifestTypes.Default.ListPointGroup)!)
+        foreach (var group in JsonSerializer.Deserialize(ref reader, ManifestJsonContext.Default.ListPointGroup)!)
         {
             var slots = Array.ConvertAll(group.Slots, text => SlotSet.TryParse(text, out var set) ? set : throw new JsonException());
             if (slots.Length != group.Chains.Length || !group.Chains.All(ArchiveNames.IsChainId) || group.Rows.Any(row => row.Length != FirstOffset + slots.Length))
@@ -36,7 +36,7 @@ internal sealed class PointsConverter : JsonConverter<RestorePoint[]>
             groups[^1].Rows.Add([point.TimeMs, point.IsOrdered ? 1 : 0, .. point.Shards.Select(shard => shard.Offset)]);
         }
 
-        JsonSerializer.Serialize(writer, groups, ManifestTypes.Default.ListPointGroup);
+        JsonSerializer.Serialize(writer, groups, ManifestJsonContext.Default.ListPointGroup);
     }
 
     private static bool HaveSameGroup(RestorePoint a, RestorePoint b) =>

@@ -11,7 +11,7 @@ internal sealed class BatchCommitter(ArchiveFiles files, BackupFolder backup, Pa
     private const long PruneIntervalMaxMs = 600_000;
 
     private readonly ManifestBuilder _builder = new(backup, pages, stop);
-    private readonly Signal _cleaned = new(files.Loop);
+    private readonly LoopSignal _cleaned = new(files.Loop);
     private Manifest _manifest = backup.Manifest;
     private Task _cleaning = Task.CompletedTask;
     private long _spareSequence = backup.Manifest.Sequence;
@@ -26,7 +26,7 @@ internal sealed class BatchCommitter(ArchiveFiles files, BackupFolder backup, Pa
     public void Sweep()
     {
         var manifest = _manifest;
-        Clean(async () => await DeleteAsync(await Leftovers.FindAsync(files, backup.Name, manifest, manifest.Run - 1, stop)));
+        Clean(async () => await DeleteAsync(await UnusedArchiveFiles.FindAsync(files, backup.Name, manifest, manifest.Run - 1, stop)));
     }
 
     /// <summary>Queues a deletion. Its failure does not fail the backup.</summary>
@@ -38,7 +38,7 @@ internal sealed class BatchCommitter(ArchiveFiles files, BackupFolder backup, Pa
             await _cleaned.WaitAsync(timeoutMs - (files.Loop.NowMs - startMs), waiting);
     }
 
-    public async Task StoreAsync(Batch batch)
+    public async Task StoreAsync(ArchiveBatch batch)
     {
         if (batch.IsEmpty && (!options.IsContinuous || _spareSequence == _manifest.Sequence))
             return;
@@ -60,7 +60,7 @@ internal sealed class BatchCommitter(ArchiveFiles files, BackupFolder backup, Pa
         _manifest = _manifest with { Sequence = _manifest.Sequence + 1 };
         if (!await ManifestCommits.TryCommitAsync(files, backup, _manifest, writesSpare, stop))
         {
-            throw new BackupException(Failure.InUse, options.IsContinuous
+            throw new BackupException(BackupFailureKind.InUse, options.IsContinuous
                 ? $"Another follower has taken over {files.Store.Location}, or the archive was deleted. Run only one follower for each archive."
                 : $"{files.PathOf(backup.Name)} was deleted while it was being written. Create the backup again.");
         }
@@ -89,7 +89,7 @@ internal sealed class BatchCommitter(ArchiveFiles files, BackupFolder backup, Pa
             _manifest = await _builder.PruneAsync(whole, keepFromMs);
             return _manifest != whole;
         }
-        catch (BackupException e) when (e.Failure == Failure.Damaged)
+        catch (BackupException e) when (e.Failure == BackupFailureKind.Damaged)
         {
             _nextPruneMs = files.Loop.NowMs + PruneIntervalMaxMs;
             files.Loop.Log.Warning("Expired data stay in the archive, because {0}", e.Message);
@@ -97,7 +97,7 @@ internal sealed class BatchCommitter(ArchiveFiles files, BackupFolder backup, Pa
         }
     }
 
-    private async Task DeleteAsync(Leftovers unused)
+    private async Task DeleteAsync(UnusedArchiveFiles unused)
     {
         await files.DeleteAsync(unused.Files, stop);
         foreach (var folder in unused.Folders)

@@ -12,16 +12,16 @@ internal sealed class ManifestBuilder(BackupFolder backup, PageWriter pages, Can
     private const long IdleStepMs = 1_000;
 
     private readonly Dictionary<string, PooledBytes> _smallSegments = [];
-    private Leftovers _unused = new();
+    private UnusedArchiveFiles _unused = new();
 
-    public Leftovers TakeUnused()
+    public UnusedArchiveFiles TakeUnused()
     {
         var unused = _unused;
-        _unused = new Leftovers();
+        _unused = new UnusedArchiveFiles();
         return unused;
     }
 
-    public async Task<Manifest> AddAsync(Manifest manifest, Batch batch)
+    public async Task<Manifest> AddAsync(Manifest manifest, ArchiveBatch batch)
     {
         var chains = await Task.WhenAll(manifest.Chains.Concat(batch.NewChains).Select(chain => ChangeAsync(chain, batch.ChangeOf(chain.Id))));
         var byEnd = chains.ToLookup(chain => batch.ChangeOf(chain.Id).HasEnded);
@@ -32,10 +32,10 @@ internal sealed class ManifestBuilder(BackupFolder backup, PageWriter pages, Can
                 points[^1] = point;
             else
                 points.Add(point);
-            if (backup.IsContinuous && periods is [.., var last] && point.TimeMs - last.ToMs <= Period.GapMaxMs)
-                periods[^1] = new Period(last.FromMs, point.TimeMs, point.Shards.Count);
+            if (backup.IsContinuous && periods is [.., var last] && point.TimeMs - last.ToMs <= RestorePeriod.GapMaxMs)
+                periods[^1] = new RestorePeriod(last.FromMs, point.TimeMs, point.Shards.Count);
             else
-                periods.Add(new Period(point.TimeMs, point.TimeMs, point.Shards.Count));
+                periods.Add(new RestorePeriod(point.TimeMs, point.TimeMs, point.Shards.Count));
         }
 
         return manifest with
@@ -54,7 +54,7 @@ internal sealed class ManifestBuilder(BackupFolder backup, PageWriter pages, Can
             return manifest;
 
         // Collected separately, so that no file is deleted if a damaged page aborts the pruning.
-        var dropped = new Leftovers();
+        var dropped = new UnusedArchiveFiles();
         manifest = manifest with
         {
             EndedChains = await pages.DropAsync(backup.Index, ListKinds.Chains, manifest.EndedChains, DropChain, long.MinValue, dropped),
@@ -94,7 +94,7 @@ internal sealed class ManifestBuilder(BackupFolder backup, PageWriter pages, Can
         return chain with { Log = await pages.CloseAsync(folder, ListKinds.Segments, chain.Log), Events = await pages.CloseAsync(folder, ListKinds.Events, chain.Events) };
     }
 
-    private async Task<PagedList<Segment>> ExtendLogAsync(string folder, StoredChain chain, List<PooledBytes> buffers)
+    private async Task<PagedList<LogSegment>> ExtendLogAsync(string folder, StoredChain chain, List<PooledBytes> buffers)
     {
         var (segments, offset) = (chain.Log.Items.ToList(), chain.End.Offset);
         if (_smallSegments.Remove(chain.Id, out var small) && buffers[0].Length < SmallSegmentBytes)
@@ -109,7 +109,7 @@ internal sealed class ManifestBuilder(BackupFolder backup, PageWriter pages, Can
 
         foreach (var file in await StoreTasks.MapAsync(buffers, buffer => pages.WriteFileAsync(folder, ".resp", buffer.Memory)))
         {
-            segments.Add(new Segment(offset, file));
+            segments.Add(new LogSegment(offset, file));
             offset += file.Bytes;
         }
 

@@ -44,7 +44,7 @@ internal static class ManifestCommits
 
         if (writesSpare)
             await files.TryCreateAsync(ArchiveNames.Root(backup.Name, ArchiveNames.SparePrefix, manifest.Sequence), bytes, stop);
-        await files.DeleteAsync([.. Leftovers.Beside(backup.Name, entries, manifest.Sequence, writesSpare ? manifest.Sequence : null)], stop);
+        await files.DeleteAsync([.. UnusedArchiveFiles.ListObsolete(backup.Name, entries, manifest.Sequence, writesSpare ? manifest.Sequence : null)], stop);
         backup.Manifest = manifest;
         return true;
     }
@@ -56,7 +56,7 @@ internal static class ManifestCommits
         {
             await backup.LoadAsync(stop);
             if (backup.Damage is { } damage)
-                throw new BackupException(Failure.Damaged, $"{damage.Message} Keep this archive for restores, and follow into a new one.");
+                throw new BackupException(BackupFailureKind.Damaged, $"{damage.Message} Keep this archive for restores, and follow into a new one.");
             var last = backup.Manifest;
             RefuseOtherCluster(files, last, options);
             var next = last with { Sequence = last.Sequence + 1, Run = last.Run + 1, Writer = writer, ClusterId = options.ClusterId };
@@ -64,7 +64,7 @@ internal static class ManifestCommits
                 return backup;
         }
 
-        throw new BackupException(Failure.InUse, $"Another follower is writing to {files.Store.Location}. Stop it, or use another archive.");
+        throw new BackupException(BackupFailureKind.InUse, $"Another follower is writing to {files.Store.Location}. Stop it, or use another archive.");
     }
 
     private static void RefuseOtherCluster(ArchiveFiles files, Manifest manifest, ArchiveOptions options)
@@ -72,7 +72,7 @@ internal static class ManifestCommits
         if (manifest.ClusterId != "" && manifest.ClusterId != options.ClusterId)
         {
             var source = options.ClusterId == "" ? "has no cluster id" : $"is the cluster {options.ClusterId}";
-            throw new BackupException(Failure.InUse, $"{files.Store.Location} has backups of the cluster {manifest.ClusterId}, but the source {source}. Use another archive.");
+            throw new BackupException(BackupFailureKind.InUse, $"{files.Store.Location} has backups of the cluster {manifest.ClusterId}, but the source {source}. Use another archive.");
         }
     }
 }

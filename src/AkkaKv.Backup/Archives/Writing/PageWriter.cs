@@ -22,7 +22,7 @@ internal sealed class PageWriter(ArchiveFiles files, int run, CancellationToken 
         var sha256 = await files.Loop.OffloadAsync(() => ManifestJson.Hash(bytes.Span));
         return await files.TryCreateAsync($"{folder}/{name}", bytes, stop)
             ? new StoredFile(name, bytes.Length, sha256)
-            : throw new BackupException(Failure.InUse, $"Another process has written {files.PathOf($"{folder}/{name}")}. Run only one follower for each archive.");
+            : throw new BackupException(BackupFailureKind.InUse, $"Another process has written {files.PathOf($"{folder}/{name}")}. Run only one follower for each archive.");
     }
 
     /// <summary>Builds a list from pages and the items after them, and moves surplus items into new pages.</summary>
@@ -44,7 +44,7 @@ internal sealed class PageWriter(ArchiveFiles files, int run, CancellationToken 
         list.Pages.Length + list.Items.Length <= KeptItems ? list : new PagedList<T>([await WritePageAsync(folder, kind, list)], []);
 
     /// <summary>Removes items from the front while <paramref name="drops"/> returns true. Pages whose keys are all below <paramref name="unreadBelow"/> are dropped without being read.</summary>
-    public async Task<PagedList<T>> DropAsync<T>(string folder, ListKind<T> kind, PagedList<T> list, Func<T, bool> drops, long unreadBelow, Leftovers unused)
+    public async Task<PagedList<T>> DropAsync<T>(string folder, ListKind<T> kind, PagedList<T> list, Func<T, bool> drops, long unreadBelow, UnusedArchiveFiles unused)
     {
         foreach (var (i, link) in list.Pages.Index())
         {

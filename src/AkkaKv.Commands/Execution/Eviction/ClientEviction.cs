@@ -9,25 +9,25 @@ internal sealed class ClientEviction(CommandEngine engine)
     private readonly List<(long Bytes, ClientSession Session)> _clients = [];
 
     // The clients' memory when it last exceeded the limit with no client left to evict; 0 if it was within the limit.
-    private long _bytesInVain;
+    private long _unevictableBytes;
 
     /// <summary>Enforces the limit; call between requests. Costs one addition while clients are below the limit, or have not grown since eviction last failed.</summary>
-    public void Keep()
+    public void Enforce()
     {
         long limit = engine.Settings.MaxMemoryClients.BytesWith(engine.Settings.MaxMemory);
-        if (limit > 0 && CountedMemory.OfClients(engine) > Math.Max(limit, _bytesInVain))
+        if (limit > 0 && CountedMemory.OfClients(engine) > Math.Max(limit, _unevictableBytes))
         {
             Measure(limit);
             long left = CountedMemory.OfClients(engine);
-            _bytesInVain = left > limit ? left : 0;
+            _unevictableBytes = left > limit ? left : 0;
         }
     }
 
     /// <summary>Retries eviction, because more clients may be evictable now. Call several times a second.</summary>
     public void Cron()
     {
-        _bytesInVain = 0;
-        Keep();
+        _unevictableBytes = 0;
+        Enforce();
     }
 
     private void Measure(long limit)

@@ -30,24 +30,24 @@ internal sealed class EvictionPool
     /// <param name="score">Keys with higher scores are evicted first.</param>
     public void Offer(int database, ReadOnlySpan<byte> key, long score)
     {
-        int place = 0;
-        while (place < _count && _slots[place].Score < score)
+        int position = 0;
+        while (position < _count && _slots[position].Score < score)
         {
-            place++;
+            position++;
         }
 
         EvictionCandidate slot;
         if (_count < Size)
         {
             slot = _slots[_count];
-            Array.Copy(_slots, place, _slots, place + 1, _count - place);
+            Array.Copy(_slots, position, _slots, position + 1, _count - position);
             _count++;
         }
-        else if (place > 0)
+        else if (position > 0)
         {
             slot = _slots[0];
-            place--;
-            Array.Copy(_slots, 1, _slots, 0, place);
+            position--;
+            Array.Copy(_slots, 1, _slots, 0, position);
         }
         else
         {
@@ -55,7 +55,7 @@ internal sealed class EvictionPool
         }
 
         slot.Set(database, key, score);
-        _slots[place] = slot;
+        _slots[position] = slot;
     }
 
     /// <summary>Removes the best candidate. It stays valid until the next offer.</summary>

@@ -13,7 +13,7 @@ internal sealed class MemoryLimit
     private const double GrowthPerTenacity = 1.15;
 
     private readonly CommandEngine _engine;
-    private readonly VictimSearch _victims;
+    private readonly EvictionVictimSearch _victims;
     private long _exceededSince;
     private bool _isExceeded;
     private long _exceededNanoseconds;
@@ -22,7 +22,7 @@ internal sealed class MemoryLimit
     public MemoryLimit(CommandEngine engine)
     {
         _engine = engine;
-        _victims = new VictimSearch(engine);
+        _victims = new EvictionVictimSearch(engine);
     }
 
     /// <summary>Whether memory exceeded the limit before the running command and nothing could be evicted. Commands flagged deny-oom are then refused.</summary>
@@ -45,7 +45,7 @@ internal sealed class MemoryLimit
     /// <summary>Evicts until memory fits or the time limit is reached; in the latter case eviction continues between commands. Returns false only if memory does not fit and nothing can be evicted.</summary>
     /// <param name="nowMs">Unix milliseconds.</param>
     /// <param name="replyBytes">The memory of replies buffered until the end of the turn, which is not counted elsewhere yet.</param>
-    public bool Keep(long nowMs, long replyBytes = 0)
+    public bool Enforce(long nowMs, long replyBytes = 0)
     {
         ServerSettings settings = _engine.Settings;
         if (settings.MaxMemory == 0)
@@ -58,13 +58,13 @@ internal sealed class MemoryLimit
         return state != EvictionState.Exhausted;
     }
 
-    /// <summary>Continues an eviction that <see cref="Keep"/> left unfinished.</summary>
+    /// <summary>Continues an eviction that <see cref="Enforce"/> left unfinished.</summary>
     public void Continue(long nowMs)
     {
         if (_isContinuing)
         {
             _isContinuing = false;
-            Keep(nowMs);
+            Enforce(nowMs);
         }
     }
 

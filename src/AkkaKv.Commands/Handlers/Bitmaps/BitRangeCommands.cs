@@ -13,7 +13,7 @@ internal static class BitRangeCommands
     /// <summary>BITCOUNT key [start [end [BYTE | BIT]]].</summary>
     public static void Count(CommandContext context)
     {
-        GivenRange range = default;
+        RangeArguments range = default;
         bool rangeFirst = context.Settings.RepliesAsRedis8;
         if ((rangeFirst && !TryReadCountRange(context, out range)) || !context.TryReadString(context.Args[1], out Entry entry))
         {
@@ -52,7 +52,7 @@ internal static class BitRangeCommands
             return;
         }
 
-        GivenRange range = default;
+        RangeArguments range = default;
         bool rangeFirst = context.Settings.RepliesAsRedis8;
         if ((rangeFirst && !TryReadPositionRange(context, out range)) || !context.TryReadString(context.Args[1], out Entry entry))
         {
@@ -87,7 +87,7 @@ internal static class BitRangeCommands
         context.Reply.Integer(found < 0 && wanted == 0 && !hasEnd ? value.Length * 8L : found);
     }
 
-    private static bool TryReadCountRange(CommandContext context, out GivenRange range)
+    private static bool TryReadCountRange(CommandContext context, out RangeArguments range)
     {
         range = default;
         int count = context.Args.Count;
@@ -114,11 +114,11 @@ internal static class BitRangeCommands
             return false;
         }
 
-        range = new GivenRange(start, end, inBits);
+        range = new RangeArguments(start, end, inBits);
         return true;
     }
 
-    private static bool TryReadPositionRange(CommandContext context, out GivenRange range)
+    private static bool TryReadPositionRange(CommandContext context, out RangeArguments range)
     {
         range = default;
         int count = context.Args.Count;
@@ -137,7 +137,7 @@ internal static class BitRangeCommands
             return false;
         }
 
-        range = new GivenRange(start, end, inBits);
+        range = new RangeArguments(start, end, inBits);
         return true;
     }
 
@@ -164,5 +164,5 @@ internal static class BitRangeCommands
         return false;
     }
 
-    private readonly record struct GivenRange(long Start, long End, bool InBits);
+    private readonly record struct RangeArguments(long Start, long End, bool InBits);
 }

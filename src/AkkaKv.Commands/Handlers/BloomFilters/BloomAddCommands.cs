@@ -13,7 +13,7 @@ internal static class BloomAddCommands
     public static void Reserve(CommandContext context)
     {
         BloomRequest request = default;
-        if (request.TryReadReserve(context) && FilterRules.IsKeyFree(context, DataType.Bloom) && request.TryCreate(context, out _))
+        if (request.TryReadReserve(context) && ProbabilisticFilterHelpers.IsKeyFree(context, DataType.Bloom) && request.TryCreate(context, out _))
         {
             context.Reply.Ok();
         }
@@ -26,7 +26,7 @@ internal static class BloomAddCommands
             return;
         }
 
-        if (AddItem(context, filter, context.Args[2]) == Insertion.Added)
+        if (AddItem(context, filter, context.Args[2]) == FilterInsertResult.Added)
         {
             Changed(context, isRewritten: isNew, first: 2, end: 3);
         }
@@ -55,7 +55,7 @@ internal static class BloomAddCommands
         long itemsBefore = filter.View.Items;
         OpenAggregate replies = context.Reply.BeginArray();
         int end = first;
-        while (end < args.Count && AddItem(context, filter, args[end]) is Insertion.Added or Insertion.Present)
+        while (end < args.Count && AddItem(context, filter, args[end]) is FilterInsertResult.Added or FilterInsertResult.Present)
         {
             end++;
         }
@@ -83,14 +83,14 @@ internal static class BloomAddCommands
         }
 
         isNew = true;
-        return request.MustExist ? FilterRules.Refuse(context, FilterRules.NotFound) : request.TryCreate(context, out filter);
+        return request.MustExist ? ProbabilisticFilterHelpers.Refuse(context, ProbabilisticFilterHelpers.NotFound) : request.TryCreate(context, out filter);
     }
 
     /// <summary>Adds an item and writes its reply. Adds a layer if one is needed and allowed.</summary>
-    private static Insertion AddItem(CommandContext context, BloomEditor filter, ReadOnlySpan<byte> item)
+    private static FilterInsertResult AddItem(CommandContext context, BloomEditor filter, ReadOnlySpan<byte> item)
     {
-        Insertion outcome = filter.Add(item);
-        if (outcome == Insertion.NeedsLayer)
+        FilterInsertResult outcome = filter.Add(item);
+        if (outcome == FilterInsertResult.NeedsLayer)
         {
             if (!TryGrow(context, filter))
             {
@@ -101,13 +101,13 @@ internal static class BloomAddCommands
         }
 
         // A Redis master also propagates items that its full filter refused, so this is not an error on a replica.
-        if (outcome == Insertion.Full && !context.IsReplicated)
+        if (outcome == FilterInsertResult.Full && !context.IsReplicated)
         {
             context.Reply.Error("ERR non scaling filter is full"u8);
         }
         else
         {
-            context.Reply.Boolean(outcome == Insertion.Added);
+            context.Reply.Boolean(outcome == FilterInsertResult.Added);
         }
 
         return outcome;
@@ -118,12 +118,12 @@ internal static class BloomAddCommands
         long bytes = filter.NextLayerBytes;
         if (bytes == 0)
         {
-            return FilterRules.Refuse(context, "ERR problem inserting into filter: it cannot grow any further"u8);
+            return ProbabilisticFilterHelpers.Refuse(context, "ERR problem inserting into filter: it cannot grow any further"u8);
         }
 
-        if (!LargeAllocation.Fits(context, filter.View.DataBytes, bytes))
+        if (!LargeAllocationCheck.Fits(context, filter.View.DataBytes, bytes))
         {
-            return FilterRules.Refuse(context, ErrorText.OutOfMemory);
+            return ProbabilisticFilterHelpers.Refuse(context, ErrorText.OutOfMemory);
         }
 
         filter.Grow();
@@ -136,7 +136,7 @@ internal static class BloomAddCommands
         context.SignalModified(context.Args[1]);
         if (isRewritten)
         {
-            FilterRules.PropagateItems(context, "BF.INSERT"u8, first, end);
+            ProbabilisticFilterHelpers.PropagateItems(context, "BF.INSERT"u8, first, end);
         }
     }
 }

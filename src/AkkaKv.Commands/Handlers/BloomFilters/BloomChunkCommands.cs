@@ -14,7 +14,7 @@ internal static class BloomChunkCommands
 
     public static void ScanDump(CommandContext context)
     {
-        if (!FilterRules.TryReadExisting(context, DataType.Bloom, out Entry entry))
+        if (!ProbabilisticFilterHelpers.TryReadExisting(context, DataType.Bloom, out Entry entry))
         {
             return;
         }
@@ -29,11 +29,11 @@ internal static class BloomChunkCommands
             int length = filter.HeaderLength;
             Span<byte> header = length <= HeaderOnStackMax ? stackalloc byte[length] : new byte[length];
             filter.WriteHeader(header);
-            FilterRules.ReplyHeader(context, header);
+            ProbabilisticFilterHelpers.ReplyHeader(context, header);
         }
         else
         {
-            FilterRules.ReplyChunk(context, position, filter.DataFrom(position - 1));
+            ProbabilisticFilterHelpers.ReplyChunk(context, position, filter.DataFrom(position - 1));
         }
     }
 
@@ -54,16 +54,16 @@ internal static class BloomChunkCommands
     {
         if (position != 1)
         {
-            return FilterRules.Refuse(context, FilterRules.NotFound);
+            return ProbabilisticFilterHelpers.Refuse(context, ProbabilisticFilterHelpers.NotFound);
         }
 
         long bytes = BloomAccess.Measure(context.Args[3]);
         if (bytes < 0)
         {
-            return FilterRules.Refuse(context, BadData);
+            return ProbabilisticFilterHelpers.Refuse(context, BadData);
         }
 
-        if (!LargeAllocation.Allows(context, bytes))
+        if (!LargeAllocationCheck.Allows(context, bytes))
         {
             return false;
         }
@@ -77,19 +77,19 @@ internal static class BloomChunkCommands
         ReadOnlySpan<byte> chunk = context.Args[3];
         if (position <= 0 || position < chunk.Length)
         {
-            return FilterRules.Refuse(context, BadData);
+            return ProbabilisticFilterHelpers.Refuse(context, BadData);
         }
 
         long offset = position - 1 - chunk.Length;
         int room = entry.ReadBloom().DataFrom(offset).Length;
         if (room == 0)
         {
-            return FilterRules.Refuse(context, "ERR invalid offset - no link found"u8);
+            return ProbabilisticFilterHelpers.Refuse(context, "ERR invalid offset - no link found"u8);
         }
 
         if (room < chunk.Length)
         {
-            return FilterRules.Refuse(context, "ERR invalid chunk - Too big for current filter"u8);
+            return ProbabilisticFilterHelpers.Refuse(context, "ERR invalid chunk - Too big for current filter"u8);
         }
 
         context.Database.EditBloom(entry).Overwrite(offset, chunk);

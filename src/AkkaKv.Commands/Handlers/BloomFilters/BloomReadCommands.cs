@@ -46,7 +46,7 @@ internal static class BloomReadCommands
             return;
         }
 
-        if (!FilterRules.TryReadExisting(context, DataType.Bloom, out Entry entry))
+        if (!ProbabilisticFilterHelpers.TryReadExisting(context, DataType.Bloom, out Entry entry))
         {
             return;
         }
@@ -67,7 +67,7 @@ internal static class BloomReadCommands
 
     public static void Debug(CommandContext context)
     {
-        if (!FilterRules.TryReadExisting(context, DataType.Bloom, out Entry entry))
+        if (!ProbabilisticFilterHelpers.TryReadExisting(context, DataType.Bloom, out Entry entry))
         {
             return;
         }

@@ -34,22 +34,22 @@ internal struct BloomRequest
 
         if (!DoubleReader.TryParse(args[2], out double errorRate))
         {
-            return FilterRules.Refuse(context, "ERR bad error rate"u8);
+            return ProbabilisticFilterHelpers.Refuse(context, "ERR bad error rate"u8);
         }
 
         if (errorRate is not (> 0 and < 1))
         {
-            return FilterRules.Refuse(context, "ERR error rate must be in the range (0.000000, 1.000000)"u8);
+            return ProbabilisticFilterHelpers.Refuse(context, "ERR error rate must be in the range (0.000000, 1.000000)"u8);
         }
 
         if (!DecimalNumber.TryParse(args[3], out long capacity))
         {
-            return FilterRules.Refuse(context, "ERR bad capacity"u8);
+            return ProbabilisticFilterHelpers.Refuse(context, "ERR bad capacity"u8);
         }
 
         if (capacity is < 1 or > FilterLimits.CapacityMax)
         {
-            return FilterRules.Refuse(context, "ERR capacity must be in the range [1, 1073741824]"u8);
+            return ProbabilisticFilterHelpers.Refuse(context, "ERR capacity must be in the range [1, 1073741824]"u8);
         }
 
         (_errorRate, _capacity) = (errorRate, capacity);
@@ -66,20 +66,20 @@ internal struct BloomRequest
         for (firstItem = 2; firstItem < args.Count - 1;)
         {
             ReadOnlySpan<byte> option = args[firstItem++];
-            switch (FilterRules.LetterOf(option, 0))
+            switch (ProbabilisticFilterHelpers.LetterOf(option, 0))
             {
                 case 'i':
                     return true;
-                case 'n' when FilterRules.LetterOf(option, 2) == 'c':
+                case 'n' when ProbabilisticFilterHelpers.LetterOf(option, 2) == 'c':
                     MustExist = true;
                     break;
                 case 'n':
                     _isNonScaling = true;
                     break;
-                case 'e' when FilterRules.LetterOf(option, 1) == 'r':
+                case 'e' when ProbabilisticFilterHelpers.LetterOf(option, 1) == 'r':
                     if (!DoubleReader.TryParse(args[firstItem++], out double errorRate) || errorRate is not (> 0 and < 1))
                     {
-                        return FilterRules.Refuse(context, "Bad error rate"u8);
+                        return ProbabilisticFilterHelpers.Refuse(context, "Bad error rate"u8);
                     }
 
                     _errorRate = errorRate;
@@ -87,7 +87,7 @@ internal struct BloomRequest
                 case 'e':
                     if (!DecimalNumber.TryParse(args[firstItem++], out long expansion) || expansion is < 0 or > FilterLimits.ExpansionMax)
                     {
-                        return FilterRules.Refuse(context, "Bad expansion"u8);
+                        return ProbabilisticFilterHelpers.Refuse(context, "Bad expansion"u8);
                     }
 
                     _expansion = expansion;
@@ -95,19 +95,19 @@ internal struct BloomRequest
                 case 'c':
                     if (!DecimalNumber.TryParse(args[firstItem++], out long capacity) || capacity is < 1 or > FilterLimits.CapacityMax)
                     {
-                        return FilterRules.Refuse(context, "Bad capacity"u8);
+                        return ProbabilisticFilterHelpers.Refuse(context, "Bad capacity"u8);
                     }
 
                     _capacity = capacity;
                     break;
                 default:
-                    return FilterRules.Refuse(context, FilterRules.UnknownArgument);
+                    return ProbabilisticFilterHelpers.Refuse(context, ProbabilisticFilterHelpers.UnknownArgument);
             }
         }
 
-        if (firstItem < args.Count && FilterRules.LetterOf(args[firstItem], 0) is not ('i' or 'n' or 'e' or 'c'))
+        if (firstItem < args.Count && ProbabilisticFilterHelpers.LetterOf(args[firstItem], 0) is not ('i' or 'n' or 'e' or 'c'))
         {
-            return FilterRules.Refuse(context, FilterRules.UnknownArgument);
+            return ProbabilisticFilterHelpers.Refuse(context, ProbabilisticFilterHelpers.UnknownArgument);
         }
 
         context.WrongArgumentCount();
@@ -128,16 +128,16 @@ internal struct BloomRequest
         long bytes = BloomAccess.Measure(header);
         if (bytes < 0)
         {
-            return FilterRules.Refuse(context, "ERR Insufficient memory to create filter: a sub-filter may have at most 1536 MB"u8);
+            return ProbabilisticFilterHelpers.Refuse(context, "ERR Insufficient memory to create filter: a sub-filter may have at most 1536 MB"u8);
         }
 
-        if (!LargeAllocation.Allows(context, bytes))
+        if (!LargeAllocationCheck.Allows(context, bytes))
         {
             return false;
         }
 
         filter = context.Database.CreateBloom(context.Args[1], header);
-        FilterRules.Created(context, "BF.LOADCHUNK"u8, header);
+        ProbabilisticFilterHelpers.Created(context, "BF.LOADCHUNK"u8, header);
         return true;
     }
 
@@ -145,20 +145,20 @@ internal struct BloomRequest
     {
         if (index == context.Args.Count)
         {
-            return FilterRules.Refuse(context, "ERR no expansion"u8);
+            return ProbabilisticFilterHelpers.Refuse(context, "ERR no expansion"u8);
         }
 
         if (!DecimalNumber.TryParse(context.Args[index], out long expansion))
         {
-            return FilterRules.Refuse(context, "ERR bad expansion"u8);
+            return ProbabilisticFilterHelpers.Refuse(context, "ERR bad expansion"u8);
         }
 
         if (_isNonScaling && expansion != 0)
         {
-            return FilterRules.Refuse(context, "Nonscaling filters cannot expand"u8);
+            return ProbabilisticFilterHelpers.Refuse(context, "Nonscaling filters cannot expand"u8);
         }
 
         _expansion = expansion;
-        return expansion is >= 0 and <= FilterLimits.ExpansionMax || FilterRules.Refuse(context, "ERR expansion must be in the range [0, 32768]"u8);
+        return expansion is >= 0 and <= FilterLimits.ExpansionMax || ProbabilisticFilterHelpers.Refuse(context, "ERR expansion must be in the range [0, 32768]"u8);
     }
 }

@@ -233,7 +233,7 @@ internal static class ClusterCommands
     }
 
     /// <summary>Refuses a command that is meant for assembling a Redis Cluster by hand.</summary>
-    internal static void RefuseAsDeclared(CommandContext context) => context.Reply.Error(context.Engine.Cluster!.IsArranged
+    internal static void RefuseAsDeclared(CommandContext context) => context.Reply.Error(context.Engine.Cluster!.IsAssignedBySentinels
         ? "ERR The sentinels manage the shards and their slots, so this command is not supported"u8
         : "ERR The shards and their nodes are declared in akkakv.shards, and the sentinels manage them, so this command is not supported"u8);
 
@@ -302,9 +302,9 @@ internal static class ClusterCommands
         {
             context.Reply.Error("ERR This instance has cluster support disabled"u8);
         }
-        else if (cluster.Gathering is { } gathering)
+        else if (cluster.Bootstrap is { } gathering)
         {
-            GatheringCommands.LearnOwnAddress(context, cluster, gathering);
+            ClusterBootstrapCommands.LearnOwnAddress(context, cluster, gathering);
         }
 
         return cluster;

@@ -17,13 +17,13 @@ internal static class ClusterText
         long ownEpoch = cluster.View.Find(cluster.ShardName)?.Epoch ?? 0;
         (string Name, object Value)[] fields =
         [
-            ("cluster_state", map.AssignedCount == KeySlot.Count && !(cluster.HasGap && stopsAtGap) && cluster is { Gathering: null, SettingsWait: not { IsOn: true } } ? "ok" : "fail"),
+            ("cluster_state", map.AssignedCount == KeySlot.Count && !(cluster.HasUncoveredSlots && stopsAtGap) && cluster is { Bootstrap: null, SettingsWait: not { IsOn: true } } ? "ok" : "fail"),
             ("cluster_slots_assigned", map.AssignedCount),
             ("cluster_slots_ok", map.AssignedCount - silent),
             ("cluster_slots_pfail", 0),
             ("cluster_slots_fail", silent),
             // An unassigned node reports only itself, because redis-cli accepts a node as new only if it knows no others.
-            ("cluster_known_nodes", cluster is { ShardName.Length: 0, Gathering: null } ? 1 : cluster.View.Shards.Sum(shard => 1 + shard.Replicas.Count)),
+            ("cluster_known_nodes", cluster is { ShardName.Length: 0, Bootstrap: null } ? 1 : cluster.View.Shards.Sum(shard => 1 + shard.Replicas.Count)),
             ("cluster_size", map.Shards.Count(shard => map.RangesOf(shard).Count > 0)),
             ("cluster_current_epoch", Math.Max(map.Version, cluster.View.Shards.Max(shard => shard.Epoch))),
             ("cluster_my_epoch", Math.Max(map.Version, ownEpoch)),

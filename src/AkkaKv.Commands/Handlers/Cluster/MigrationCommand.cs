@@ -24,7 +24,7 @@ internal static class MigrationCommand
             return;
         }
 
-        ISlotTasks? tasks = context.Engine.Server.SlotTasks;
+        ISlotMigrationTasks? tasks = context.Engine.Server.SlotTasks;
         bool isCancel = context.IsWord(2, "CANCEL"u8);
         if (context.IsWord(2, "IMPORT"u8))
         {
@@ -87,9 +87,9 @@ internal static class MigrationCommand
         }
     }
 
-    private static ISlotTasks? FindTasks(CommandContext context)
+    private static ISlotMigrationTasks? FindTasks(CommandContext context)
     {
-        ISlotTasks? tasks = context.Engine.Server.SlotTasks;
+        ISlotMigrationTasks? tasks = context.Engine.Server.SlotTasks;
         if (tasks is null)
         {
             context.Reply.Error("ERR This host moves no slots"u8);
@@ -133,7 +133,7 @@ internal static class MigrationCommand
         }
     }
 
-    private static string? FindRefusal(ClusterState cluster, ISlotTasks? tasks, List<SlotRange> slots)
+    private static string? FindRefusal(ClusterState cluster, ISlotMigrationTasks? tasks, List<SlotRange> slots)
     {
         SlotMap map = cluster.View.Map!;
         string? source = map.OwnerOf(slots[0].First);
@@ -155,7 +155,7 @@ internal static class MigrationCommand
             return "ERR this node is already the owner of the slot range";
         }
 
-        if (cluster.Gathering is not null || cluster.ShardName.Length == 0)
+        if (cluster.Bootstrap is not null || cluster.ShardName.Length == 0)
         {
             return "ERR This node belongs to no shard yet";
         }
@@ -190,10 +190,10 @@ internal static class MigrationCommand
         return true;
     }
 
-    private static void Show(ReplyWriter reply, ClusterState cluster, List<SlotTask> tasks)
+    private static void Show(ReplyWriter reply, ClusterState cluster, List<SlotMigrationTask> tasks)
     {
         reply.Array(tasks.Count);
-        foreach (SlotTask task in tasks)
+        foreach (SlotMigrationTask task in tasks)
         {
             reply.Map(12);
             SlotMoveCommands.Field(reply, "id"u8, task.Id);

@@ -138,7 +138,7 @@ internal static class AuthenticationCommands
         }
 
         // The user may exist in the cluster's settings, which this node has not received yet.
-        context.Reply.Error(context.Engine.Cluster?.SettingsWait is { IsOn: true } && !SettingsWait.IsSource(context.Engine) ? SettingsWait.Error : ErrorText.WrongPass);
+        context.Reply.Error(context.Engine.Cluster?.SettingsWait is { IsOn: true } && !ClusterSettingsWait.IsSource(context.Engine) ? ClusterSettingsWait.Error : ErrorText.WrongPass);
         return false;
     }
 }

@@ -46,7 +46,7 @@ internal static class ClientDescription
     private static long ArgumentBytes(ClientSession session, in Arguments running) => session.Blocked switch
     {
         BlockedOnKeys waiting => waiting.Request.View.TotalLength,
-        HeldBack held => held.Request.View.TotalLength,
+        HeldBackRequest held => held.Request.View.TotalLength,
         _ => running.TotalLength,
     };
 

@@ -36,7 +36,7 @@ internal static class ClientKillCommand
         context.Reply.Integer(Close(
             context,
             filter.WantsBlocked,
-            session => filter.Matches(session) && !(own.IsSentinel && (session.FindsMasterItself || context.Engine.FormerClients.KnowsRole(session)))));
+            session => filter.Matches(session) && !(own.IsSentinel && (session.FindsMasterItself || context.Engine.DemotedMasterClients.KnowsRole(session)))));
     }
 
     private static int Close(CommandContext context, bool wantsBlocked, Func<ClientSession, bool> chosen)

@@ -28,7 +28,7 @@ internal static class TrustedRouterCommands
         }
         else if (count == 0 && context.IsWord(2, "WHOAMI"u8))
         {
-            TellUser(context);
+            ReplyWithUser(context);
         }
         else if (count == 1 && context.IsWord(2, "HOME"u8))
         {
@@ -49,7 +49,7 @@ internal static class TrustedRouterCommands
         }
         else if (count == 1 && context.IsWord(2, "LASTID"u8))
         {
-            TellLastId(context);
+            ReplyWithLastId(context);
         }
         else if (count % 2 == 0 && context.IsWord(2, "REPORT"u8))
         {
@@ -86,7 +86,7 @@ internal static class TrustedRouterCommands
     }
 
     /// <summary>WHOAMI: the user's name and whether it has a password, or null before a login.</summary>
-    private static void TellUser(CommandContext context)
+    private static void ReplyWithUser(CommandContext context)
     {
         if (IsWaitingForUsers(context))
         {
@@ -107,10 +107,10 @@ internal static class TrustedRouterCommands
 
     private static bool IsWaitingForUsers(CommandContext context)
     {
-        bool waits = context.Engine.Cluster?.SettingsWait is { IsOn: true } && !SettingsWait.IsSource(context.Engine);
+        bool waits = context.Engine.Cluster?.SettingsWait is { IsOn: true } && !ClusterSettingsWait.IsSource(context.Engine);
         if (waits)
         {
-            context.Reply.Error(SettingsWait.Error);
+            context.Reply.Error(ClusterSettingsWait.Error);
         }
 
         return waits;
@@ -121,7 +121,7 @@ internal static class TrustedRouterCommands
     {
         Arguments whole = context.Args;
         Arguments request = whole.From(FirstArgument);
-        if (CommandTable.Default.FindForCall(request) is not { IsAboutData: false, Handler: { } handler } row || !row.AcceptsCount(request.Count))
+        if (CommandTable.Default.FindForCall(request) is not { MayRevealData: false, Handler: { } handler } row || !row.AcceptsCount(request.Count))
         {
             context.Reply.Error(ErrorText.Syntax);
             return;
@@ -150,7 +150,7 @@ internal static class TrustedRouterCommands
         {
             context.Reply.Error(ErrorText.NoAuth);
         }
-        else if (context.Engine.FirstDenial(context.Session, row, request, AclOrigin.TopLevel) is { IsAllowed: false } denial)
+        else if (context.Engine.CheckAccess(context.Session, row, request, AclOrigin.TopLevel) is { IsAllowed: false } denial)
         {
             context.Reply.Error(AclText.Bytes(denial.Error(row)));
         }
@@ -181,7 +181,7 @@ internal static class TrustedRouterCommands
     }
 
     /// <summary>LASTID key: what <c>$</c> means in XREAD now, so that the router can go on waiting at another master. Null if this node does not serve the key.</summary>
-    private static void TellLastId(CommandContext context)
+    private static void ReplyWithLastId(CommandContext context)
     {
         ReadOnlySpan<byte> key = context.Args[FirstArgument];
         if (context.IsInScript || context.Engine.Replication.IsReplica || context.Engine.Server.Loading is not null || !context.Engine.Owns(key))
@@ -216,7 +216,7 @@ internal static class TrustedRouterCommands
             engine.Access.Users.Any(user => user.Selectors.Count > 0 || user.Root is { AllKeys: false, Keys.Count: > 0 }) ? 1 : 0,
             engine.Shard.Refusal is not null ? 1 : 0,
             engine.Shard is { Refusal: null, WriteRefusal: null } && engine.Replication.GetFacts().Lease is null or { Right: WriteRight.Granted } ? 1 : 0,
-            engine.Access.Find("default") is { IsOpen: true, MayEverything: true } ? 1 : 0,
+            engine.Access.Find("default") is { IsOpen: true, HasAllPermissions: true } ? 1 : 0,
         ];
         context.Reply.Array(settings.Length);
         foreach (long setting in settings)

@@ -117,7 +117,7 @@ internal static class CountMinCommands
             return;
         }
 
-        using var sources = new Borrowed<WeightedSketch>((int)count);
+        using var sources = new PooledBuffer<WeightedSketch>((int)count);
         if (TryFindSources(context, new CountMinView(target), weightsAt, sources.Span)
             && context.Require(new CountMinEditor(context.Database, target).TryMerge(sources.Span), "CMS: MERGE overflow"u8))
         {
@@ -150,7 +150,7 @@ internal static class CountMinCommands
     {
         if (!context.Require(depth >= 1 && width < long.MaxValue / depth, "CMS: invalid init arguments"u8)
             || !context.Require(CountMinView.Allows(width, depth), "CMS: Insufficient memory to create the key"u8)
-            || !LargeAllocation.Allows(context, CountMinView.SizeOf((int)width, (int)depth)))
+            || !LargeAllocationCheck.Allows(context, CountMinView.SizeOf((int)width, (int)depth)))
         {
             return false;
         }

@@ -56,21 +56,21 @@ internal static class CuckooChangeCommands
             return;
         }
 
-        Insertion outcome = AddItem(context, filter, context.Args[2], onlyIfAbsent);
-        if (outcome == Insertion.NeedsLayer)
+        FilterInsertResult outcome = AddItem(context, filter, context.Args[2], onlyIfAbsent);
+        if (outcome == FilterInsertResult.NeedsLayer)
         {
             context.Reply.Error(filter.NextLayerBytes == 0 ? "Filter is full"u8 : ErrorText.OutOfMemory);
             return;
         }
 
-        if (outcome == Insertion.Full)
+        if (outcome == FilterInsertResult.Full)
         {
             context.Reply.Error("Filter is full"u8);
             return;
         }
 
-        context.Reply.Boolean(outcome == Insertion.Added);
-        if (outcome == Insertion.Added)
+        context.Reply.Boolean(outcome == FilterInsertResult.Added);
+        if (outcome == FilterInsertResult.Added)
         {
             Changed(context, isRewritten: isNew, onlyIfAbsent, first: 2, end: 3);
         }
@@ -90,16 +90,16 @@ internal static class CuckooChangeCommands
         context.Reply.Array(args.Count - first);
         for (int i = first; i < args.Count; i++)
         {
-            Insertion outcome = i < end ? AddItem(context, filter, args[i], onlyIfAbsent) : Insertion.Full;
-            end = outcome == Insertion.NeedsLayer ? i : end;
-            isChanged |= outcome == Insertion.Added;
+            FilterInsertResult outcome = i < end ? AddItem(context, filter, args[i], onlyIfAbsent) : FilterInsertResult.Full;
+            end = outcome == FilterInsertResult.NeedsLayer ? i : end;
+            isChanged |= outcome == FilterInsertResult.Added;
             if (onlyIfAbsent || context.Reply.RespVersion == 2)
             {
-                context.Reply.Integer(outcome switch { Insertion.Added => 1, Insertion.Present => 0, _ => -1 });
+                context.Reply.Integer(outcome switch { FilterInsertResult.Added => 1, FilterInsertResult.Present => 0, _ => -1 });
             }
             else
             {
-                context.Reply.Boolean(outcome == Insertion.Added);
+                context.Reply.Boolean(outcome == FilterInsertResult.Added);
             }
         }
 
@@ -115,7 +115,7 @@ internal static class CuckooChangeCommands
         (capacity, mustExist) = (null, false);
         for (first = 2; first < args.Count;)
         {
-            switch (FilterRules.LetterOf(args[first++], 0))
+            switch (ProbabilisticFilterHelpers.LetterOf(args[first++], 0))
             {
                 case 'i' or 'c' when first == args.Count:
                     break;
@@ -127,18 +127,18 @@ internal static class CuckooChangeCommands
                 case 'c':
                     if (!DecimalNumber.TryParse(args[first++], out long number))
                     {
-                        return FilterRules.Refuse(context, "Bad capacity"u8);
+                        return ProbabilisticFilterHelpers.Refuse(context, "Bad capacity"u8);
                     }
 
                     if (!context.IsReplicated && !CuckooCreation.IsCapacity(number, context.Settings.Get(Setting.CuckooBucketSize)))
                     {
-                        return FilterRules.Refuse(context, "Capacity must be in the range [cf-bucket-size * 2, 1073741824]"u8);
+                        return ProbabilisticFilterHelpers.Refuse(context, "Capacity must be in the range [cf-bucket-size * 2, 1073741824]"u8);
                     }
 
                     capacity = number;
                     break;
                 default:
-                    return FilterRules.Refuse(context, FilterRules.UnknownArgument);
+                    return ProbabilisticFilterHelpers.Refuse(context, ProbabilisticFilterHelpers.UnknownArgument);
             }
         }
 
@@ -158,12 +158,12 @@ internal static class CuckooChangeCommands
         isNew = !entry.Exists;
         if (isNew && mustExist)
         {
-            return FilterRules.Refuse(context, FilterRules.NotFound);
+            return ProbabilisticFilterHelpers.Refuse(context, ProbabilisticFilterHelpers.NotFound);
         }
 
         if (!context.IsReplicated && (isNew ? 1 : entry.ReadCuckoo().LayerCount) >= context.Settings.Get(Setting.CuckooLayersMax))
         {
-            return FilterRules.Refuse(context, "Maximum expansions reached"u8);
+            return ProbabilisticFilterHelpers.Refuse(context, "Maximum expansions reached"u8);
         }
 
         if (isNew)
@@ -176,10 +176,10 @@ internal static class CuckooChangeCommands
     }
 
     /// <summary>Adds an item. Adds a layer if one is needed and allowed.</summary>
-    private static Insertion AddItem(CommandContext context, CuckooEditor filter, ReadOnlySpan<byte> item, bool onlyIfAbsent)
+    private static FilterInsertResult AddItem(CommandContext context, CuckooEditor filter, ReadOnlySpan<byte> item, bool onlyIfAbsent)
     {
-        Insertion outcome = filter.Add(item, onlyIfAbsent);
-        if (outcome != Insertion.NeedsLayer || filter.NextLayerBytes == 0 || !LargeAllocation.Fits(context, filter.View.DataBytes, filter.NextLayerBytes))
+        FilterInsertResult outcome = filter.Add(item, onlyIfAbsent);
+        if (outcome != FilterInsertResult.NeedsLayer || filter.NextLayerBytes == 0 || !LargeAllocationCheck.Fits(context, filter.View.DataBytes, filter.NextLayerBytes))
         {
             return outcome;
         }
@@ -193,7 +193,7 @@ internal static class CuckooChangeCommands
         context.SignalModified(context.Args[1]);
         if (isRewritten)
         {
-            FilterRules.PropagateItems(context, onlyIfAbsent ? "CF.INSERTNX"u8 : "CF.INSERT"u8, first, end);
+            ProbabilisticFilterHelpers.PropagateItems(context, onlyIfAbsent ? "CF.INSERTNX"u8 : "CF.INSERT"u8, first, end);
         }
     }
 }

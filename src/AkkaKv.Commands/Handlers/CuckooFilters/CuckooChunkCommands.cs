@@ -20,7 +20,7 @@ internal static class CuckooChunkCommands
             return;
         }
 
-        if (!FilterRules.TryReadExisting(context, DataType.Cuckoo, out Entry entry))
+        if (!ProbabilisticFilterHelpers.TryReadExisting(context, DataType.Cuckoo, out Entry entry))
         {
             return;
         }
@@ -35,11 +35,11 @@ internal static class CuckooChunkCommands
         }
         else if (position == 0)
         {
-            FilterRules.ReplyHeader(context, MemoryMarshal.AsBytes(new ReadOnlySpan<CuckooHeader>(in header)));
+            ProbabilisticFilterHelpers.ReplyHeader(context, MemoryMarshal.AsBytes(new ReadOnlySpan<CuckooHeader>(in header)));
         }
         else
         {
-            FilterRules.ReplyChunk(context, position, filter.DataFrom(position - 1));
+            ProbabilisticFilterHelpers.ReplyChunk(context, position, filter.DataFrom(position - 1));
         }
     }
 
@@ -58,24 +58,24 @@ internal static class CuckooChunkCommands
 
     private static bool TryCreate(CommandContext context)
     {
-        if (!FilterRules.IsKeyFree(context, DataType.Cuckoo))
+        if (!ProbabilisticFilterHelpers.IsKeyFree(context, DataType.Cuckoo))
         {
             return false;
         }
 
         if (context.Args[3].Length != CuckooHeader.Length)
         {
-            return FilterRules.Refuse(context, "Invalid header"u8);
+            return ProbabilisticFilterHelpers.Refuse(context, "Invalid header"u8);
         }
 
         var header = MemoryMarshal.Read<CuckooHeader>(context.Args[3]);
         long bytes = header.Measure();
         if (bytes < 0)
         {
-            return FilterRules.Refuse(context, "Couldn't create filter!"u8);
+            return ProbabilisticFilterHelpers.Refuse(context, "Couldn't create filter!"u8);
         }
 
-        if (!LargeAllocation.Allows(context, bytes))
+        if (!LargeAllocationCheck.Allows(context, bytes))
         {
             return false;
         }
@@ -93,14 +93,14 @@ internal static class CuckooChunkCommands
 
         if (!entry.Exists)
         {
-            return FilterRules.Refuse(context, FilterRules.NotFound);
+            return ProbabilisticFilterHelpers.Refuse(context, ProbabilisticFilterHelpers.NotFound);
         }
 
         ReadOnlySpan<byte> chunk = context.Args[3];
         long offset = position - 1 - chunk.Length;
         if (chunk.IsEmpty || position < 0 || entry.ReadCuckoo().DataFrom(offset).Length < chunk.Length)
         {
-            return FilterRules.Refuse(context, "Couldn't load chunk!"u8);
+            return ProbabilisticFilterHelpers.Refuse(context, "Couldn't load chunk!"u8);
         }
 
         context.Database.EditCuckoo(entry).Overwrite(offset, chunk);

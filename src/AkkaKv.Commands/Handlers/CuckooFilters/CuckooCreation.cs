@@ -37,7 +37,7 @@ internal static class CuckooCreation
         {
             context.Reply.Error("Capacity must be in the range [2 * BUCKETSIZE, 1073741824]"u8);
         }
-        else if (FilterRules.IsKeyFree(context, DataType.Cuckoo) && TryCreate(context, CuckooHeader.For(capacity, bucketSize, iterationsMax, expansion), out _))
+        else if (ProbabilisticFilterHelpers.IsKeyFree(context, DataType.Cuckoo) && TryCreate(context, CuckooHeader.For(capacity, bucketSize, iterationsMax, expansion), out _))
         {
             context.Reply.Ok();
         }
@@ -55,7 +55,7 @@ internal static class CuckooCreation
         filter = default;
         return IsCapacity(items, bucketSize)
             ? TryCreate(context, CuckooHeader.For(items, bucketSize, settings.Get(Setting.CuckooIterationsMax), settings.Get(Setting.CuckooExpansion)), out filter)
-            : FilterRules.Refuse(context, "Could not create filter: cf-initial-size must be at least twice cf-bucket-size"u8);
+            : ProbabilisticFilterHelpers.Refuse(context, "Could not create filter: cf-initial-size must be at least twice cf-bucket-size"u8);
     }
 
     private static bool TryCreate(CommandContext context, CuckooHeader header, out CuckooEditor filter)
@@ -64,16 +64,16 @@ internal static class CuckooCreation
         long bytes = header.Measure();
         if (bytes < 0)
         {
-            return FilterRules.Refuse(context, "ERR Insufficient memory to create filter: a sub-filter may have at most 1536 MB"u8);
+            return ProbabilisticFilterHelpers.Refuse(context, "ERR Insufficient memory to create filter: a sub-filter may have at most 1536 MB"u8);
         }
 
-        if (!LargeAllocation.Allows(context, bytes))
+        if (!LargeAllocationCheck.Allows(context, bytes))
         {
             return false;
         }
 
         filter = context.Database.CreateCuckoo(context.Args[1], header);
-        FilterRules.Created(context, "CF.LOADCHUNK"u8, MemoryMarshal.AsBytes(new ReadOnlySpan<CuckooHeader>(in header)));
+        ProbabilisticFilterHelpers.Created(context, "CF.LOADCHUNK"u8, MemoryMarshal.AsBytes(new ReadOnlySpan<CuckooHeader>(in header)));
         return true;
     }
 
@@ -90,7 +90,7 @@ internal static class CuckooCreation
         (long min, long max) = setting.Type.Limits;
         if (option + 1 == context.Args.Count || !DecimalNumber.TryParse(context.Args[option + 1], out long number))
         {
-            return FilterRules.Refuse(context, [.. "Couldn't parse "u8, .. name]);
+            return ProbabilisticFilterHelpers.Refuse(context, [.. "Couldn't parse "u8, .. name]);
         }
 
         if (number < min || number > max)

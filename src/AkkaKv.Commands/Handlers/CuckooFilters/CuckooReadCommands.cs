@@ -26,7 +26,7 @@ internal static class CuckooReadCommands
 
     public static void Info(CommandContext context)
     {
-        if (!FilterRules.TryReadExisting(context, DataType.Cuckoo, out Entry entry))
+        if (!ProbabilisticFilterHelpers.TryReadExisting(context, DataType.Cuckoo, out Entry entry))
         {
             return;
         }
@@ -47,7 +47,7 @@ internal static class CuckooReadCommands
 
     public static void Debug(CommandContext context)
     {
-        if (!FilterRules.TryReadExisting(context, DataType.Cuckoo, out Entry entry))
+        if (!ProbabilisticFilterHelpers.TryReadExisting(context, DataType.Cuckoo, out Entry entry))
         {
             return;
         }

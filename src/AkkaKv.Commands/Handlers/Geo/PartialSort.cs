@@ -39,9 +39,9 @@ internal static class PartialSort
     {
         for (int i = 1; i < items.Length; i++)
         {
-            for (int place = i; place > 0 && compare(items[place - 1], items[place]) > 0; place--)
+            for (int position = i; position > 0 && compare(items[position - 1], items[position]) > 0; position--)
             {
-                Swap(items, place, place - 1);
+                Swap(items, position, position - 1);
             }
         }
     }

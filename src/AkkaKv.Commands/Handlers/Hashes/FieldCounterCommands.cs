@@ -43,7 +43,7 @@ internal static class FieldCounterCommands
         // Redis 8.8 counts from 0 and drops the expiry if it replays HINCRBY from a file after that time.
         if (expireAtMs != Database.NoExpiry)
         {
-            PropagatedForm.SetField(context, key, field, digits[..length], expireAtMs);
+            DeterministicPropagation.SetField(context, key, field, digits[..length], expireAtMs);
         }
     }
 
@@ -87,7 +87,7 @@ internal static class FieldCounterCommands
         byte[] text = value.ToHumanText();
         Store(context, key, entry, text, "hincrbyfloat"u8);
         context.Reply.Bulk(text);
-        PropagatedForm.SetField(context, key, field, text, expireAtMs);
+        DeterministicPropagation.SetField(context, key, field, text, expireAtMs);
     }
 
     private static bool TryFindHash(CommandContext context, ReadOnlySpan<byte> key, out Entry entry)

@@ -68,7 +68,7 @@ internal static class FieldExpireCommands
     private static void Expire(CommandContext context, bool inSeconds, bool absolute)
     {
         ReadOnlySpan<byte> key = context.Args[1];
-        if (!context.TryWrite(key, DataType.Hash, out Entry entry) || !FieldTime.TryRead(context, 2, inSeconds, absolute, out long expireAtMs)
+        if (!context.TryWrite(key, DataType.Hash, out Entry entry) || !FieldExpiryArgument.TryRead(context, 2, inSeconds, absolute, out long expireAtMs)
             || !FieldExpireRequest.TryRead(context, out FieldExpireRequest request))
         {
             return;

@@ -5,7 +5,7 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Commands.Handlers.Hashes;
 
 /// <summary>HSETEX's condition on the existence of the key or the fields.</summary>
-internal enum Presence
+internal enum ExistenceCondition
 {
     /// <summary>No condition.</summary>
     Any,
@@ -40,10 +40,10 @@ internal struct FieldOptions
     public bool Persists { get; private set; }
 
     /// <summary>Valkey's NX and XX.</summary>
-    public Presence OfKey { get; private set; }
+    public ExistenceCondition OfKey { get; private set; }
 
     /// <summary>FNX and FXX, which must hold for all fields.</summary>
-    public Presence OfFields { get; private set; }
+    public ExistenceCondition OfFields { get; private set; }
 
     /// <summary>The error for an unknown option. Redis quotes it up to its first zero byte.</summary>
     public static string Unknown(ReadOnlySpan<byte> word)
@@ -106,15 +106,15 @@ internal struct FieldOptions
     {
         if (forSet && (context.IsWord(i, "FNX"u8) || context.IsWord(i, "FXX"u8)))
         {
-            bool isFirst = OfFields == Presence.Any;
-            OfFields = context.IsWord(i, "FNX"u8) ? Presence.Absent : Presence.Present;
+            bool isFirst = OfFields == ExistenceCondition.Any;
+            OfFields = context.IsWord(i, "FNX"u8) ? ExistenceCondition.Absent : ExistenceCondition.Present;
             return isFirst || Refuse(context, "ERR Only one of FXX or FNX arguments can be specified");
         }
 
         if (forSet && (context.IsWord(i, "NX"u8) || context.IsWord(i, "XX"u8)))
         {
-            bool isFirst = OfKey == Presence.Any;
-            OfKey = context.IsWord(i, "NX"u8) ? Presence.Absent : Presence.Present;
+            bool isFirst = OfKey == ExistenceCondition.Any;
+            OfKey = context.IsWord(i, "NX"u8) ? ExistenceCondition.Absent : ExistenceCondition.Present;
             return isFirst || Refuse(context, "ERR Only one of XX or NX arguments can be specified");
         }
 
@@ -148,7 +148,7 @@ internal struct FieldOptions
             return Refuse(context, "ERR missing expire time");
         }
 
-        bool isValid = FieldTime.TryRead(context, i, inSeconds, absolute, out long expireAtMs);
+        bool isValid = FieldExpiryArgument.TryRead(context, i, inSeconds, absolute, out long expireAtMs);
         ExpireAtMs = expireAtMs;
         return isValid;
     }

@@ -19,7 +19,7 @@ internal static class RandomFieldCommand
             return;
         }
 
-        if (!DrawCount.TryRead(context, "WITHVALUES"u8, out long count, out bool withValues)
+        if (!RandomCountArgument.TryRead(context, "WITHVALUES"u8, out long count, out bool withValues)
             || !context.TryRead(context.Args[1], DataType.Hash, out Entry entry))
         {
             return;
@@ -31,7 +31,7 @@ internal static class RandomFieldCommand
             return;
         }
 
-        if (DrawCount.RefuseRepetitions(context, count))
+        if (RandomCountArgument.RefuseRepetitions(context, count))
         {
             return;
         }

@@ -66,7 +66,7 @@ internal static class SetWithExpiryCommand
             return false;
         }
 
-        for (int i = options.First; i < options.End && options.OfFields != Presence.Any; i += 2)
+        for (int i = options.First; i < options.End && options.OfFields != ExistenceCondition.Any; i += 2)
         {
             if (!Holds(options.OfFields, entry.Exists && context.ReadHash(entry).Contains(context.Args[i])))
             {
@@ -77,7 +77,7 @@ internal static class SetWithExpiryCommand
         return true;
     }
 
-    private static bool Holds(Presence wanted, bool exists) => wanted != (exists ? Presence.Absent : Presence.Present);
+    private static bool Holds(ExistenceCondition wanted, bool exists) => wanted != (exists ? ExistenceCondition.Absent : ExistenceCondition.Present);
 
     /// <summary>The expiry time is in the past: subscribers see the fields set and removed, and replicas get only the removal.</summary>
     private static void Remove(CommandContext context, FieldOptions options, HashEditor hash, ChangedFields changed)
@@ -107,7 +107,7 @@ internal static class SetWithExpiryCommand
         {
             if (hash.View.TryGet(context.Args[i], out _, out long expireAtMs) && expireAtMs != Database.NoExpiry)
             {
-                PropagatedForm.ExpireField(context, key, context.Args[i], expireAtMs);
+                DeterministicPropagation.ExpireField(context, key, context.Args[i], expireAtMs);
             }
         }
     }

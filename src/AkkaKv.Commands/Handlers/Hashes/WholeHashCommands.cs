@@ -71,7 +71,7 @@ internal static class WholeHashCommands
         {
             cursor = hash.Scan(cursor, ref scan, Write);
         }
-        while (scan.GoesOn(cursor));
+        while (scan.ShouldContinue(cursor));
         scan.End(cursor);
     }
 

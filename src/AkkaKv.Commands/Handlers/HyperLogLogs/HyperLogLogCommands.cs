@@ -20,13 +20,13 @@ internal static class HyperLogLogCommands
         HyperLogLogEditor editor = HyperLogLogEditor.Open(context, key, entry);
         for (int i = 2; i < context.Args.Count; i++)
         {
-            (int register, byte value) = ElementHash.Of(context.Args[i]);
+            (int register, byte value) = HyperLogLogElementHash.Of(context.Args[i]);
             switch (editor.Raise(register, value))
             {
-                case RaiseOutcome.Raised:
+                case RegisterUpdateResult.Raised:
                     changes++;
                     break;
-                case RaiseOutcome.Damaged:
+                case RegisterUpdateResult.Damaged:
                     editor.Complete();
                     context.Reply.Error(HyperLogLogValue.Damaged);
                     return;

@@ -40,24 +40,24 @@ internal ref struct HyperLogLogEditor
     }
 
     /// <summary>Raises a register to at least <paramref name="value"/>; a sparse value becomes dense where Redis's would.</summary>
-    public RaiseOutcome Raise(int register, byte value)
+    public RegisterUpdateResult Raise(int register, byte value)
     {
         if (HyperLogLogFormat.IsDense(_buffer))
         {
-            return DenseRegisters.Raise(_buffer[HyperLogLogFormat.HeaderSize..], register, value) ? RaiseOutcome.Raised : RaiseOutcome.Unchanged;
+            return DenseRegisters.Raise(_buffer[HyperLogLogFormat.HeaderSize..], register, value) ? RegisterUpdateResult.Raised : RegisterUpdateResult.Unchanged;
         }
 
         int header = HyperLogLogFormat.HeaderSize;
-        if (value <= SparseRun.MaxValue)
+        if (value <= SparseRegisterRun.MaxValue)
         {
-            if (!SparsePlace.TryFind(_buffer[header.._length], register, out SparsePlace place))
+            if (!SparseRegisterLocation.TryFind(_buffer[header.._length], register, out SparseRegisterLocation position))
             {
-                return RaiseOutcome.Damaged;
+                return RegisterUpdateResult.Damaged;
             }
 
-            if (place.Run.Value >= value)
+            if (position.Run.Value >= value)
             {
-                return RaiseOutcome.Unchanged;
+                return RegisterUpdateResult.Unchanged;
             }
 
             if (_buffer.Length < _length + SparseRegisters.MaxGrowth)
@@ -66,16 +66,16 @@ internal ref struct HyperLogLogEditor
             }
 
             long limit = _context.Settings.HllSparseMaxBytes - header;
-            int length = SparseRegisters.Raise(_buffer[header..], _length - header, place, register, value, limit);
+            int length = SparseRegisters.Raise(_buffer[header..], _length - header, position, register, value, limit);
             if (length >= 0)
             {
                 _length = header + length;
                 HyperLogLogFormat.MarkStale(_buffer);
-                return RaiseOutcome.Raised;
+                return RegisterUpdateResult.Raised;
             }
         }
 
-        return TryMakeDense() ? Raise(register, value) : RaiseOutcome.Damaged;
+        return TryMakeDense() ? Raise(register, value) : RegisterUpdateResult.Damaged;
     }
 
     /// <summary>Turns a sparse value into a dense one, which keeps its estimate; false when it is damaged.</summary>
@@ -114,7 +114,7 @@ internal ref struct HyperLogLogEditor
 }
 
 /// <summary>The result of raising a register.</summary>
-internal enum RaiseOutcome
+internal enum RegisterUpdateResult
 {
     /// <summary>The register was already high enough.</summary>
     Unchanged,

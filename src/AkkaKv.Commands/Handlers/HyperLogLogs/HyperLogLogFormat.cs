@@ -20,8 +20,8 @@ internal static class HyperLogLogFormat
     /// <summary>Length of a value in the dense form.</summary>
     public const int DenseSize = HeaderSize + DenseRegisters.Size;
 
-    private const int FormPlace = 4;
-    private const int EstimatePlace = 8;
+    private const int EncodingOffset = 4;
+    private const int EstimateOffset = 8;
     private const byte StaleFlag = 0x80;
     private const byte Dense = 0;
     private const byte Sparse = 1;
@@ -30,31 +30,31 @@ internal static class HyperLogLogFormat
 
     /// <summary>Whether a value has a valid header and length. Its registers may still be corrupt.</summary>
     public static bool IsValid(ReadOnlySpan<byte> value) =>
-        value.Length >= HeaderSize && value.StartsWith(Magic) && value[FormPlace] <= Sparse && (value[FormPlace] != Dense || value.Length == DenseSize);
+        value.Length >= HeaderSize && value.StartsWith(Magic) && value[EncodingOffset] <= Sparse && (value[EncodingOffset] != Dense || value.Length == DenseSize);
 
     /// <summary>Whether the registers are in the dense form.</summary>
-    public static bool IsDense(ReadOnlySpan<byte> value) => value[FormPlace] == Dense;
+    public static bool IsDense(ReadOnlySpan<byte> value) => value[EncodingOffset] == Dense;
 
     /// <summary>Writes the header of a value without elements, whose estimate is known to be 0.</summary>
     public static void WriteSparseHeader(Span<byte> value)
     {
         value[..HeaderSize].Clear();
         Magic.CopyTo(value);
-        value[FormPlace] = Sparse;
+        value[EncodingOffset] = Sparse;
     }
 
     /// <summary>Marks the registers as densely encoded.</summary>
-    public static void MarkDense(Span<byte> value) => value[FormPlace] = Dense;
+    public static void MarkDense(Span<byte> value) => value[EncodingOffset] = Dense;
 
     /// <summary>The last estimate, if no register has changed since.</summary>
     public static bool TryReadEstimate(ReadOnlySpan<byte> value, out long estimate)
     {
-        estimate = BinaryPrimitives.ReadInt64LittleEndian(value[EstimatePlace..]);
+        estimate = BinaryPrimitives.ReadInt64LittleEndian(value[EstimateOffset..]);
         return (value[HeaderSize - 1] & StaleFlag) == 0;
     }
 
     /// <summary>Caches an estimate in the header.</summary>
-    public static void WriteEstimate(Span<byte> value, long estimate) => BinaryPrimitives.WriteInt64LittleEndian(value[EstimatePlace..], estimate);
+    public static void WriteEstimate(Span<byte> value, long estimate) => BinaryPrimitives.WriteInt64LittleEndian(value[EstimateOffset..], estimate);
 
     /// <summary>Invalidates the cached estimate.</summary>
     public static void MarkStale(Span<byte> value) => value[HeaderSize - 1] |= StaleFlag;

@@ -85,13 +85,13 @@ internal static class HyperLogLogInspection
         for (int added = 1, next = 1; added <= SelfTestElements; added++)
         {
             BinaryPrimitives.WriteUInt64LittleEndian(element, context.Engine.Random.Next());
-            (int register, byte value) = ElementHash.Of(element);
+            (int register, byte value) = HyperLogLogElementHash.Of(element);
             DenseRegisters.Raise(dense, register, value);
             plain[register] = Math.Max(plain[register], value);
-            if (value <= SparseRun.MaxValue && SparsePlace.TryFind(sparse.AsSpan(0, sparseLength), register, out SparsePlace place)
-                && place.Run.Value < value)
+            if (value <= SparseRegisterRun.MaxValue && SparseRegisterLocation.TryFind(sparse.AsSpan(0, sparseLength), register, out SparseRegisterLocation position)
+                && position.Run.Value < value)
             {
-                sparseLength = SparseRegisters.Raise(sparse, sparseLength, place, register, value, sparse.Length - SparseRegisters.MaxGrowth);
+                sparseLength = SparseRegisters.Raise(sparse, sparseLength, position, register, value, sparse.Length - SparseRegisters.MaxGrowth);
             }
 
             if (added == next)
@@ -141,7 +141,7 @@ internal static class HyperLogLogInspection
                 return $"Dense register {i} should be {plain[i]}";
             }
 
-            if (sparseRegisters[i] != plain[i] && plain[i] <= SparseRun.MaxValue)
+            if (sparseRegisters[i] != plain[i] && plain[i] <= SparseRegisterRun.MaxValue)
             {
                 return $"Sparse register {i} should be {plain[i]}";
             }
@@ -179,7 +179,7 @@ internal static class HyperLogLogInspection
         StringBuilder text = new();
         for (int at = 0; at < runs.Length;)
         {
-            SparseRun run = SparseRun.Read(runs, at);
+            SparseRegisterRun run = SparseRegisterRun.Read(runs, at);
             text.Append(text.Length == 0 ? "" : " ");
             text.Append(run.Value != 0 ? $"v:{run.Value},{run.Length}" : run.Size == 1 ? $"z:{run.Length}" : $"Z:{run.Length}");
             at += run.Size;

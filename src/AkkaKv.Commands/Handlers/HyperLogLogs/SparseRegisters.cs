@@ -1,6 +1,6 @@
 namespace AkkaKv.Commands.Handlers.HyperLogLogs;
 
-/// <summary>The sparse encoding, which stores the registers as runs (<see cref="SparseRun"/>) while a value has few elements. Runs are split and merged exactly as in Redis, so the same elements give the same bytes. The methods work on the bytes after the header.</summary>
+/// <summary>The sparse encoding, which stores the registers as runs (<see cref="SparseRegisterRun"/>) while a value has few elements. Runs are split and merged exactly as in Redis, so the same elements give the same bytes. The methods work on the bytes after the header.</summary>
 internal static class SparseRegisters
 {
     /// <summary>Length of the runs of a value without elements.</summary>
@@ -16,26 +16,26 @@ internal static class SparseRegisters
     private const int JoinedRuns = 5;
 
     /// <summary>Writes the runs of a value without elements.</summary>
-    public static void WriteEmpty(Span<byte> runs) => SparseRun.WriteZeros(runs, HyperLogLogFormat.RegisterCount);
+    public static void WriteEmpty(Span<byte> runs) => SparseRegisterRun.WriteZeros(runs, HyperLogLogFormat.RegisterCount);
 
     /// <summary>
-    /// Raises the register at <paramref name="place"/>, which is below <paramref name="value"/>, and returns the new length of the runs; -1 when the value must become
+    /// Raises the register at <paramref name="position"/>, which is below <paramref name="value"/>, and returns the new length of the runs; -1 when the value must become
     /// dense instead, because it would be longer than <paramref name="maxLength"/>. Nothing has changed then.
     /// </summary>
     /// <param name="buffer">The runs, followed by <see cref="MaxGrowth"/> spare bytes.</param>
     /// <param name="length">The length of the runs.</param>
-    /// <param name="place">Where the register is.</param>
+    /// <param name="position">Where the register is.</param>
     /// <param name="register">The register.</param>
-    /// <param name="value">The new value, at most <see cref="SparseRun.MaxValue"/>.</param>
+    /// <param name="value">The new value, at most <see cref="SparseRegisterRun.MaxValue"/>.</param>
     /// <param name="maxLength">The longest that the runs may become.</param>
-    public static int Raise(Span<byte> buffer, int length, in SparsePlace place, int register, byte value, long maxLength)
+    public static int Raise(Span<byte> buffer, int length, in SparseRegisterLocation position, int register, byte value, long maxLength)
     {
-        SparseRun run = place.Run;
+        SparseRegisterRun run = position.Run;
         Span<byte> divided = stackalloc byte[MaxDivided];
-        int before = register - place.FirstRegister;
+        int before = register - position.FirstRegister;
         int behind = run.Length - 1 - before;
         int size = WriteRun(divided, run.Value, before);
-        size += SparseRun.WriteValue(divided[size..], value, 1);
+        size += SparseRegisterRun.WriteValue(divided[size..], value, 1);
         size += WriteRun(divided[size..], run.Value, behind);
         int growth = size - run.Size;
         if (growth > 0 && length + growth > maxLength)
@@ -43,10 +43,10 @@ internal static class SparseRegisters
             return -1;
         }
 
-        int rest = place.At + run.Size;
+        int rest = position.At + run.Size;
         buffer[rest..length].CopyTo(buffer[(rest + growth)..]);
-        divided[..size].CopyTo(buffer[place.At..]);
-        return Join(buffer, length + growth, place.Previous);
+        divided[..size].CopyTo(buffer[position.At..]);
+        return Join(buffer, length + growth, position.Previous);
     }
 
     /// <summary>Writes all registers in the dense form into <paramref name="dense"/>, which is zero; false when the runs do not cover them exactly.</summary>
@@ -55,7 +55,7 @@ internal static class SparseRegisters
         int register = 0;
         for (int at = 0; at < runs.Length;)
         {
-            SparseRun run = SparseRun.Read(runs, at);
+            SparseRegisterRun run = SparseRegisterRun.Read(runs, at);
             if (run.Length > HyperLogLogFormat.RegisterCount - register)
             {
                 return false;
@@ -79,7 +79,7 @@ internal static class SparseRegisters
         int register = 0;
         for (int at = 0; at < runs.Length;)
         {
-            SparseRun run = SparseRun.Read(runs, at);
+            SparseRegisterRun run = SparseRegisterRun.Read(runs, at);
             if (run.Length > HyperLogLogFormat.RegisterCount - register)
             {
                 return false;
@@ -103,7 +103,7 @@ internal static class SparseRegisters
         long register = 0;
         for (int at = 0; at < runs.Length;)
         {
-            SparseRun run = SparseRun.Read(runs, at);
+            SparseRegisterRun run = SparseRegisterRun.Read(runs, at);
             histogram[run.Value] += run.Length;
             register += run.Length;
             at += run.Size;
@@ -113,7 +113,7 @@ internal static class SparseRegisters
     }
 
     private static int WriteRun(Span<byte> bytes, byte value, int length) =>
-        value == 0 ? SparseRun.WriteZeros(bytes, length) : SparseRun.WriteValue(bytes, value, length);
+        value == 0 ? SparseRegisterRun.WriteZeros(bytes, length) : SparseRegisterRun.WriteValue(bytes, value, length);
 
     /// <summary>Merges adjacent runs of equal value near the change, up to the maximum run length. Returns the new length.</summary>
     private static int Join(Span<byte> runs, int length, int from)
@@ -121,14 +121,14 @@ internal static class SparseRegisters
         int at = from;
         for (int left = JoinedRuns; left > 0 && at < length; left--)
         {
-            SparseRun run = SparseRun.Read(runs[..length], at);
+            SparseRegisterRun run = SparseRegisterRun.Read(runs[..length], at);
             if (run.Value != 0 && at + 1 < length)
             {
-                SparseRun next = SparseRun.Read(runs[..length], at + 1);
-                if (next.Value == run.Value && run.Length + next.Length <= SparseRun.MaxValueLength)
+                SparseRegisterRun next = SparseRegisterRun.Read(runs[..length], at + 1);
+                if (next.Value == run.Value && run.Length + next.Length <= SparseRegisterRun.MaxValueLength)
                 {
                     // The merged run may also merge with the next one, so it is checked again.
-                    SparseRun.WriteValue(runs[(at + 1)..], run.Value, run.Length + next.Length);
+                    SparseRegisterRun.WriteValue(runs[(at + 1)..], run.Value, run.Length + next.Length);
                     runs[(at + 1)..length].CopyTo(runs[at..]);
                     length--;
                     continue;

@@ -113,8 +113,8 @@ internal static class CommandDescription
     /// <summary>First key, last key and step of a command whose keys form a range, for clients that predate key specifications.</summary>
     public static (int First, int Last, int Step) PlainRange(CommandRow row)
     {
-        KeySpec? spec = row.Keys.FirstOrDefault(spec => spec is { Begin: SearchPosition, Find: KeyRange });
-        if (spec is not { Begin: SearchPosition begin, Find: KeyRange range } || !ReferenceEquals(spec, row.Keys[0]))
+        KeySpec? spec = row.Keys.FirstOrDefault(spec => spec is { Begin: KeyStartAtPosition, Find: KeyRange });
+        if (spec is not { Begin: KeyStartAtPosition begin, Find: KeyRange range } || !ReferenceEquals(spec, row.Keys[0]))
         {
             return (0, 0, 0);
         }
@@ -134,7 +134,7 @@ internal static class CommandDescription
         int last = lastFromBegin < 0 ? lastFromBegin : begin + lastFromBegin;
         foreach (KeySpec spec in row.Keys.Skip(1))
         {
-            if (last >= 0 && spec is { Begin: SearchPosition next, Find: KeyRange range } && next.Position == last + 1)
+            if (last >= 0 && spec is { Begin: KeyStartAtPosition next, Find: KeyRange range } && next.Position == last + 1)
             {
                 last = range.Last < 0 ? range.Last : next.Position + range.Last;
             }
@@ -162,11 +162,11 @@ internal static class CommandDescription
         reply.Bulk("begin_search"u8);
         switch (spec.Begin)
         {
-            case SearchPosition index:
+            case KeyStartAtPosition index:
                 TypeAndSpec(reply, "index", 1);
                 Pair(reply, "index", index.Position);
                 break;
-            case SearchKeyword keyword:
+            case KeyStartAfterKeyword keyword:
                 TypeAndSpec(reply, "keyword", 2);
                 Pair(reply, "keyword", keyword.Keyword);
                 Pair(reply, "startfrom", keyword.StartFrom);

@@ -6,20 +6,20 @@ using AkkaKv.Keyspace;
 
 namespace AkkaKv.Commands.Handlers.Information;
 
-/// <summary>INFO's section on memory; <see cref="MemoryFigures"/> says what is counted.</summary>
+/// <summary>INFO's section on memory; <see cref="MemoryBreakdown"/> says what is counted.</summary>
 internal static class MemoryInfo
 {
     public static void Write(CommandContext context, InfoText text)
     {
         CommandEngine engine = context.Engine;
         ProcessCounters counters = engine.Server.GetCounters();
-        var memory = MemoryFigures.Of(engine);
+        var memory = MemoryBreakdown.Of(engine);
         StoreMemory store = memory.Store;
         text.Section("Memory");
         text.Memory("used_memory", memory.Used);
         text.Memory("used_memory_rss", memory.Resident);
         text.Memory("used_memory_peak", engine.Statistics.PeakMemory);
-        text.Field("used_memory_peak_perc", Percent(MemoryFigures.Ratio(memory.Used, engine.Statistics.PeakMemory)));
+        text.Field("used_memory_peak_perc", Percent(MemoryBreakdown.Ratio(memory.Used, engine.Statistics.PeakMemory)));
         text.Field("used_memory_peak_time", engine.Statistics.PeakMemoryAtSeconds);
         text.Field("used_memory_overhead", memory.Overhead);
         text.Field("used_memory_startup", memory.Startup);
@@ -36,11 +36,11 @@ internal static class MemoryInfo
         text.Field("maxmemory_policy", engine.Settings.MaxMemoryPolicy.Name);
         text.Fraction("allocator_frag_ratio", memory.Fragmentation);
         text.Field("allocator_frag_bytes", store.Active - store.Used);
-        text.Fraction("allocator_rss_ratio", MemoryFigures.Ratio(store.Resident, store.Active));
+        text.Fraction("allocator_rss_ratio", MemoryBreakdown.Ratio(store.Resident, store.Active));
         text.Field("allocator_rss_bytes", store.Resident - store.Active);
-        text.Fraction("rss_overhead_ratio", MemoryFigures.Ratio(memory.Resident, store.Resident));
+        text.Fraction("rss_overhead_ratio", MemoryBreakdown.Ratio(memory.Resident, store.Resident));
         text.Field("rss_overhead_bytes", memory.Resident - store.Resident);
-        text.Fraction("mem_fragmentation_ratio", MemoryFigures.Ratio(memory.Resident, memory.Used));
+        text.Fraction("mem_fragmentation_ratio", MemoryBreakdown.Ratio(memory.Resident, memory.Used));
         text.Field("mem_fragmentation_bytes", memory.Resident - memory.Used);
         text.Field("mem_not_counted_for_evict", memory.NotCounted);
         text.Field("mem_replication_backlog", memory.Backlog);

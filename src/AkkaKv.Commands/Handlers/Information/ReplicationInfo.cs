@@ -80,7 +80,7 @@ internal static class ReplicationInfo
 
     private static void WriteQuorum(InfoText text, QuorumFacts quorum)
     {
-        text.Field("quorum_standing", quorum.Standing);
+        text.Field("quorum_standing", quorum.MemberState);
         text.Field("quorum_shard", quorum.ShardName);
         if (quorum.Present is { } present)
         {

@@ -64,7 +64,7 @@ internal static class ServerInfo
             maxOutput = Math.Max(maxOutput, session.Host.Buffers.Unsent + session.Output.Length);
             subscribed += session.IsSubscribed ? 1 : 0;
             watching += session.Watched.Count > 0 ? 1 : 0;
-            if (session.Blocked is BlockedOnKeys { Wait.HearsOfLoss: true } blocked)
+            if (session.Blocked is BlockedOnKeys { Wait.WakesOnKeyLoss: true } blocked)
             {
                 awaitedForLoss.UnionWith(blocked.Keys);
             }
@@ -103,7 +103,7 @@ internal static class ServerInfo
         CommandEngine engine = context.Engine;
         PersistenceFacts facts = engine.Server.GetPersistence();
         LoadingFacts? loading = engine.Server.Loading;
-        OutsideCounters counted = OutsideCounters.SinceReset(engine);
+        ExternalCounters counted = ExternalCounters.SinceReset(engine);
         text.Section("Persistence");
         text.Flag("loading", loading is not null);
         text.Field("async_loading", 0);
@@ -133,7 +133,7 @@ internal static class ServerInfo
         text.Field("loading_eta_seconds", share > 0 ? (long)Math.Ceiling(elapsedSeconds * (1 - share) / share) : 1);
     }
 
-    private static void WriteAof(AofFacts facts, in OutsideCounters counted, InfoText text)
+    private static void WriteAof(AofFacts facts, in ExternalCounters counted, InfoText text)
     {
         text.Flag("aof_enabled", facts.IsEnabled);
         text.Flag("aof_rewrite_in_progress", facts.RewriteInProgress);

@@ -14,7 +14,7 @@ internal static class StatisticsInfo
         CommandEngine engine = context.Engine;
         ServerStatistics statistics = engine.Statistics;
         ProcessCounters counters = engine.Server.GetCounters();
-        OutsideCounters counted = OutsideCounters.SinceReset(engine);
+        ExternalCounters counted = ExternalCounters.SinceReset(engine);
         text.Section("Stats");
         text.Field("total_connections_received", statistics.ConnectionsReceived);
         text.Field("total_commands_processed", statistics.CommandsProcessed);

@@ -100,7 +100,7 @@ internal static class ArrayCommands
             (size, depth) = (Math.Min(size + values[i].TextSize + 1, JsonLimits.TextSizeMax), Math.Max(depth, values[i].Depth));
         }
 
-        if (!TryOpen(request, request.Context.Args[2], out JsonEditor editor, out int arrays) || !AllHavePlace(request, index, depth)
+        if (!TryOpen(request, request.Context.Args[2], out JsonEditor editor, out int arrays) || !CanInsertIntoAll(request, index, depth)
             || !request.HasRoomFor(editor, arrays * size))
         {
             return;
@@ -121,7 +121,7 @@ internal static class ArrayCommands
         Finish(request, results, arrays, name);
     }
 
-    private static bool AllHavePlace(in JsonRequest request, long? index, int depth)
+    private static bool CanInsertIntoAll(in JsonRequest request, long? index, int depth)
     {
         JsonMatches matches = request.Matches;
         for (int match = 0; match < matches.Count; match++)

@@ -78,7 +78,7 @@ internal static class GetCommands
             if (isDocument)
             {
                 limit.Add(entry);
-                request.TurnTo(entry);
+                request.UseDocument(entry);
                 if (!TrySelectInReply(request, limit))
                 {
                     return;
@@ -117,7 +117,7 @@ internal static class GetCommands
         var limit = new ReplyLimit(request);
         limit.Add(entry);
         context.Reply.Array(request.Matches.Count);
-        for (int i = 0; i < request.Matches.Count && limit.MayGoOn(); i++)
+        for (int i = 0; i < request.Matches.Count && limit.MayContinue(); i++)
         {
             JsonReplies.Bracketed(context.Reply, request.Matches[i]);
         }
@@ -136,7 +136,7 @@ internal static class GetCommands
 
         var limit = new ReplyLimit(request);
         limit.Add(entry);
-        request.TurnTo(entry);
+        request.UseDocument(entry);
         if (format != ReplyFormat.Text)
         {
             ReplyExpanded(request, paths, format, layout, limit);
@@ -260,7 +260,7 @@ internal static class GetCommands
             request.Reply.Array(request.Matches.Count);
             for (int i = 0; i < request.Matches.Count; i++)
             {
-                if (!limit.MayGoOn() || !TryReplyExpanded(request, request.Matches[i], format, layout, limit))
+                if (!limit.MayContinue() || !TryReplyExpanded(request, request.Matches[i], format, layout, limit))
                 {
                     return;
                 }
@@ -289,7 +289,7 @@ internal static class GetCommands
             return true;
         }
 
-        limit.TakeBack();
+        limit.DiscardPartialReply();
         return request.Fail(JsonErrors.Of(evaluator.Failure));
     }
 }

@@ -69,7 +69,7 @@ internal static class InspectionCommands
 
         var limit = new ReplyLimit(request);
         limit.Add(entry);
-        for (int i = 0, count = BeginReply(request); i < count && limit.MayGoOn(); i++)
+        for (int i = 0, count = BeginReply(request); i < count && limit.MayContinue(); i++)
         {
             if (IsOrNull(request, request.Matches[i], JsonKind.Object))
             {

@@ -64,7 +64,7 @@ internal readonly ref struct JsonRequest(CommandContext context)
     public bool TryReadInteger(int index, out long value) => DecimalNumber.TryParse(Context.Args[index], out value) || Fail(JsonErrors.NotAnInteger);
 
     /// <summary>Makes the document of an entry the one that paths are evaluated in.</summary>
-    public void TurnTo(Entry entry)
+    public void UseDocument(Entry entry)
     {
         JsonValue document = Context.Database.ReadJson(entry);
         if (Workspace.HasDocument)
@@ -84,7 +84,7 @@ internal readonly ref struct JsonRequest(CommandContext context)
     /// <summary>Parses a path and evaluates it in the document of an entry.</summary>
     public bool TrySelect(Entry entry, ReadOnlySpan<byte> path, bool withLocations = false)
     {
-        TurnTo(entry);
+        UseDocument(entry);
         return TryParsePath(path) && TrySelect(withLocations);
     }
 
@@ -122,7 +122,7 @@ internal readonly ref struct JsonRequest(CommandContext context)
     public bool HasRoomFor(JsonEditor editor, long textSize) => (editor.HasRoomFor(textSize) || Fail(JsonErrors.TooLarge)) && HasMemoryFor(textSize);
 
     /// <summary>A value that is copied to many matches can take far more memory than its request did.</summary>
-    public bool HasMemoryFor(long textSize) => Matches.Count <= 1 || textSize <= 0 || LargeAllocation.Allows(Context, textSize);
+    public bool HasMemoryFor(long textSize) => Matches.Count <= 1 || textSize <= 0 || LargeAllocationCheck.Allows(Context, textSize);
 
     /// <summary>Signals and announces that the document at an argument has changed.</summary>
     public void Changed(ReadOnlySpan<byte> name, int index = 1)

@@ -137,9 +137,9 @@ internal static class MultiSetCommand
         JsonNamedLocations places = request.Workspace.NamedLocations;
         Span<int> location = stackalloc int[JsonLimits.DepthMax];
         bool hasChanged = false;
-        for (int place = first; place < end; place++)
+        for (int position = first; position < end; position++)
         {
-            if (!places.TryFind(place, editor.Root, location, out int depth))
+            if (!places.TryFind(position, editor.Root, location, out int depth))
             {
                 continue;
             }

@@ -39,14 +39,14 @@ internal ref struct ReplyLimit(JsonRequest request)
     }
 
     /// <summary>Whether to continue writing. False if the limit was exceeded, or if the reply is muted, because a muted reply would never reach the limit.</summary>
-    public readonly bool MayGoOn() => !_request.Reply.Muted && (BytesLeft >= 0 || Refuse());
+    public readonly bool MayContinue() => !_request.Reply.Muted && (BytesLeft >= 0 || Refuse());
 
     /// <summary>Discards the partial reply before a step that may write an error.</summary>
-    public readonly void TakeBack() => _request.Reply.Output.Truncate(_start);
+    public readonly void DiscardPartialReply() => _request.Reply.Output.Truncate(_start);
 
     private readonly bool Refuse()
     {
-        TakeBack();
+        DiscardPartialReply();
         return _request.Fail(JsonErrors.ReplyTooLarge);
     }
 }

@@ -38,7 +38,7 @@ internal static class SetPlan
             return request.Fail(JsonErrors.NotDefinite);
         }
 
-        request.TurnTo(entry);
+        request.UseDocument(entry);
         if (!request.TrySelect(withLocations: true))
         {
             return false;

@@ -19,7 +19,7 @@ internal static class ExistenceCommands
         int found = 0;
         for (int i = 1; i < context.Args.Count; i++)
         {
-            found += context.LookupAbout(context.Args[i]).Exists ? 1 : 0;
+            found += context.LookupMetadata(context.Args[i]).Exists ? 1 : 0;
         }
 
         context.Reply.Integer(found);
@@ -40,7 +40,7 @@ internal static class ExistenceCommands
     /// <summary>TYPE key.</summary>
     public static void Type(CommandContext context)
     {
-        Entry entry = context.LookupAbout(context.Args[1]);
+        Entry entry = context.LookupMetadata(context.Args[1]);
         context.Reply.SimpleString(entry.Exists ? ValueTypes.Of(entry.Type).Name : "none"u8);
     }
 

@@ -68,7 +68,7 @@ internal static class ExpireCommands
             ExpiryChange.Set(context, key, expireAtMs);
             if (inSeconds || !absolute)
             {
-                PropagatedForm.AsPexpireAt(context, expireAtMs);
+                DeterministicPropagation.AsPexpireAt(context, expireAtMs);
             }
         }
 

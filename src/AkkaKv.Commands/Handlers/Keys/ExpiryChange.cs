@@ -16,7 +16,7 @@ internal static class ExpiryChange
         context.Database.Remove(key);
         context.SignalModified(key);
         context.NotifyKeyspaceEvent(KeyspaceEvents.Generic, "del"u8, key);
-        PropagatedForm.Delete(context, key, context.Settings.LazyFreeLazyExpire);
+        DeterministicPropagation.Delete(context, key, context.Settings.LazyFreeLazyExpire);
     }
 
     /// <summary>Sets the expiry of an existing key.</summary>

@@ -43,7 +43,7 @@ internal static class MigrateCommand
         }
 
         context.Engine.MigratingKeys.Add(migration);
-        context.Engine.Block(context.Session, new BlockedByTarget(migration) { DeadlineMs = long.MaxValue });
+        context.Engine.Block(context.Session, new BlockedOnMigrateTarget(migration) { DeadlineMs = long.MaxValue });
     }
 
     /// <summary>Writes AUTH and SELECT, and returns the number of commands written.</summary>
@@ -99,7 +99,7 @@ internal static class MigrateCommand
         return any;
     }
 
-    private static ValkeyRetry? RetryForValkey(CommandContext context, MigrationRequest request, List<MigratingKey> keys)
+    private static ValkeyMigrationRetry? RetryForValkey(CommandContext context, MigrationRequest request, List<MigratingKey> keys)
     {
         var output = new OutputBuffer();
         int preliminaries = WritePreliminaries(context, request, output);
@@ -114,7 +114,7 @@ internal static class MigrateCommand
             }
         }
 
-        ValkeyRetry? retry = replies.Count > 0 ? new ValkeyRetry(output.ToArray(), replies) : null;
+        ValkeyMigrationRetry? retry = replies.Count > 0 ? new ValkeyMigrationRetry(output.ToArray(), replies) : null;
         output.Clear();
         return retry;
     }

@@ -64,7 +64,7 @@ internal static class ObjectCommands
             return;
         }
 
-        context.Reply.Integer(UseCounter.At(entry.AccessClock, context.NowMs, context.Settings.LfuDecayMinutes));
+        context.Reply.Integer(LfuCounter.At(entry.AccessClock, context.NowMs, context.Settings.LfuDecayMinutes));
     }
 
     private static bool TryFind(CommandContext context, out Entry entry)

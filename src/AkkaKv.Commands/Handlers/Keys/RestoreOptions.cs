@@ -58,8 +58,8 @@ internal readonly record struct RestoreOptions(bool Replace, bool IsAbsolute, lo
     /// <summary>The key's access clock from IDLETIME or FREQ. The option that does not match the eviction policy is ignored.</summary>
     public uint ClockAt(CommandContext context)
     {
-        KeyUse use = context.Engine.KeyUseAt(context.NowMs);
-        return use.TryGetClock(new RdbKeyFacts(RdbKeyFacts.None, IdleSeconds, (int)Frequency), out uint clock) ? clock : use.NewClock;
+        AccessClockConverter use = context.Engine.KeyUseAt(context.NowMs);
+        return use.TryGetClock(new RdbKeyMetadata(RdbKeyMetadata.None, IdleSeconds, (int)Frequency), out uint clock) ? clock : use.NewClock;
     }
 
     private static bool TryReadNumber(CommandContext context, int index, long max, ReadOnlySpan<byte> error, out long value)

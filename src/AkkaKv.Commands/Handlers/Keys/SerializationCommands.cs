@@ -74,7 +74,7 @@ internal static class SerializationCommands
         }
         else
         {
-            Place(context, name, key, expireAtMs, options);
+            MoveToFinalKey(context, name, key, expireAtMs, options);
         }
 
         context.Reply.Ok();
@@ -104,7 +104,7 @@ internal static class SerializationCommands
         context.PropagateInstead("DEL"u8, key);
     }
 
-    private static void Place(CommandContext context, ReadOnlySpan<byte> name, ReadOnlySpan<byte> key, long expireAtMs, RestoreOptions options)
+    private static void MoveToFinalKey(CommandContext context, ReadOnlySpan<byte> name, ReadOnlySpan<byte> key, long expireAtMs, RestoreOptions options)
     {
         DataType? before = context.TypeAt(context.Database, key);
         context.Database.Rename(name, key);

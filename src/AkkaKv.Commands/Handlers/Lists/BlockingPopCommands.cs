@@ -18,7 +18,7 @@ internal static class BlockingPopCommands
     /// <summary>BLMPOP timeout numkeys key… LEFT|RIGHT [COUNT n].</summary>
     public static void PopFromMany(CommandContext context)
     {
-        if (!ManyKeysRequest.TryRead(context, 2, out ManyKeysRequest request) || !context.TryReadTimeoutSeconds(1, out long deadlineMs)
+        if (!ListMultiPopRequest.TryRead(context, 2, out ListMultiPopRequest request) || !context.TryReadTimeoutSeconds(1, out long deadlineMs)
             || FailsToFindList(context, request.FirstKey, request.KeyCount, out int index, out Entry entry))
         {
             return;
@@ -26,7 +26,7 @@ internal static class BlockingPopCommands
 
         if (index > 0)
         {
-            ListEnds.PopRangeWithKey(context, context.Args[index], entry, request.End, request.Count);
+            ListEndOperations.PopRangeWithKey(context, context.Args[index], entry, request.End, request.Count);
             return;
         }
 
@@ -43,7 +43,7 @@ internal static class BlockingPopCommands
 
         if (index > 0)
         {
-            ListEnds.PopOneWithKey(context, context.Args[index], entry, wait.End);
+            ListEndOperations.PopOneWithKey(context, context.Args[index], entry, wait.End);
             return;
         }
 
@@ -80,7 +80,7 @@ internal static class BlockingPopCommands
 
         public override bool Serve(CommandContext context, ReadOnlySpan<byte> key)
         {
-            ListEnds.PopOneWithKey(context, key, context.LookupWrite(key), end);
+            ListEndOperations.PopOneWithKey(context, key, context.LookupWrite(key), end);
             return true;
         }
     }
@@ -91,7 +91,7 @@ internal static class BlockingPopCommands
 
         public override bool Serve(CommandContext context, ReadOnlySpan<byte> key)
         {
-            ListEnds.PopRangeWithKey(context, key, context.LookupWrite(key), end, count);
+            ListEndOperations.PopRangeWithKey(context, key, context.LookupWrite(key), end, count);
             return true;
         }
     }

@@ -13,7 +13,7 @@ internal enum ListEnd
 }
 
 /// <summary>The keywords, commands and event names for each end of a list.</summary>
-internal static class ListEndWords
+internal static class ListEndNames
 {
     /// <summary>Reads LEFT or RIGHT; on failure the error is written and false returned.</summary>
     public static bool TryReadListEnd(this CommandContext context, int index, out ListEnd end)

@@ -66,7 +66,7 @@ internal static class MoveCommands
         context.SignalModified(target);
         context.NotifyKeyspaceEvent(KeyspaceEvents.List, to.PushEvent(), target);
         context.Reply.Bulk(moved);
-        ListEnds.CompletePop(context, source, left, from, 1);
+        ListEndOperations.CompletePop(context, source, left, from, 1);
         if (rented is not null)
         {
             ArrayPool<byte>.Shared.Return(rented);

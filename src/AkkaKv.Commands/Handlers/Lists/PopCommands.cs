@@ -15,7 +15,7 @@ internal static class PopCommands
     /// <summary>LMPOP numkeys key… LEFT|RIGHT [COUNT n]: pops from the first existing list.</summary>
     public static void PopFromMany(CommandContext context)
     {
-        if (!ManyKeysRequest.TryRead(context, 1, out ManyKeysRequest request))
+        if (!ListMultiPopRequest.TryRead(context, 1, out ListMultiPopRequest request))
         {
             return;
         }
@@ -30,7 +30,7 @@ internal static class PopCommands
 
             if (entry.Exists)
             {
-                ListEnds.PopRangeWithKey(context, key, entry, request.End, request.Count);
+                ListEndOperations.PopRangeWithKey(context, key, entry, request.End, request.Count);
                 return;
             }
         }
@@ -69,7 +69,7 @@ internal static class PopCommands
         }
         else if (!hasCount)
         {
-            ListEnds.PopOne(context, key, entry, end);
+            ListEndOperations.PopOne(context, key, entry, end);
         }
         else if (count == 0)
         {
@@ -77,7 +77,7 @@ internal static class PopCommands
         }
         else
         {
-            ListEnds.PopRange(context, key, entry, end, count);
+            ListEndOperations.PopRange(context, key, entry, end, count);
         }
     }
 }

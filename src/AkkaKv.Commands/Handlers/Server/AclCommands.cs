@@ -21,11 +21,11 @@ internal static class AclCommands
     public static void SetUser(CommandContext context)
     {
         string name = AclText.Of(context.Args[2]);
-        string? markBefore = context.Engine.Access.Find(name) is { } known ? PasswordMark.Of(known) : null;
+        string? markBefore = context.Engine.Access.Find(name) is { } known ? PasswordFingerprint.Of(known) : null;
         bool keepsPasswords = context.Engine.ShardSettings.KeepsPassword(context.Session, ConfiguredPasswords.SubjectOf(name));
         if (AclReplies.SetUser(context.Engine.Access, context.Args, context.Reply, keepsPasswords) is { } user)
         {
-            context.Engine.ShardSettings.Changed(context.Session, user, hasNewPasswords: PasswordMark.Of(user) != markBefore);
+            context.Engine.ShardSettings.Changed(context.Session, user, hasNewPasswords: PasswordFingerprint.Of(user) != markBefore);
             context.Engine.CloseRefusedListeners(user);
         }
     }

@@ -50,7 +50,7 @@ internal static class AclFileCommands
 
         if (context.Engine.Server.TryWriteAclFile(path, AclFile.Format(context.Engine.Access)))
         {
-            context.Engine.ShardSettings.Kept(context.Session, context.Row);
+            context.Engine.ShardSettings.ForwardSave(context.Session, context.Row);
             context.Reply.Ok();
         }
         else

@@ -74,7 +74,7 @@ internal static class ConfigCommands
 
     public static void ResetStatistics(CommandContext context)
     {
-        context.Engine.Statistics.Reset(OutsideCounters.Read(context.Engine));
+        context.Engine.Statistics.Reset(ExternalCounters.Read(context.Engine));
         context.Engine.LazyFree.ResetStatistics();
         context.Engine.MemoryLimit.ResetStatistics();
         context.Engine.Slots.Usage.Reset();
@@ -94,7 +94,7 @@ internal static class ConfigCommands
             return;
         }
 
-        context.Engine.ShardSettings.Kept(context.Session, context.Row);
+        context.Engine.ShardSettings.ForwardSave(context.Session, context.Row);
         context.Reply.Ok();
     }
 
@@ -109,7 +109,7 @@ internal static class ConfigCommands
             bool isPattern = context.Args[i].IndexOfAny("[*?"u8) >= 0;
             if (!(isPattern && parameter.Is(SettingTraits.Hidden)) && GlobPattern.IsMatch(context.Args[i], bytes, ignoreCase: true))
             {
-                string value = (parameter == LaterParametersWithoutEffect.ClusterDatabases ? Setting.Databases : parameter).Show(context.Settings);
+                string value = (parameter == NewerParametersWithoutEffect.ClusterDatabases ? Setting.Databases : parameter).Show(context.Settings);
 
                 // For a name that is not a pattern, Redis echoes the client's spelling.
                 shown.Add((isPattern ? name : Encoding.Latin1.GetString(context.Args[i]), parameter.Is(SettingTraits.Secret) && value.Length > 0 ? ConfigParameter.Mask : value));

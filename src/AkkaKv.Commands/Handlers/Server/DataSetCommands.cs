@@ -24,7 +24,7 @@ internal static class DataSetCommands
         }
 
         Database database = context.Database;
-        FlushNotice.Give(context, $"FLUSHDB of database {database.Index}", database.Count);
+        FlushNotice.Record(context, $"FLUSHDB of database {database.Index}", database.Count);
         if (database.Index == 0)
         {
             DropIndexes(context);
@@ -45,7 +45,7 @@ internal static class DataSetCommands
             return;
         }
 
-        FlushNotice.Give(context, "FLUSHALL", Enumerable.Range(0, context.Store.DatabaseCount).Sum(index => (long)context.Store[index].Count));
+        FlushNotice.Record(context, "FLUSHALL", Enumerable.Range(0, context.Store.DatabaseCount).Sum(index => (long)context.Store[index].Count));
         DropIndexes(context);
         for (int i = 0; i < context.Store.DatabaseCount; i++)
         {

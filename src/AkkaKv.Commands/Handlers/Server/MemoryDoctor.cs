@@ -11,17 +11,17 @@ internal static class MemoryDoctor
     private const long Mega = 1024 * 1024;
 
     // Ratios are meaningless for amounts below this size.
-    private const long WorthLooking = 5 * Mega;
+    private const long SignificantBytes = 5 * Mega;
 
     public static void Run(CommandContext context) =>
         context.Reply.Verbatim(Encoding.ASCII.GetBytes(Examine(context.Engine)), "txt"u8);
 
     private static string Examine(CommandEngine engine)
     {
-        var memory = MemoryFigures.Of(engine);
+        var memory = MemoryBreakdown.Of(engine);
         var findings = new List<string>();
         AddLimit(engine, memory, findings);
-        if (memory.Used >= WorthLooking)
+        if (memory.Used >= SignificantBytes)
         {
             AddDistribution(engine, memory, findings);
         }
@@ -34,7 +34,7 @@ internal static class MemoryDoctor
             : state + string.Concat(findings.Select(finding => "* " + finding + "\n"));
     }
 
-    private static void AddLimit(CommandEngine engine, MemoryFigures memory, List<string> findings)
+    private static void AddLimit(CommandEngine engine, MemoryBreakdown memory, List<string> findings)
     {
         long limit = engine.Settings.MaxMemory;
         long counted = memory.Used - memory.NotCounted;
@@ -60,7 +60,7 @@ internal static class MemoryDoctor
         }
     }
 
-    private static void AddDistribution(CommandEngine engine, MemoryFigures memory, List<string> findings)
+    private static void AddDistribution(CommandEngine engine, MemoryBreakdown memory, List<string> findings)
     {
         long peak = engine.Statistics.PeakMemory;
         if (peak > memory.Used * 3 / 2)

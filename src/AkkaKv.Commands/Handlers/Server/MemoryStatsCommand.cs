@@ -12,7 +12,7 @@ internal static class MemoryStatsCommand
     public static void Run(CommandContext context)
     {
         CommandEngine engine = context.Engine;
-        var memory = MemoryFigures.Of(engine);
+        var memory = MemoryBreakdown.Of(engine);
         StoreMemory store = memory.Store;
         ReplyWriter reply = context.Reply;
         bool asRedis8 = context.Settings.RepliesAsRedis8;
@@ -56,17 +56,17 @@ internal static class MemoryStatsCommand
         Write(reply, "keys.bytes-per-key", memory.Keys == 0 ? 0 : (memory.Used - memory.Startup) / memory.Keys);
         Write(reply, "dataset.bytes", memory.DataSet);
         Write(reply, "dataset.percentage", memory.DataSetShare * 100);
-        Write(reply, "peak.percentage", MemoryFigures.Ratio(memory.Used, engine.Statistics.PeakMemory) * 100);
+        Write(reply, "peak.percentage", MemoryBreakdown.Ratio(memory.Used, engine.Statistics.PeakMemory) * 100);
         Write(reply, "allocator.allocated", store.Used);
         Write(reply, "allocator.active", store.Active);
         Write(reply, "allocator.resident", store.Resident);
         Write(reply, "allocator-fragmentation.ratio", memory.Fragmentation);
         Write(reply, "allocator-fragmentation.bytes", store.Active - store.Used);
-        Write(reply, "allocator-rss.ratio", MemoryFigures.Ratio(store.Resident, store.Active));
+        Write(reply, "allocator-rss.ratio", MemoryBreakdown.Ratio(store.Resident, store.Active));
         Write(reply, "allocator-rss.bytes", store.Resident - store.Active);
-        Write(reply, "rss-overhead.ratio", MemoryFigures.Ratio(memory.Resident, store.Resident));
+        Write(reply, "rss-overhead.ratio", MemoryBreakdown.Ratio(memory.Resident, store.Resident));
         Write(reply, "rss-overhead.bytes", memory.Resident - store.Resident);
-        Write(reply, "fragmentation", MemoryFigures.Ratio(memory.Resident, memory.Used));
+        Write(reply, "fragmentation", MemoryBreakdown.Ratio(memory.Resident, memory.Used));
         Write(reply, "fragmentation.bytes", memory.Resident - memory.Used);
     }
 

@@ -56,7 +56,7 @@ internal static class ReplicationCommands
         }
 
         string? error;
-        context.Engine.FormerClients.Ordering = context.Session;
+        context.Engine.DemotedMasterClients.Ordering = context.Session;
         if (context.IsWord(1, "NO"u8) && context.IsWord(2, "ONE"u8))
         {
             error = replication.ReplicaOf(null, 0);
@@ -77,14 +77,14 @@ internal static class ReplicationCommands
                 return;
             }
 
-            error = WhyNotOf(context, host, (int)port) ?? replication.ReplicaOf(context.Session, host, (int)port);
+            error = CheckMasterShard(context, host, (int)port) ?? replication.ReplicaOf(context.Session, host, (int)port);
         }
 
         Answer(context, error);
     }
 
     /// <summary>Returns an error if the master belongs to another shard or to none; null if this cluster node may follow it.</summary>
-    private static string? WhyNotOf(CommandContext context, string host, int port)
+    private static string? CheckMasterShard(CommandContext context, string host, int port)
     {
         if (context.Engine.Cluster is not { } cluster)
         {
@@ -92,7 +92,7 @@ internal static class ReplicationCommands
         }
 
         // A sentinel that has not yet learned that this node is unassigned would attach it to its old shard again.
-        if (cluster is { IsArranged: true, ShardName.Length: 0 })
+        if (cluster is { IsAssignedBySentinels: true, ShardName.Length: 0 })
         {
             return "ERR This node belongs to no shard; use CLUSTER REPLICATE to assign it to one";
         }
@@ -100,11 +100,11 @@ internal static class ReplicationCommands
         return cluster.View is { Map: { } map } view
             && view.Shards.FirstOrDefault(shard => shard.Name != cluster.ShardName && shard.Master.Port == port && shard.Master.Host == host && map.RangesOf(shard.Name).Count > 0) is { } other
             ? $"ERR {host}:{port} is the master of {other.Name}, and this node belongs to {cluster.ShardName}"
-            : WhyNotOfOutsider(context, cluster, host, port);
+            : CheckOutsideMaster(context, cluster, host, port);
     }
 
     /// <summary>The sentinels would replace a master that follows an outside server, and the copied data would be lost. The sentinels themselves may name a node that this node does not know yet.</summary>
-    private static string? WhyNotOfOutsider(CommandContext context, ClusterState cluster, string host, int port) =>
+    private static string? CheckOutsideMaster(CommandContext context, ClusterState cluster, string host, int port) =>
         context.Engine.Replication.IsReplica || context.Session.IsSentinel || cluster.View.Find(cluster.ShardName)?.Master.Id != cluster.Self.Id
         || !cluster.View.HasOrAwaitsSlots(cluster.ShardName) || cluster.View.Shards.Any(shard => shard.Has(host, port))
             ? null
@@ -129,7 +129,7 @@ internal static class ReplicationCommands
             return;
         }
 
-        if (!context.TryReadInteger(1, out long replicas) || !ClientWaitingCommands.TryReadTimeout(context, 2, out long timeoutMs))
+        if (!context.TryReadInteger(1, out long replicas) || !ClientPauseCommands.TryReadTimeout(context, 2, out long timeoutMs))
         {
             return;
         }
@@ -167,7 +167,7 @@ internal static class ReplicationCommands
             return;
         }
 
-        if (!ClientWaitingCommands.TryReadTimeout(context, 3, out long timeoutMs))
+        if (!ClientPauseCommands.TryReadTimeout(context, 3, out long timeoutMs))
         {
             return;
         }

@@ -75,7 +75,7 @@ internal static class MembershipCommands
         {
             cursor = set.Scan(cursor, ref scan, Write);
         }
-        while (scan.GoesOn(cursor));
+        while (scan.ShouldContinue(cursor));
         scan.End(cursor);
     }
 

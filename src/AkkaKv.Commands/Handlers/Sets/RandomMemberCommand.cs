@@ -34,7 +34,7 @@ internal static class RandomMemberCommand
 
     private static void ReplySeveral(CommandContext context)
     {
-        if (!DrawCount.TryRead(context, out long count) || DrawCount.RefuseRepetitions(context, count))
+        if (!RandomCountArgument.TryRead(context, out long count) || RandomCountArgument.RefuseRepetitions(context, count))
         {
             return;
         }

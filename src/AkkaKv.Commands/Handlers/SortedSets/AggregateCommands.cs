@@ -10,27 +10,27 @@ internal static class AggregateCommands
     private delegate void Operation(Database database, AggregateRequest request, SortedSetEditor result);
 
     /// <summary>ZUNION numkeys key [key ...] [WEIGHTS weight ...] [AGGREGATE SUM|MIN|MAX|COUNT] [WITHSCORES].</summary>
-    public static void Union(CommandContext context) => Answer(context, AggregateWords.Scores | AggregateWords.WithScores, Union);
+    public static void Union(CommandContext context) => Answer(context, AggregateOptionFlags.Scores | AggregateOptionFlags.WithScores, Union);
 
     /// <summary>ZINTER, with the arguments of ZUNION.</summary>
-    public static void Intersect(CommandContext context) => Answer(context, AggregateWords.Scores | AggregateWords.WithScores, Intersect);
+    public static void Intersect(CommandContext context) => Answer(context, AggregateOptionFlags.Scores | AggregateOptionFlags.WithScores, Intersect);
 
     /// <summary>ZDIFF numkeys key [key ...] [WITHSCORES].</summary>
-    public static void Subtract(CommandContext context) => Answer(context, AggregateWords.WithScores, Subtract);
+    public static void Subtract(CommandContext context) => Answer(context, AggregateOptionFlags.WithScores, Subtract);
 
     /// <summary>ZUNIONSTORE destination numkeys key [key ...] [WEIGHTS weight ...] [AGGREGATE SUM|MIN|MAX|COUNT].</summary>
-    public static void UnionStore(CommandContext context) => Store(context, AggregateWords.Scores, Union, "zunionstore"u8);
+    public static void UnionStore(CommandContext context) => Store(context, AggregateOptionFlags.Scores, Union, "zunionstore"u8);
 
     /// <summary>ZINTERSTORE, with the arguments of ZUNIONSTORE.</summary>
-    public static void IntersectStore(CommandContext context) => Store(context, AggregateWords.Scores, Intersect, "zinterstore"u8);
+    public static void IntersectStore(CommandContext context) => Store(context, AggregateOptionFlags.Scores, Intersect, "zinterstore"u8);
 
     /// <summary>ZDIFFSTORE destination numkeys key [key ...].</summary>
-    public static void SubtractStore(CommandContext context) => Store(context, AggregateWords.None, Subtract, "zdiffstore"u8);
+    public static void SubtractStore(CommandContext context) => Store(context, AggregateOptionFlags.None, Subtract, "zdiffstore"u8);
 
     /// <summary>ZINTERCARD numkeys key [key ...] [LIMIT limit].</summary>
     public static void IntersectionCount(CommandContext context)
     {
-        if (AggregateRequest.TryRead(context, 1, AggregateWords.Limit) is not { } request)
+        if (AggregateRequest.TryRead(context, 1, AggregateOptionFlags.Limit) is not { } request)
         {
             return;
         }
@@ -38,7 +38,7 @@ internal static class AggregateCommands
         request.SortByCount(context.Database);
         long count = 0;
         Span<byte> scratch = stackalloc byte[Element.ScratchSize];
-        AggregateWalk walk = request.Sources[0].GetMembers(context.Database);
+        AggregateSourceEnumerator walk = request.Sources[0].GetMembers(context.Database);
         while ((request.Limit == 0 || count < request.Limit) && walk.MoveNext())
         {
             if (TryIntersect(context.Database, request, walk.Member.AsBytes(scratch), walk.Score, out _))
@@ -50,7 +50,7 @@ internal static class AggregateCommands
         context.Reply.Integer(count);
     }
 
-    private static void Answer(CommandContext context, AggregateWords words, Operation operation)
+    private static void Answer(CommandContext context, AggregateOptionFlags words, Operation operation)
     {
         if (AggregateRequest.TryRead(context, 1, words) is not { } request)
         {
@@ -62,7 +62,7 @@ internal static class AggregateCommands
         context.WriteMembers(result.View, new RankRange(0, result.View.Count), downwards: false, request.WithScores);
     }
 
-    private static void Store(CommandContext context, AggregateWords words, Operation operation, ReadOnlySpan<byte> name)
+    private static void Store(CommandContext context, AggregateOptionFlags words, Operation operation, ReadOnlySpan<byte> name)
     {
         if (AggregateRequest.TryRead(context, 2, words) is not { } request)
         {
@@ -84,7 +84,7 @@ internal static class AggregateCommands
         Span<byte> scratch = stackalloc byte[Element.ScratchSize];
         foreach (AggregateSource source in request.Sources)
         {
-            AggregateWalk walk = source.GetMembers(database);
+            AggregateSourceEnumerator walk = source.GetMembers(database);
             while (walk.MoveNext())
             {
                 ReadOnlySpan<byte> member = walk.Member.AsBytes(scratch);
@@ -109,7 +109,7 @@ internal static class AggregateCommands
     {
         request.SortByCount(database);
         Span<byte> scratch = stackalloc byte[Element.ScratchSize];
-        AggregateWalk walk = request.Sources[0].GetMembers(database);
+        AggregateSourceEnumerator walk = request.Sources[0].GetMembers(database);
         while (walk.MoveNext())
         {
             ReadOnlySpan<byte> member = walk.Member.AsBytes(scratch);
@@ -123,7 +123,7 @@ internal static class AggregateCommands
     private static void Subtract(Database database, AggregateRequest request, SortedSetEditor result)
     {
         Span<byte> scratch = stackalloc byte[Element.ScratchSize];
-        AggregateWalk walk = request.Sources[0].GetMembers(database);
+        AggregateSourceEnumerator walk = request.Sources[0].GetMembers(database);
         while (walk.MoveNext())
         {
             ReadOnlySpan<byte> member = walk.Member.AsBytes(scratch);

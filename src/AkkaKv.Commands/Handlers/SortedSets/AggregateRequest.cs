@@ -17,7 +17,7 @@ internal enum Aggregate
 
 /// <summary>The options that a command of the ZUNION family accepts.</summary>
 [Flags]
-internal enum AggregateWords
+internal enum AggregateOptionFlags
 {
     None = 0,
 
@@ -55,7 +55,7 @@ internal sealed class AggregateRequest
     public long Limit { get; private set; }
 
     /// <summary>Reads the arguments from the number of keys on and looks the keys up; null when it was refused, and the error is written.</summary>
-    public static AggregateRequest? TryRead(CommandContext context, int numkeysIndex, AggregateWords words)
+    public static AggregateRequest? TryRead(CommandContext context, int numkeysIndex, AggregateOptionFlags words)
     {
         if (!context.TryReadInteger(numkeysIndex, out long count))
         {
@@ -100,13 +100,13 @@ internal sealed class AggregateRequest
         {
             AggregateSource source = Sources[i];
             long count = source.Count(database);
-            int place = i;
-            for (; place > 0 && Sources[place - 1].Count(database) > count; place--)
+            int position = i;
+            for (; position > 0 && Sources[position - 1].Count(database) > count; position--)
             {
-                Sources[place] = Sources[place - 1];
+                Sources[position] = Sources[position - 1];
             }
 
-            Sources[place] = source;
+            Sources[position] = source;
         }
     }
 
@@ -128,12 +128,12 @@ internal sealed class AggregateRequest
         }
     }
 
-    private bool TryReadWords(CommandContext context, int first, AggregateWords words)
+    private bool TryReadWords(CommandContext context, int first, AggregateOptionFlags words)
     {
         for (int i = first; i < context.Args.Count;)
         {
             int rest = context.Args.Count - i - 1;
-            if ((words & AggregateWords.Scores) != 0 && rest >= Sources.Length && context.IsWord(i, "WEIGHTS"u8))
+            if ((words & AggregateOptionFlags.Scores) != 0 && rest >= Sources.Length && context.IsWord(i, "WEIGHTS"u8))
             {
                 if (!TryReadWeights(context, i + 1))
                 {
@@ -142,16 +142,16 @@ internal sealed class AggregateRequest
 
                 i += Sources.Length + 1;
             }
-            else if ((words & AggregateWords.Scores) != 0 && rest >= 1 && context.IsWord(i, "AGGREGATE"u8) && TryReadAggregate(context, i + 1))
+            else if ((words & AggregateOptionFlags.Scores) != 0 && rest >= 1 && context.IsWord(i, "AGGREGATE"u8) && TryReadAggregate(context, i + 1))
             {
                 i += 2;
             }
-            else if ((words & AggregateWords.WithScores) != 0 && context.IsWord(i, "WITHSCORES"u8))
+            else if ((words & AggregateOptionFlags.WithScores) != 0 && context.IsWord(i, "WITHSCORES"u8))
             {
                 WithScores = true;
                 i++;
             }
-            else if ((words & AggregateWords.Limit) != 0 && rest >= 1 && context.IsWord(i, "LIMIT"u8))
+            else if ((words & AggregateOptionFlags.Limit) != 0 && rest >= 1 && context.IsWord(i, "LIMIT"u8))
             {
                 if (!DecimalNumber.TryParse(context.Args[i + 1], out long limit) || limit < 0)
                 {

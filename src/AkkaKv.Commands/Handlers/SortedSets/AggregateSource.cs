@@ -30,17 +30,17 @@ internal readonly record struct AggregateSource(Entry Entry, double Weight)
     }
 
     /// <summary>All members with their unweighted scores.</summary>
-    public AggregateWalk GetMembers(Database database) => new(database, Entry);
+    public AggregateSourceEnumerator GetMembers(Database database) => new(database, Entry);
 }
 
 /// <summary>Goes through the members of an <see cref="AggregateSource"/>.</summary>
-internal ref struct AggregateWalk
+internal ref struct AggregateSourceEnumerator
 {
     private readonly bool _isSet;
     private SetEnumerator _members;
     private SortedSetWalk _elements;
 
-    public AggregateWalk(Database database, Entry entry)
+    public AggregateSourceEnumerator(Database database, Entry entry)
     {
         _isSet = entry.Exists && entry.Type == DataType.Set;
         if (_isSet)

@@ -18,7 +18,7 @@ internal static class RandomMemberCommand
             return;
         }
 
-        if (!DrawCount.TryRead(context, "WITHSCORES"u8, out long count, out bool withScores)
+        if (!RandomCountArgument.TryRead(context, "WITHSCORES"u8, out long count, out bool withScores)
             || !context.TryRead(context.Args[1], DataType.ZSet, out Entry entry))
         {
             return;
@@ -30,7 +30,7 @@ internal static class RandomMemberCommand
             return;
         }
 
-        if (DrawCount.RefuseRepetitions(context, count))
+        if (RandomCountArgument.RefuseRepetitions(context, count))
         {
             return;
         }

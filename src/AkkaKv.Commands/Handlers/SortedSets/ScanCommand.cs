@@ -26,7 +26,7 @@ internal static class ScanCommand
             cursor = view.Scan(
                 cursor, ref scan, scan.OmitsValues ? WriteMember : !entry.IsCompact ? Write : context.Reply.ShortestDoubles ? WriteShortest : WriteCompact);
         }
-        while (scan.GoesOn(cursor));
+        while (scan.ShouldContinue(cursor));
         scan.End(cursor);
     }
 

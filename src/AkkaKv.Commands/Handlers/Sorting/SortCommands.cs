@@ -94,7 +94,7 @@ internal static class SortCommands
             }
 
             allAreNumbers &= isStrict ? DoubleReader.TryParse(weight, out double score) : DoubleReader.TryParseWeight(weight, out score);
-            hasOddWeight |= request.Target > 0 && SortPropagation.IsOdd(weight, score);
+            hasOddWeight |= request.Target > 0 && SortPropagation.IsNonPortable(weight, score);
             items[i] = items[i] with { Score = score };
         }
 

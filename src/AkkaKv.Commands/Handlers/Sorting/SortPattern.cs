@@ -12,7 +12,7 @@ internal static class SortPattern
     private const int ScratchSize = 256;
 
     /// <summary>Whether the pattern contains an asterisk.</summary>
-    public static bool HasPlace(ReadOnlySpan<byte> pattern) => PlaceOf(pattern) >= 0;
+    public static bool HasAsterisk(ReadOnlySpan<byte> pattern) => IndexOfAsterisk(pattern) >= 0;
 
     /// <summary>Looks up the pattern's value for an element. False if the key or field is missing, the key has another type, or the pattern has no asterisk. The value is valid until the next lookup.</summary>
     public static bool TryFind(CommandContext context, ReadOnlySpan<byte> pattern, ReadOnlySpan<byte> element, out Element value)
@@ -24,13 +24,13 @@ internal static class SortPattern
         }
 
         value = default;
-        int place = PlaceOf(pattern);
-        if (place < 0)
+        int position = IndexOfAsterisk(pattern);
+        if (position < 0)
         {
             return false;
         }
 
-        ReadOnlySpan<byte> behind = pattern[(place + 1)..];
+        ReadOnlySpan<byte> behind = pattern[(position + 1)..];
         ReadOnlySpan<byte> field = default;
         int arrow = UpToZero(behind).IndexOf("->"u8);
         bool hasField = arrow >= 0 && arrow + 2 < behind.Length && behind[arrow + 2] != 0;
@@ -40,13 +40,13 @@ internal static class SortPattern
             behind = behind[..arrow];
         }
 
-        int length = place + element.Length + behind.Length;
+        int length = position + element.Length + behind.Length;
         byte[]? rented = length > ScratchSize ? ArrayPool<byte>.Shared.Rent(length) : null;
         Span<byte> scratch = stackalloc byte[ScratchSize];
         Span<byte> key = rented is null ? scratch[..length] : rented.AsSpan(0, length);
-        pattern[..place].CopyTo(key);
-        element.CopyTo(key[place..]);
-        behind.CopyTo(key[(place + element.Length)..]);
+        pattern[..position].CopyTo(key);
+        element.CopyTo(key[position..]);
+        behind.CopyTo(key[(position + element.Length)..]);
         Entry entry = context.LookupRead(key);
         bool found = false;
         if (entry.Exists && hasField && entry.Type == DataType.Hash)
@@ -68,7 +68,7 @@ internal static class SortPattern
     }
 
     /// <summary>The index of the asterisk, or -1. As in Redis, the search stops at a zero byte.</summary>
-    private static int PlaceOf(ReadOnlySpan<byte> pattern) => UpToZero(pattern).IndexOf((byte)'*');
+    private static int IndexOfAsterisk(ReadOnlySpan<byte> pattern) => UpToZero(pattern).IndexOf((byte)'*');
 
     private static ReadOnlySpan<byte> UpToZero(ReadOnlySpan<byte> text)
     {

@@ -9,7 +9,7 @@ internal static class SortPropagation
     private const int ElementsPerCommand = 512;
 
     /// <summary>Whether some server refuses this weight. For strtod a subnormal number is out of range.</summary>
-    public static bool IsOdd(ReadOnlySpan<byte> weight, double score) => !DoubleReader.IsPortable(weight) || double.IsSubnormal(score);
+    public static bool IsNonPortable(ReadOnlySpan<byte> weight, double score) => !DoubleReader.IsPortable(weight) || double.IsSubnormal(score);
 
     /// <summary>Whether a wanted element has the weight of its neighbour. Only BY with ALPHA leaves the order of such elements to the server.</summary>
     public static bool HasTie(SortRequest request, SortItem[] sorted, (int First, int Count) window)

@@ -68,14 +68,14 @@ internal sealed class SortRequest
             else if (left >= 1 && context.IsWord(i, "BY"u8))
             {
                 request.WeightPattern = ++i;
-                request.IsUnsorted |= !SortPattern.HasPlace(context.Args[i]);
-                if (SortPattern.HasPlace(context.Args[i]) && context.Engine.Cluster is not null)
+                request.IsUnsorted |= !SortPattern.HasAsterisk(context.Args[i]);
+                if (SortPattern.HasAsterisk(context.Args[i]) && context.Engine.Cluster is not null)
                 {
                     context.Reply.Error("ERR BY option of SORT denied in Cluster mode."u8);
                     return null;
                 }
 
-                if (SortPattern.HasPlace(context.Args[i]) && !context.MayReadAllKeys())
+                if (SortPattern.HasAsterisk(context.Args[i]) && !context.MayReadAllKeys())
                 {
                     context.Reply.Error("ERR BY option of SORT denied due to insufficient ACL permissions."u8);
                     return null;

@@ -15,7 +15,7 @@ internal static class ClaimCommands
     private const long CountMax = long.MaxValue / 16;
 
     // Redis preallocates COUNT ids, which exceeds the address space above this count.
-    private const long CountWithMemory = 1L << 43;
+    private const long AllocatableCountMax = 1L << 43;
 
     /// <summary>XCLAIM key group consumer min-idle-time id… [IDLE ms] [TIME ms] [RETRYCOUNT n] [FORCE] [JUSTID] [LASTID id].</summary>
     public static void Claim(CommandContext context)
@@ -73,7 +73,7 @@ internal static class ClaimCommands
             }
 
             consumer = consumer.Exists ? consumer : context.OpenConsumer(stream, group, key, context.Args[3], out _);
-            long deliveries = options.Deliveries ?? GroupReading.Counted(pending.Exists ? pending.Deliveries : 1, !options.JustIds);
+            long deliveries = options.Deliveries ?? GroupReadReplies.Counted(pending.Exists ? pending.Deliveries : 1, !options.JustIds);
             stream.Groups.SetPending(group, consumer, id, options.DeliveredAtMs, deliveries);
             stream.Groups.SetActive(group, consumer, context.NowMs);
             Reply(context.Reply, id, entry, options.JustIds);
@@ -103,7 +103,7 @@ internal static class ClaimCommands
         }
 
         ReadOnlySpan<byte> key = context.Args[1];
-        if (count > CountWithMemory)
+        if (count > AllocatableCountMax)
         {
             context.Reply.Error("ERR Insufficient memory, failed allocating transient memory, COUNT too high."u8);
             return;
@@ -133,7 +133,7 @@ internal static class ClaimCommands
             if (minIdle <= 0 || pending.IsNacked || context.NowMs - pending.DeliveredAtMs >= minIdle)
             {
                 consumer = consumer.Exists ? consumer : context.OpenConsumer(stream, group, key, context.Args[3], out _);
-                long deliveries = GroupReading.Counted(pending.Deliveries, !justIds);
+                long deliveries = GroupReadReplies.Counted(pending.Deliveries, !justIds);
                 stream.Groups.SetPending(group, consumer, id, context.NowMs, deliveries);
                 stream.Groups.SetActive(group, consumer, context.NowMs);
                 Reply(claimed, id, entry, justIds);

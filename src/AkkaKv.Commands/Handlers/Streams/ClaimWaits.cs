@@ -37,7 +37,7 @@ internal sealed class ClaimWaits(CommandEngine engine)
 
                 StreamEditor stream = database.EditStream(entry);
                 StreamGroup group = stream.View.FindGroup(blocked.Request.View[request.GroupArgument]);
-                if (group.Exists && GroupReading.HasIdle(stream, group, nowMs - request.MinIdleMs))
+                if (group.Exists && GroupReadReplies.HasIdle(stream, group, nowMs - request.MinIdleMs))
                 {
                     engine.AwaitedKeys.Signal(database, awaited.Key);
                 }

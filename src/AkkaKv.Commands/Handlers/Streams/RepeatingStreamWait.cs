@@ -9,10 +9,10 @@ internal sealed class RepeatingStreamWait(ReadRequest request, StreamId[] ids) :
 {
     public override DataType Type => DataType.Stream;
 
-    public override bool HearsOfLoss => request.IsForGroup;
+    public override bool WakesOnKeyLoss => request.IsForGroup;
 
     public override bool Serve(CommandContext context, ReadOnlySpan<byte> key) =>
         !request.TryReadIds(context, ids, hasWaited: true) || StreamReadCommands.TryReply(context, request, ids);
 
-    public override bool Lose(CommandContext context, ReadOnlySpan<byte> key) => Serve(context, key);
+    public override bool OnKeyLost(CommandContext context, ReadOnlySpan<byte> key) => Serve(context, key);
 }

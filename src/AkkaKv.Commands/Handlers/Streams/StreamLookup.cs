@@ -40,7 +40,7 @@ internal static class StreamLookup
         isNew = !consumer.Exists;
         if (!isNew)
         {
-            stream.Groups.Saw(group, consumer, context.NowMs);
+            stream.Groups.SetSeen(group, consumer, context.NowMs);
             return consumer;
         }
 

@@ -41,11 +41,11 @@ internal static class StreamReadCommands
 
         if (isHistory)
         {
-            GroupReading.ReplyHistory(context, key, stream, group, consumer, start, count);
+            GroupReadReplies.ReplyHistory(context, key, stream, group, consumer, start, count);
         }
         else
         {
-            GroupReading.ReplyNew(context, request, key, stream, group, consumer, count);
+            GroupReadReplies.ReplyNew(context, request, key, stream, group, consumer, count);
         }
 
         context.SignalChanged();
@@ -137,7 +137,7 @@ internal static class StreamReadCommands
 
         return behind != StreamId.Max
             || (view.Length > 0 && view.LastPresentId > group.LastId)
-            || (request.Claims && GroupReading.HasIdle(context.Database.EditStream(entry), group, context.NowMs - request.MinIdleMs));
+            || (request.Claims && GroupReadReplies.HasIdle(context.Database.EditStream(entry), group, context.NowMs - request.MinIdleMs));
     }
 
     private static void Wait(CommandContext context, in ReadRequest request, ReadOnlySpan<StreamId> ids)
@@ -154,7 +154,7 @@ internal static class StreamReadCommands
         context.WaitForKeys(wait, request.FirstKey, request.KeyCount, request.DeadlineMs);
         if (request.Claims && context.MayWait)
         {
-            context.Engine.Upkeep.ClaimWaits.Add(context.Session, request, wait);
+            context.Engine.BackgroundWork.ClaimWaits.Add(context.Session, request, wait);
         }
     }
 }

@@ -12,7 +12,7 @@ internal sealed class StreamWait(ReadRequest request, StreamId[] ids) : KeyWait
 
     public override DataType Type => DataType.Stream;
 
-    public override bool HearsOfLoss => request.IsForGroup;
+    public override bool WakesOnKeyLoss => request.IsForGroup;
 
     public override bool Serve(CommandContext context, ReadOnlySpan<byte> key)
     {
@@ -50,7 +50,7 @@ internal sealed class StreamWait(ReadRequest request, StreamId[] ids) : KeyWait
         return true;
     }
 
-    public override bool Lose(CommandContext context, ReadOnlySpan<byte> key)
+    public override bool OnKeyLost(CommandContext context, ReadOnlySpan<byte> key)
     {
         context.Reply.Error("UNBLOCKED the stream key no longer exists"u8);
         return true;

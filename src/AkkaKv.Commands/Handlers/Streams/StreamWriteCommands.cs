@@ -44,9 +44,9 @@ internal static class StreamWriteCommands
         }
 
         StreamEditor stream = Open(context, key, entry);
-        ArgumentFields fields = new(context.Args, firstField);
+        StreamFieldArguments fields = new(context.Args, firstField);
         ReadOnlySpan<byte> producer = options.ProducerArgument > 0 ? context.Args[options.ProducerArgument] : default;
-        ReadOnlySpan<byte> idempotentId = producer.IsEmpty ? default : IdempotentIdOf(context, options, fields, stackalloc byte[ContentId.Size]);
+        ReadOnlySpan<byte> idempotentId = producer.IsEmpty ? default : IdempotentIdOf(context, options, fields, stackalloc byte[AutoIdempotentId.Size]);
         if (!producer.IsEmpty && context.TryReplyDuplicate(stream, options, idempotentId))
         {
             return;
@@ -222,16 +222,16 @@ internal static class StreamWriteCommands
     }
 
     private static long Trim(CommandContext context, in StreamEditor stream, in TrimOptions options) =>
-        options.IsKnownToRedis70 ? stream.Trim(options.Trim) : ReferenceTrim.Run(context, stream, options);
+        options.IsKnownToRedis70 ? stream.Trim(options.Trim) : GroupAwareTrim.Run(context, stream, options);
 
-    private static ReadOnlySpan<byte> IdempotentIdOf(CommandContext context, in TrimOptions options, in ArgumentFields fields, Span<byte> buffer)
+    private static ReadOnlySpan<byte> IdempotentIdOf(CommandContext context, in TrimOptions options, in StreamFieldArguments fields, Span<byte> buffer)
     {
         if (!options.DerivesIdempotentId)
         {
             return context.Args[options.ProducerArgument + 1];
         }
 
-        ContentId.Write(fields, buffer);
+        AutoIdempotentId.Write(fields, buffer);
         return buffer;
     }
 

@@ -171,7 +171,7 @@ internal static class BoundedIncrementCommand
             context.NotifyKeyspaceEvent(KeyspaceEvents.Generic, setsExpiry ? "expire"u8 : "persist"u8, key);
         }
 
-        PropagatedForm.Set(context, key, text, expireAtMs, keepsExpiry: !setsExpiry && !persists);
+        DeterministicPropagation.Set(context, key, text, expireAtMs, keepsExpiry: !setsExpiry && !persists);
     }
 
     /// <summary>The number has more digits than a double holds, so it is written as it is stored.</summary>

@@ -79,7 +79,7 @@ internal static class CompareCommands
             context.Engine.LazyFree.Remove(context.Database, key, lazily);
             context.SignalModified(key);
             context.NotifyKeyspaceEvent(KeyspaceEvents.Generic, "del"u8, key);
-            PropagatedForm.Delete(context, key, lazily);
+            DeterministicPropagation.Delete(context, key, lazily);
         }
 
         context.Reply.Integer(removes ? 1 : 0);

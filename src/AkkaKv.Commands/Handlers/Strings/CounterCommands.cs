@@ -71,7 +71,7 @@ internal static class CounterCommands
         result.Form = StringForm.Text;
         context.NotifyKeyspaceEvent(KeyspaceEvents.String, "incrbyfloat"u8, key);
         context.Reply.Bulk(text);
-        PropagatedForm.SetKeepingExpiry(context, key, text);
+        DeterministicPropagation.SetKeepingExpiry(context, key, text);
     }
 
     private static void Add(CommandContext context, long increment)

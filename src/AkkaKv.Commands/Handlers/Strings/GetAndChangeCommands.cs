@@ -16,7 +16,7 @@ internal static class GetAndChangeCommands
         {
             context.SignalModified(key);
             context.NotifyKeyspaceEvent(KeyspaceEvents.Generic, "del"u8, key);
-            PropagatedForm.Delete(context, key, context.Settings.LazyFreeLazyUserDel);
+            DeterministicPropagation.Delete(context, key, context.Settings.LazyFreeLazyUserDel);
         }
     }
 

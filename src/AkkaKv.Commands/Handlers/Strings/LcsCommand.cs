@@ -91,12 +91,12 @@ internal static class LcsCommand
         return true;
     }
 
-    private static void ReplyRuns(ReplyWriter reply, List<CommonRun> runs, int length, bool withLengths)
+    private static void ReplyRuns(ReplyWriter reply, List<LcsMatchRange> runs, int length, bool withLengths)
     {
         reply.Map(2);
         reply.Bulk("matches"u8);
         reply.Array(runs.Count);
-        foreach (CommonRun run in runs)
+        foreach (LcsMatchRange run in runs)
         {
             reply.Array(withLengths ? 3 : 2);
             reply.Array(2);

@@ -1,7 +1,7 @@
 namespace AkkaKv.Commands.Handlers.Strings;
 
 /// <summary>One run of bytes that both strings share; both ends included, as LCS IDX shows them.</summary>
-public readonly record struct CommonRun(int FirstStart, int FirstEnd, int SecondStart, int SecondEnd)
+public readonly record struct LcsMatchRange(int FirstStart, int FirstEnd, int SecondStart, int SecondEnd)
 {
     /// <summary>How many bytes the run has.</summary>
     public int Length => FirstEnd - FirstStart + 1;
@@ -66,9 +66,9 @@ public sealed class LongestCommonSubsequence
     }
 
     /// <summary>The shared runs of at least <paramref name="minimumLength"/> bytes, last one first.</summary>
-    public List<CommonRun> Runs(ReadOnlySpan<byte> first, ReadOnlySpan<byte> second, long minimumLength)
+    public List<LcsMatchRange> Runs(ReadOnlySpan<byte> first, ReadOnlySpan<byte> second, long minimumLength)
     {
-        List<CommonRun> runs = [];
+        List<LcsMatchRange> runs = [];
         int i = _firstLength;
         int j = _secondLength;
         while (i > 0 && j > 0)
@@ -86,7 +86,7 @@ public sealed class LongestCommonSubsequence
                 j--;
             }
 
-            CommonRun run = new(i, firstEnd, j, secondEnd);
+            LcsMatchRange run = new(i, firstEnd, j, secondEnd);
             if (run.Length >= minimumLength)
             {
                 runs.Add(run);

@@ -97,11 +97,11 @@ internal static class SetCommands
         context.NotifyKeyspaceEvent(KeyspaceEvents.String, "set"u8, key);
         if (options.HasExpiry || options.ComparedArgument != 0)
         {
-            PropagatedForm.Set(context, key, value, expireAtMs, keepsExpiry: options.Has(StringFlags.KeepExpiry));
+            DeterministicPropagation.Set(context, key, value, expireAtMs, keepsExpiry: options.Has(StringFlags.KeepExpiry));
         }
         else if (options.Has(StringFlags.ReturnOld))
         {
-            PropagatedForm.WithoutWord(context, "GET"u8, first: 3);
+            DeterministicPropagation.WithoutWord(context, "GET"u8, first: 3);
         }
 
         if (options.HasExpiry)
@@ -164,7 +164,7 @@ internal static class SetCommands
         ReadOnlySpan<byte> value = context.Args[3];
         context.OverwriteString(key, value, expireAtMs);
         context.NotifyKeyspaceEvent(KeyspaceEvents.String, "set"u8, key);
-        PropagatedForm.SetWithExpiry(context, key, value, expireAtMs);
+        DeterministicPropagation.SetWithExpiry(context, key, value, expireAtMs);
         context.NotifyKeyspaceEvent(KeyspaceEvents.Generic, "expire"u8, key);
         context.Reply.Ok();
     }

@@ -106,7 +106,7 @@ internal static class TDigestReadCommands
             return;
         }
 
-        using var room = new Borrowed<double>(context.Args.Count - 2);
+        using var room = new PooledBuffer<double>(context.Args.Count - 2);
         Span<double> arguments = room.Span;
         for (int index = 0; index < arguments.Length; index++)
         {

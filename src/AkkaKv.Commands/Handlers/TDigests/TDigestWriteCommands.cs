@@ -51,7 +51,7 @@ internal static class TDigestWriteCommands
             return;
         }
 
-        using var room = new Borrowed<double>(context.Args.Count - 2);
+        using var room = new PooledBuffer<double>(context.Args.Count - 2);
         Span<double> values = room.Span;
         for (int index = 0; index < values.Length; index++)
         {
@@ -83,7 +83,7 @@ internal static class TDigestWriteCommands
         }
 
         // A lookup that removes an expired key ends the command, so the entries found before it are never used stale.
-        using var room = new Borrowed<Entry>(1 + (int)count);
+        using var room = new PooledBuffer<Entry>(1 + (int)count);
         room.Span[0] = target;
         (int highest, long bytes) = (0, 0);
         for (int index = 0; index < count; index++)
@@ -106,7 +106,7 @@ internal static class TDigestWriteCommands
 
         if (context.Require(compression <= TDigestView.CompressionMax, "ERR T-Digest: allocation of destination digest failed"u8)
             && context.RequireMergeable(bytes, MergedMegabytesMax)
-            && LargeAllocation.Allows(context, TDigestEditor.MergedSizeMax((int)compression, sources))
+            && LargeAllocationCheck.Allows(context, TDigestEditor.MergedSizeMax((int)compression, sources))
             && context.Require(TDigestEditor.Merge(context.Database, args[1], (int)compression, sources), Overflow))
         {
             Succeed(context);

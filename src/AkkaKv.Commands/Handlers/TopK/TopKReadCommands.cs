@@ -53,15 +53,15 @@ internal static class TopKReadCommands
         }
 
         var list = new TopKView(entry);
-        using var room = new Borrowed<long>(list.K);
+        using var room = new PooledBuffer<long>(list.K);
         ReadOnlySpan<long> places = list.Rank(room.Span);
         context.Reply.Array(withCount ? 2 * places.Length : places.Length);
-        foreach (long place in places)
+        foreach (long position in places)
         {
-            context.Reply.Bulk(list.ItemAt((int)place));
+            context.Reply.Bulk(list.ItemAt((int)position));
             if (withCount)
             {
-                context.Reply.Integer(list.CountAt((int)place));
+                context.Reply.Integer(list.CountAt((int)position));
             }
         }
     }

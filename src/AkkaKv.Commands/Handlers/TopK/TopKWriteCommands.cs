@@ -35,7 +35,7 @@ internal static class TopKWriteCommands
                 && context.Require(DoubleReader.TryParse(args[5], out decay) && decay is > 0 and <= 1, "TopK: invalid decay value. must be '<= 1' & '> 0'"u8));
         if (isValid
             && context.Require(TopKView.Allows(k, width, depth), "ERR Insufficient memory to create topk data structure"u8)
-            && LargeAllocation.Allows(context, TopKView.SizeOf((int)k, (int)width, (int)depth)))
+            && LargeAllocationCheck.Allows(context, TopKView.SizeOf((int)k, (int)width, (int)depth)))
         {
             TopKEditor.Create(context.Database, args[1], (int)k, (int)width, (int)depth, decay);
             context.SignalModified(args[1]);

@@ -117,7 +117,7 @@ internal static class AddCommand
     /// <summary>Turns the given vector into the one to store.</summary>
     private static bool TryPrepare(CommandContext context, VectorSetShape shape, ref Span<float> vector)
     {
-        if (!LargeAllocation.Allows(context, (shape.Dimensions * sizeof(float)) + (shape.M * BytesPerM)))
+        if (!LargeAllocationCheck.Allows(context, (shape.Dimensions * sizeof(float)) + (shape.M * BytesPerM)))
         {
             return false;
         }

@@ -98,7 +98,7 @@ internal static class ListingCommands
         {
             ReplyDistinct(context, set, (int)count);
         }
-        else if (!DrawCount.RefuseRepetitions(context, count))
+        else if (!RandomCountArgument.RefuseRepetitions(context, count))
         {
             context.Reply.Array(-count);
             for (; count < 0; count++)

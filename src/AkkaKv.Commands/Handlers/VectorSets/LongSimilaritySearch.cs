@@ -45,11 +45,11 @@ internal sealed class LongSimilaritySearch
         context.Engine.Queries.Run(context, entry: null, timeoutMs: 0, (reply, _) => search.Answer(reply));
     }
 
-    private IEnumerable<Step> Answer(ReplyWriter reply)
+    private IEnumerable<WorkStep> Answer(ReplyWriter reply)
     {
         FilterEvaluator? filter = CreateFilter();
-        var matches = new CopiedMatches(_limits.Count, _options);
-        var search = new SteppedSearch(Set, _query, _limits, filter, matches);
+        var matches = new SimilarityMatchCopies(_limits.Count, _options);
+        var search = new IncrementalVectorSearch(Set, _query, _limits, filter, matches);
         int comparisons = Math.Min(Set.ComparisonsPerStep, filter is not null || _limits.Count > ManyResults ? CostlyComparisonsPerStep : int.MaxValue);
         while (!search.Advance(Set, comparisons) && filter is not { IsExhausted: true })
         {
@@ -61,7 +61,7 @@ internal sealed class LongSimilaritySearch
             throw new SearchException(FilterEvaluator.ExhaustedError);
         }
 
-        var sorted = new CopiedMatch[matches.Count];
+        var sorted = new SimilarityMatchCopy[matches.Count];
         while (matches.Count > 0)
         {
             sorted[matches.Count - 1] = matches.TakeFarthest();

@@ -27,7 +27,7 @@ internal sealed class VectorWorkspace
     public Span<float> Project(ReadOnlySpan<float> vector, int dimensions)
     {
         Span<float> projected = Room(ref _projected, dimensions);
-        Projection.Apply(vector, projected);
+        VectorProjection.Apply(vector, projected);
         return projected;
     }
 

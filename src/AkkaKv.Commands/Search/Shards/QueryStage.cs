@@ -6,7 +6,7 @@ using AkkaKv.Search.Schema;
 
 namespace AkkaKv.Commands.Search.Shards;
 
-/// <summary>A router's request for one stage of a query; see <see cref="ShardQueryWords"/>.</summary>
+/// <summary>A router's request for one stage of a query; see <see cref="ShardQueryProtocol"/>.</summary>
 /// <param name="Name">The stage.</param>
 /// <param name="Fingerprint">The fingerprint of the index definition that produced the inputs.</param>
 /// <param name="Inputs">The statistics or parts of all shards.</param>
@@ -18,20 +18,20 @@ internal sealed record QueryStage(string Name, string Fingerprint, ReadOnlyMemor
     private const int FingerprintBytes = 16;
 
     /// <summary>Where the client's own request begins.</summary>
-    public int RequestAt => ShardQueryWords.HeadCount + Inputs.Length;
+    public int RequestAt => ShardQueryProtocol.HeadCount + Inputs.Length;
 
     /// <summary>Null if the running command is a whole query.</summary>
     /// <exception cref="SearchException">The request is not in the form that a router sends.</exception>
     public static QueryStage? Read(CommandContext context)
     {
         Arguments args = context.Args;
-        if (!RouterRequests.IsFromRouter(context) || !System.Text.Ascii.Equals(args[2], ShardQueryWords.Marker))
+        if (!RouterRequests.IsFromRouter(context) || !System.Text.Ascii.Equals(args[2], ShardQueryProtocol.Marker))
         {
             return null;
         }
 
-        int countMax = Math.Min(Slots.SlotMap.ShardsMax, args.Count - ShardQueryWords.HeadCount - RequestCountMin);
-        if (countMax < 0 || context.Name(3) is not (ShardQueryWords.Begin or ShardQueryWords.Score or ShardQueryWords.Merge)
+        int countMax = Math.Min(Slots.SlotMap.ShardsMax, args.Count - ShardQueryProtocol.HeadCount - RequestCountMin);
+        if (countMax < 0 || context.Name(3) is not (ShardQueryProtocol.Begin or ShardQueryProtocol.Score or ShardQueryProtocol.Merge)
             || !DecimalNumber.TryParse(args[5], out long count) || count < 0 || count > countMax)
         {
             throw new SearchException("ERR The router's request for a part of a query is malformed; check that all nodes have the same release");
@@ -40,7 +40,7 @@ internal sealed record QueryStage(string Name, string Fingerprint, ReadOnlyMemor
         var inputs = new ReadOnlyMemory<byte>[count];
         for (int i = 0; i < count; i++)
         {
-            inputs[i] = args[ShardQueryWords.HeadCount + i].ToArray();
+            inputs[i] = args[ShardQueryProtocol.HeadCount + i].ToArray();
         }
 
         return new QueryStage(context.Name(3), context.Name(4), inputs);

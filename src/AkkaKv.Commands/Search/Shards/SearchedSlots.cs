@@ -43,10 +43,10 @@ internal sealed class SearchedSlots
     public static string Describe(IEnumerable<SlotSpan> spans) => string.Join(' ', SlotRange.Join(spans.Select(span => span.Range)));
 
     /// <summary>Wraps the steps so that they fail as soon as one of the slots has moved away, because its keys are then being removed.</summary>
-    public IEnumerable<Step> Guard(IEnumerable<Step> steps)
+    public IEnumerable<WorkStep> Guard(IEnumerable<WorkStep> steps)
     {
         Check();
-        foreach (Step step in steps)
+        foreach (WorkStep step in steps)
         {
             yield return step;
             Check();

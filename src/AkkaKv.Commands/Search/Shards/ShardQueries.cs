@@ -27,10 +27,10 @@ internal static class ShardQueries
             return;
         }
 
-        SearchedSlots? slots = stage.Name == ShardQueryWords.Merge ? null : FindSlots(context, cluster);
+        SearchedSlots? slots = stage.Name == ShardQueryProtocol.Merge ? null : FindSlots(context, cluster);
         CatalogEntry? entry = context.Engine.Indexes.Find(context.Name(1)) is null ? null : QueryCommands.FindIndex(context);
         string fingerprint = entry is null ? "" : QueryStage.FingerprintOf(entry.Definition);
-        if (stage.Name != ShardQueryWords.Begin && (entry is null || fingerprint != stage.Fingerprint))
+        if (stage.Name != ShardQueryProtocol.Begin && (entry is null || fingerprint != stage.Fingerprint))
         {
             throw new SearchException(Redefined);
         }
@@ -77,13 +77,13 @@ internal static class ShardQueries
 
     private static void AnswerStage(CommandContext context, CatalogEntry entry, QueryStage stage, IQueryRequest request, SearchedSlots slots)
     {
-        bool givesStatistics = stage.Name == ShardQueryWords.Begin && request.UsesScores;
+        bool givesStatistics = stage.Name == ShardQueryProtocol.Begin && request.UsesScores;
         (IndexDefinition definition, long bytesMax) = (entry.Definition, Math.Min(PartBytesMax, context.Settings.ProtoMaxBulkLength));
         entry.Queries += givesStatistics ? 0 : 1;
         QueryScheduler queries = context.Engine.Queries;
         queries.Run(context, entry, request.TimeoutMs, Steps);
 
-        IEnumerable<Step> Steps(ReplyWriter reply, long nowMs)
+        IEnumerable<WorkStep> Steps(ReplyWriter reply, long nowMs)
         {
             if (!ReferenceEquals(entry.Definition, definition))
             {
@@ -94,14 +94,14 @@ internal static class ShardQueries
             var scope = queries.ScopeOf(reply, nowMs) with { Slots = slots.Filter, Statistics = stage.Inputs };
             try
             {
-                foreach (Step step in slots.Guard(givesStatistics ? TextStatistics.Collect(entry.Index, request.Query, part) : request.AnswerPart(entry.Index, scope, part)))
+                foreach (WorkStep step in slots.Guard(givesStatistics ? TextStatistics.Collect(entry.Index, request.Query, part) : request.AnswerPart(entry.Index, scope, part)))
                 {
                     CheckLength(part, bytesMax);
                     yield return step;
                 }
 
                 CheckLength(part, bytesMax);
-                WriteHead(reply, stage.Fingerprint, givesStatistics ? ShardQueryWords.Score : ShardQueryWords.Merge, slots);
+                WriteHead(reply, stage.Fingerprint, givesStatistics ? ShardQueryProtocol.Score : ShardQueryProtocol.Merge, slots);
                 RequestWriter.WriteLength(reply.Output, (int)part.Length);
                 part.MoveTo(reply.Output);
                 reply.Output.Write("\r\n"u8);

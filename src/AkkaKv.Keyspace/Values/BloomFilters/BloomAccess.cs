@@ -12,7 +12,7 @@ public static class BloomAccess
     public static BloomView ReadBloom(this Entry entry) => new(entry.Block);
 
     /// <summary>Changes the filter of an entry of the database.</summary>
-    public static BloomEditor EditBloom(this Database database, Entry entry) => new(database.PlaceOf(entry));
+    public static BloomEditor EditBloom(this Database database, Entry entry) => new(database.LocationOf(entry));
 
     /// <summary>Writes the header of an empty filter. <see cref="Measure"/> tells whether it is within the limits.</summary>
     public static void WriteNewHeader(Span<byte> header, long capacity, double errorRate, int expansion, bool isScaling)

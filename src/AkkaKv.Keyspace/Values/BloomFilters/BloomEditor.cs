@@ -5,17 +5,17 @@ namespace AkkaKv.Keyspace.Values.BloomFilters;
 /// <summary>Changes a Bloom filter exactly as RedisBloom does. Valid as long as its entry.</summary>
 public readonly unsafe struct BloomEditor
 {
-    private readonly ValuePlace _place;
+    private readonly ValueLocation _location;
 
-    internal BloomEditor(ValuePlace place) => _place = place;
+    internal BloomEditor(ValueLocation location) => _location = location;
 
     /// <summary>The filter as it is now.</summary>
-    public BloomView View => new(_place.Block);
+    public BloomView View => new(_location.Block);
 
     /// <summary>Bytes that <see cref="Grow"/> would take; 0 if the filter cannot grow any further.</summary>
     public long NextLayerBytes => NextLayer is var next && next.IsConsistent && FilterLimits.AllowsLayer(View.LayerCount, View.DataBytes, next.Bytes) ? (long)next.Bytes : 0;
 
-    private BloomRoot* Root => (BloomRoot*)_place.Address;
+    private BloomRoot* Root => (BloomRoot*)_location.Address;
 
     /// <summary>Each layer has half the error rate of the one before, so that their sum stays below the rate that was asked for.</summary>
     private BloomLayer NextLayer
@@ -28,21 +28,21 @@ public readonly unsafe struct BloomEditor
     }
 
     /// <summary>Adds an item to the newest layer, unless some layer seems to have it.</summary>
-    public Insertion Add(ReadOnlySpan<byte> item)
+    public FilterInsertResult Add(ReadOnlySpan<byte> item)
     {
         var root = Root;
         var hash = BloomHash.Of(item, root->Options);
         if (View.Contains(hash))
-            return Insertion.Present;
+            return FilterInsertResult.Present;
         var layer = root->Chain.Newest;
         if (layer->Shape.Layer.Items >= layer->Shape.Layer.Capacity)
-            return View.IsScaling ? Insertion.NeedsLayer : Insertion.Full;
+            return View.IsScaling ? FilterInsertResult.NeedsLayer : FilterInsertResult.Full;
 
-        _place.BeginChange();
+        _location.BeginChange();
         layer->Shape.SetAll(layer->Data, hash);
         layer->Shape.Layer.Items++;
         root->Items++;
-        return Insertion.Added;
+        return FilterInsertResult.Added;
     }
 
     /// <summary>Adds an empty layer. <see cref="NextLayerBytes"/> must not be 0.</summary>
@@ -50,14 +50,14 @@ public readonly unsafe struct BloomEditor
     {
         var bytes = NextLayerBytes;
         ArgumentOutOfRangeException.ThrowIfZero(bytes);
-        _place.BeginChange();
-        Root->Chain.Append(_place.Heap, (int)bytes, new BloomProbes(NextLayer));
+        _location.BeginChange();
+        Root->Chain.Append(_location.Heap, (int)bytes, new BloomProbes(NextLayer));
     }
 
     /// <summary>Overwrites the start of what <see cref="BloomView.DataFrom"/> returns, which must be long enough.</summary>
     public void Overwrite(long offset, ReadOnlySpan<byte> chunk)
     {
-        _place.BeginChange();
+        _location.BeginChange();
         chunk.CopyTo(Root->Chain.From(offset));
     }
 }

@@ -7,7 +7,7 @@ namespace AkkaKv.Keyspace.Values.BloomFilters;
 [StructLayout(LayoutKind.Sequential)]
 internal struct BloomRoot
 {
-    public LayerChain<BloomProbes> Chain;
+    public FilterLayerChain<BloomProbes> Chain;
     public ulong Items;
     public BloomOptions Options;
     public uint Expansion;

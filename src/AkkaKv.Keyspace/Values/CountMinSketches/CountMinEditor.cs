@@ -11,12 +11,12 @@ public readonly ref struct CountMinEditor
     // A merge sums this many counters at a time, so that it needs no second sketch and reads each source in order.
     private const int MergeStride = 256;
 
-    private readonly ValuePlace _place;
+    private readonly ValueLocation _location;
 
     /// <summary>The sketch of an entry of the database.</summary>
-    public CountMinEditor(Database database, Entry entry) => _place = database.PlaceOf(entry);
+    public CountMinEditor(Database database, Entry entry) => _location = database.LocationOf(entry);
 
-    private CountMinView View => new(_place.Entry);
+    private CountMinView View => new(_location.Entry);
 
     /// <summary>Adds a new key with an empty sketch of dimensions that <see cref="CountMinView.Allows"/>.</summary>
     public static CountMinView Create(Database database, ReadOnlySpan<byte> key, int width, int depth)
@@ -31,7 +31,7 @@ public readonly ref struct CountMinEditor
     /// <param name="increment">Not negative.</param>
     public uint Add(ReadOnlySpan<byte> item, long increment)
     {
-        _place.BeginChange();
+        _location.BeginChange();
         var sketch = View;
         var least = uint.MaxValue;
         for (var row = 0; row < sketch.Depth; row++)
@@ -60,7 +60,7 @@ public readonly ref struct CountMinEditor
 
         if (total < 0 || !TrySumCounters(sources, store: false))
             return false;
-        _place.BeginChange();
+        _location.BeginChange();
         View.Head.Total = total;
         return TrySumCounters(sources, store: true);
     }

@@ -9,7 +9,7 @@ public static class CuckooAccess
     public static CuckooView ReadCuckoo(this Entry entry) => new(entry.Block);
 
     /// <summary>Changes the filter of an entry of the database.</summary>
-    public static CuckooEditor EditCuckoo(this Database database, Entry entry) => new(database.PlaceOf(entry));
+    public static CuckooEditor EditCuckoo(this Database database, Entry entry) => new(database.LocationOf(entry));
 
     /// <summary>Adds a new key with the filter of a header that <see cref="CuckooHeader.Measure"/> accepts. All slots are free.</summary>
     public static CuckooEditor CreateCuckoo(this Database database, ReadOnlySpan<byte> key, CuckooHeader header)

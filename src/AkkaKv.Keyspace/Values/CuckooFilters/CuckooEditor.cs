@@ -10,36 +10,36 @@ public readonly unsafe struct CuckooEditor
     // Deletions, as a share of the remaining items, after which a filter tries to get rid of its newest layer.
     private const double CompactedFromShare = 0.1;
 
-    private readonly ValuePlace _place;
+    private readonly ValueLocation _location;
 
-    internal CuckooEditor(ValuePlace place) => _place = place;
+    internal CuckooEditor(ValueLocation location) => _location = location;
 
     /// <summary>The filter as it is now.</summary>
-    public CuckooView View => new(_place.Block);
+    public CuckooView View => new(_location.Block);
 
     /// <summary>Bytes that <see cref="Grow"/> would take; 0 if the filter cannot grow any further.</summary>
     public long NextLayerBytes =>
         (long)Root->Chain.Newest->Length * Root->Expansion is var bytes && FilterLimits.AllowsLayer(View.LayerCount, View.DataBytes, (ulong)bytes) ? bytes : 0;
 
-    private CuckooRoot* Root => (CuckooRoot*)_place.Address;
+    private CuckooRoot* Root => (CuckooRoot*)_location.Address;
 
     /// <summary>Adds an item. A duplicate is added again unless <paramref name="onlyIfAbsent"/>.</summary>
-    public Insertion Add(ReadOnlySpan<byte> item, bool onlyIfAbsent)
+    public FilterInsertResult Add(ReadOnlySpan<byte> item, bool onlyIfAbsent)
     {
         var hashed = CuckooItem.Of(item);
         if (onlyIfAbsent && View.Contains(hashed))
-            return Insertion.Present;
+            return FilterInsertResult.Present;
 
-        _place.BeginChange();
+        _location.BeginChange();
         var root = Root;
         var newest = root->Chain.Newest;
         var slot = View.FindNewest(hashed, CuckooBuckets.Free);
         if (slot != null)
             *slot = hashed.Fingerprint;
         else if (!newest->Shape.TryDisplace(newest->Data, hashed, root->IterationsMax))
-            return root->Expansion == 0 ? Insertion.Full : Insertion.NeedsLayer;
+            return root->Expansion == 0 ? FilterInsertResult.Full : FilterInsertResult.NeedsLayer;
         root->Items++;
-        return Insertion.Added;
+        return FilterInsertResult.Added;
     }
 
     /// <summary>Removes an item once. False if the filter does not have it.</summary>
@@ -50,7 +50,7 @@ public readonly unsafe struct CuckooEditor
         if (slot == null)
             return false;
 
-        _place.BeginChange();
+        _location.BeginChange();
         var root = Root;
         *slot = CuckooBuckets.Free;
         root->Items--;
@@ -64,13 +64,13 @@ public readonly unsafe struct CuckooEditor
     /// <param name="allLayers">Whether to continue after the first layer that cannot be emptied.</param>
     public void Compact(bool allLayers)
     {
-        _place.BeginChange();
+        _location.BeginChange();
         var chain = &Root->Chain;
         for (var layer = chain->Newest; layer > chain->Layers; layer--)
         {
             var isEmptied = Drain(layer, chain->Layers);
             if (isEmptied && layer == chain->Newest)
-                chain->RemoveNewest(_place.Heap);
+                chain->RemoveNewest(_location.Heap);
             else if (!allLayers)
                 break;
         }
@@ -83,20 +83,20 @@ public readonly unsafe struct CuckooEditor
     {
         var bytes = (int)NextLayerBytes;
         ArgumentOutOfRangeException.ThrowIfZero(bytes);
-        _place.BeginChange();
+        _location.BeginChange();
         var size = Root->Chain.Newest->Shape.Size;
-        Root->Chain.Append(_place.Heap, bytes, new CuckooBuckets((uint)(bytes / size), size));
+        Root->Chain.Append(_location.Heap, bytes, new CuckooBuckets((uint)(bytes / size), size));
     }
 
     /// <summary>Overwrites the start of what <see cref="CuckooView.DataFrom"/> returns, which must be long enough.</summary>
     public void Overwrite(long offset, ReadOnlySpan<byte> chunk)
     {
-        _place.BeginChange();
+        _location.BeginChange();
         chunk.CopyTo(Root->Chain.From(offset));
     }
 
     /// <summary>Moves a layer's fingerprints to older layers, and returns true if it is then empty. Older layers have no more buckets, so a bucket index here has all the bits they need.</summary>
-    private static bool Drain(Layer<CuckooBuckets>* layer, Layer<CuckooBuckets>* oldest)
+    private static bool Drain(FilterLayer<CuckooBuckets>* layer, FilterLayer<CuckooBuckets>* oldest)
     {
         var isEmptied = true;
         var slots = layer->Bytes;
@@ -112,7 +112,7 @@ public readonly unsafe struct CuckooEditor
         return isEmptied;
     }
 
-    private static bool TryStoreBefore(Layer<CuckooBuckets>* end, Layer<CuckooBuckets>* oldest, CuckooItem item)
+    private static bool TryStoreBefore(FilterLayer<CuckooBuckets>* end, FilterLayer<CuckooBuckets>* oldest, CuckooItem item)
     {
         for (var layer = oldest; layer < end; layer++)
         {

@@ -7,7 +7,7 @@ namespace AkkaKv.Keyspace.Values.CuckooFilters;
 [StructLayout(LayoutKind.Sequential)]
 internal struct CuckooRoot(CuckooHeader header)
 {
-    public LayerChain<CuckooBuckets> Chain;
+    public FilterLayerChain<CuckooBuckets> Chain;
     public ulong Items = header.Items;
     public ulong Deletions = header.Deletions;
     public ushort IterationsMax = header.IterationsMax;

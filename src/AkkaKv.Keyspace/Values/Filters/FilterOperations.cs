@@ -4,7 +4,7 @@ using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Keyspace.Values.Filters;
 
-/// <summary>The base of Bloom and cuckoo filters: their root begins with a <see cref="LayerChain{TShape}"/>, and they can be loaded in chunks.</summary>
+/// <summary>The base of Bloom and cuckoo filters: their root begins with a <see cref="FilterLayerChain{TShape}"/>, and they can be loaded in chunks.</summary>
 internal abstract unsafe class FilterOperations<TShape>(string moduleName, int version) : ModuleOperations(moduleName, version), IStructureOperations
     where TShape : unmanaged
 {
@@ -86,7 +86,7 @@ internal abstract unsafe class FilterOperations<TShape>(string moduleName, int v
     /// <summary>The header that SCANDUMP returns first.</summary>
     protected abstract byte[] HeaderOf(Entry entry);
 
-    private static LayerChain<TShape>* ChainOf(EntryBlock entry) => (LayerChain<TShape>*)entry.ValueAddress;
+    private static FilterLayerChain<TShape>* ChainOf(EntryBlock entry) => (FilterLayerChain<TShape>*)entry.ValueAddress;
 
     private static void Begin(ICommandWriter commands, int argumentCount, ReadOnlySpan<byte> name, Entry entry)
     {

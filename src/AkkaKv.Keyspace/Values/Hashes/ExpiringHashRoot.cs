@@ -27,8 +27,8 @@ internal unsafe struct ExpiringHashRoot
         HashRoot.Copy(&source->Hash, &target->Hash, heap, hasher);
         var fields = new ElementTable(&target->Hash.Fields, heap, hasher);
         var expiries = new CountedTree(&target->Expiries, heap);
-        for (var place = new CountedTree(&source->Expiries, heap).At(0); place.Exists; place.MoveNext())
-            expiries.Append(place.Score, fields.Find(place.Element.Key));
+        for (var cursor = new CountedTree(&source->Expiries, heap).At(0); cursor.Exists; cursor.MoveNext())
+            expiries.Append(cursor.Score, fields.Find(cursor.Element.Key));
         target->Hash.Bytes = heap.UsedBytes - before;
     }
 }

@@ -12,7 +12,7 @@ public static class HashAccess
     public static HashView ReadHash(this Database database, Entry entry, long nowMs) => new(entry.Block, database.Contents.Hasher, nowMs);
 
     /// <summary>Changes the hash of an entry of the database.</summary>
-    public static HashEditor EditHash(this Database database, Entry entry) => new(database.PlaceOf(entry));
+    public static HashEditor EditHash(this Database database, Entry entry) => new(database.LocationOf(entry));
 
     /// <summary>Adds a new key with an empty hash; the caller puts something into it or removes the key.</summary>
     public static HashEditor CreateHash(this Database database, ReadOnlySpan<byte> key)

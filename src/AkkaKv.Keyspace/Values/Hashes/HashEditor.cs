@@ -6,26 +6,26 @@ namespace AkkaKv.Keyspace.Values.Hashes;
 /// <summary>Edits a hash. It is compact up to <see cref="EncodingLimits.HashMaxListpackEntries"/> fields with no field or value longer than <see cref="EncodingLimits.HashMaxListpackValue"/>, and then permanently a table. Arguments must not point into the hash itself. The caller must remove a hash that has become empty.</summary>
 public readonly unsafe ref struct HashEditor
 {
-    private readonly ValuePlace _place;
+    private readonly ValueLocation _location;
 
-    internal HashEditor(ValuePlace place)
+    internal HashEditor(ValueLocation location)
     {
-        _place = place;
+        _location = location;
     }
 
     /// <summary>The hash as it is now, valid until the next change.</summary>
-    public HashView View => new(_place.Block, _place.Hasher);
+    public HashView View => new(_location.Block, _location.Hasher);
 
     /// <summary>The key's entry as it is now.</summary>
-    public Entry Entry => _place.Entry;
+    public Entry Entry => _location.Entry;
 
-    private HashRoot* Root => (HashRoot*)_place.Address;
+    private HashRoot* Root => (HashRoot*)_location.Address;
 
-    private ElementTable Fields => new(&Root->Fields, _place.Heap, _place.Hasher);
+    private ElementTable Fields => new(&Root->Fields, _location.Heap, _location.Hasher);
 
-    private PackedEditor Packed => new(_place);
+    private PackedEditor Packed => new(_location);
 
-    private ExpiringTable ExpiringTable => new((ExpiringHashRoot*)_place.Address, _place.Heap, _place.Hasher);
+    private ExpiringHashTable ExpiringTable => new((ExpiringHashRoot*)_location.Address, _location.Heap, _location.Hasher);
 
     /// <summary>Gives a field a value, and takes its expiry away. Returns whether the field is new.</summary>
     public bool Set(ReadOnlySpan<byte> field, ReadOnlySpan<byte> value) => Set(field, value, keepsExpiry: false);
@@ -33,29 +33,29 @@ public readonly unsafe ref struct HashEditor
     /// <summary>Gives a field a value. Returns whether the field is new.</summary>
     public bool Set(ReadOnlySpan<byte> field, ReadOnlySpan<byte> value, bool keepsExpiry)
     {
-        _place.BeginChange();
-        if (_place.Block.HasExpiringFields)
+        _location.BeginChange();
+        if (_location.Block.HasExpiringFields)
             return SetAmongExpiring(field, value, keepsExpiry);
-        if (_place.Layout == ValueLayout.Packed)
+        if (_location.Layout == ValueLayout.Packed)
         {
             if (FitsPacked(field, value))
                 return SetPacked(field, value);
             ConvertToTable();
         }
 
-        var before = _place.Heap.UsedBytes;
+        var before = _location.Heap.UsedBytes;
         var added = Fields.Set(field, value);
-        Root->Bytes += _place.Heap.UsedBytes - before;
+        Root->Bytes += _location.Heap.UsedBytes - before;
         return added;
     }
 
     /// <summary>Removes a field. False if there is none.</summary>
     public bool Remove(ReadOnlySpan<byte> field)
     {
-        _place.BeginChange();
-        if (_place.Block.HasExpiringFields)
+        _location.BeginChange();
+        if (_location.Block.HasExpiringFields)
             return RemoveAmongExpiring(field);
-        if (_place.Layout == ValueLayout.Packed)
+        if (_location.Layout == ValueLayout.Packed)
         {
             var at = HashView.Find(Packed.Pack, Element.Canonical(field));
             if (at >= 0)
@@ -63,9 +63,9 @@ public readonly unsafe ref struct HashEditor
             return at >= 0;
         }
 
-        var before = _place.Heap.UsedBytes;
+        var before = _location.Heap.UsedBytes;
         var removed = Fields.Remove(field);
-        Root->Bytes += _place.Heap.UsedBytes - before;
+        Root->Bytes += _location.Heap.UsedBytes - before;
         return removed;
     }
 
@@ -74,20 +74,20 @@ public readonly unsafe ref struct HashEditor
     {
         if (!View.Contains(field))
             return false;
-        _place.BeginChange();
+        _location.BeginChange();
         var next = View.NextFieldExpiryMs;
-        if (!_place.Block.HasExpiringFields)
+        if (!_location.Block.HasExpiringFields)
         {
             if (expireAtMs == Database.NoExpiry)
                 return true;
-            if (_place.Layout == ValueLayout.Packed)
-                ExpiringPack.Begin(_place);
+            if (_location.Layout == ValueLayout.Packed)
+                ExpiringListpack.Begin(_location);
             else
-                ExpiringTable.Begin(_place);
+                ExpiringHashTable.Begin(_location);
         }
 
         if (View.IsPacked)
-            new ExpiringPack(_place).SetExpiry(ExpiringPack.Find(_place.Bytes, Element.Canonical(field)), expireAtMs);
+            new ExpiringListpack(_location).SetExpiry(ExpiringListpack.Find(_location.Bytes, Element.Canonical(field)), expireAtMs);
         else
             ExpiringTable.SetExpiry(field, expireAtMs);
         EndExpiringChange(next);
@@ -106,14 +106,14 @@ public readonly unsafe ref struct HashEditor
         var count = (int)Math.Min(View.CountExpired(nowMs), max);
         if (count == 0)
             return 0;
-        _place.BeginChange();
+        _location.BeginChange();
         var next = View.NextFieldExpiryMs;
         if (View.IsPacked)
         {
             var fields = View.GetEnumerator();
             for (var i = 0; i < count && fields.MoveNext(); i++)
                 expired(ref state, fields.Current);
-            new ExpiringPack(_place).Remove(Listpack.HeadSize, count);
+            new ExpiringListpack(_location).Remove(Listpack.HeadSize, count);
         }
         else
         {
@@ -132,28 +132,28 @@ public readonly unsafe ref struct HashEditor
     /// <summary>Makes room for this many fields in a hash that is empty yet: one that will be large is a table from the start.</summary>
     public void Reserve(long count)
     {
-        if (count <= _place.Limits.HashMaxListpackEntries || View.Count > 0)
+        if (count <= _location.Limits.HashMaxListpackEntries || View.Count > 0)
             return;
-        if (_place.Layout == ValueLayout.Packed)
+        if (_location.Layout == ValueLayout.Packed)
             ConvertToTable();
-        var before = _place.Heap.UsedBytes;
+        var before = _location.Heap.UsedBytes;
         Fields.Table.Reserve(count);
-        Root->Bytes += _place.Heap.UsedBytes - before;
+        Root->Bytes += _location.Heap.UsedBytes - before;
     }
 
     /// <summary>Makes a compact hash a table, however small it is.</summary>
     public void Expand()
     {
-        _place.BeginChange();
-        if (_place.Block.HasExpiringFields)
-            ExpiringTable.Convert(_place);
+        _location.BeginChange();
+        if (_location.Block.HasExpiringFields)
+            ExpiringHashTable.Convert(_location);
         else
             ConvertToTable();
     }
 
     private bool FitsPacked(ReadOnlySpan<byte> field, ReadOnlySpan<byte> value)
     {
-        var limit = _place.Limits.HashMaxListpackValue;
+        var limit = _location.Limits.HashMaxListpackValue;
         return field.Length <= limit && value.Length <= limit
             && Packed.HasRoomFor((long)field.Length + value.Length + (2 * ListpackEntry.MaxOverhead));
     }
@@ -167,7 +167,7 @@ public readonly unsafe ref struct HashEditor
             packed.Replace(Listpack.Behind(packed.Pack, at), Element.Canonical(value));
         else
             packed.AppendPair(name, Element.Canonical(value));
-        if (Listpack.Count(packed.Pack) / 2 > _place.Limits.HashMaxListpackEntries)
+        if (Listpack.Count(packed.Pack) / 2 > _location.Limits.HashMaxListpackEntries)
             ConvertToTable();
         return at < 0;
     }
@@ -176,12 +176,12 @@ public readonly unsafe ref struct HashEditor
     {
         var next = View.NextFieldExpiryMs;
         if (View.IsPacked && !FitsPacked(field, value))
-            ExpiringTable.Convert(_place);
+            ExpiringHashTable.Convert(_location);
         var added = View.IsPacked
-            ? new ExpiringPack(_place).Set(Element.Canonical(field), Element.Canonical(value), keepsExpiry)
+            ? new ExpiringListpack(_location).Set(Element.Canonical(field), Element.Canonical(value), keepsExpiry)
             : ExpiringTable.Set(field, value, keepsExpiry);
-        if (View.IsPacked && View.Count > _place.Limits.HashMaxListpackEntries)
-            ExpiringTable.Convert(_place);
+        if (View.IsPacked && View.Count > _location.Limits.HashMaxListpackEntries)
+            ExpiringHashTable.Convert(_location);
         EndExpiringChange(next);
         return added;
     }
@@ -196,10 +196,10 @@ public readonly unsafe ref struct HashEditor
             return removed;
         }
 
-        var at = ExpiringPack.Find(_place.Bytes, Element.Canonical(field));
+        var at = ExpiringListpack.Find(_location.Bytes, Element.Canonical(field));
         if (at < 0)
             return false;
-        new ExpiringPack(_place).Remove(at, 1);
+        new ExpiringListpack(_location).Remove(at, 1);
         EndExpiringChange(next);
         return true;
     }
@@ -212,29 +212,29 @@ public readonly unsafe ref struct HashEditor
             return;
         if (next != Database.NoExpiry)
         {
-            _place.ExpiringHashes.Set(_place.Block.Key, next);
+            _location.ExpiringHashes.Set(_location.Block.Key, next);
             return;
         }
 
-        _place.ExpiringHashes.Remove(_place.Block.Key);
+        _location.ExpiringHashes.Remove(_location.Block.Key);
         if (View.IsPacked)
-            ExpiringPack.End(_place);
+            ExpiringListpack.End(_location);
         else
-            ExpiringTable.End(_place);
+            ExpiringHashTable.End(_location);
     }
 
     private void ConvertToTable()
     {
-        var heap = _place.Heap;
+        var heap = _location.Heap;
         var before = heap.UsedBytes;
         var root = default(HashRoot);
-        var fields = new ElementTable(&root.Fields, heap, _place.Hasher);
+        var fields = new ElementTable(&root.Fields, heap, _location.Hasher);
         fields.Table.Reserve(View.Count + 1);
         Span<byte> fieldScratch = stackalloc byte[Element.ScratchSize];
         Span<byte> valueScratch = stackalloc byte[Element.ScratchSize];
         foreach (var field in View)
             fields.Set(field.Name.AsBytes(fieldScratch), field.Value.AsBytes(valueScratch));
         root.Bytes = heap.UsedBytes - before;
-        _place.Convert(ValueLayout.Structured, new ReadOnlySpan<byte>(&root, sizeof(HashRoot)));
+        _location.Convert(ValueLayout.Structured, new ReadOnlySpan<byte>(&root, sizeof(HashRoot)));
     }
 }

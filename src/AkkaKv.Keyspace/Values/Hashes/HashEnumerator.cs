@@ -39,7 +39,7 @@ public ref struct HashEnumerator
         {
             if (_pack.IsEmpty)
                 return new HashField(_elements.Current);
-            var expireAtMs = _hasExpiries ? ExpiringPack.ExpiryOf(_pack, _field) : Database.NoExpiry;
+            var expireAtMs = _hasExpiries ? ExpiringListpack.ExpiryOf(_pack, _field) : Database.NoExpiry;
             return new HashField(Listpack.Get(_pack, _field), Listpack.Get(_pack, _value), expireAtMs);
         }
     }

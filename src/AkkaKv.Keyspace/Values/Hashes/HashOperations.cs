@@ -79,14 +79,14 @@ internal sealed unsafe class HashOperations : TableOperations, ICollectionOperat
         output.AddToBatch(field.Key, field.Block.Value);
     }
 
-    public ValuePlace CreateEmpty(Database database, ReadOnlySpan<byte> key)
+    public ValueLocation CreateEmpty(Database database, ReadOnlySpan<byte> key)
     {
         Span<byte> empty = stackalloc byte[Listpack.EmptySize];
         Listpack.Initialize(empty);
         return database.Create(key, Type, ValueLayout.Packed, empty);
     }
 
-    public void Reserve(ValuePlace place, long count, long room, EncodingLimits limits) => new HashEditor(place).Reserve(room);
+    public void Reserve(ValueLocation location, long count, long room, EncodingLimits limits) => new HashEditor(location).Reserve(room);
 
     internal override bool IsExpanded(Entry entry) => !entry.IsCompact;
 

@@ -31,7 +31,7 @@ public readonly unsafe ref struct HashView
         get
         {
             if (_block.HasExpiringFields)
-                return (IsPacked ? Listpack.Count(Pack) / ExpiringPack.EntriesPerField : Root->Fields.Count) - CountExpired(_nowMs);
+                return (IsPacked ? Listpack.Count(Pack) / ExpiringListpack.EntriesPerField : Root->Fields.Count) - CountExpired(_nowMs);
             return IsPacked ? Listpack.Count(Pack) / 2 : Root->Fields.Count;
         }
     }
@@ -56,7 +56,7 @@ public readonly unsafe ref struct HashView
         {
             if (!_block.HasExpiringFields)
                 return Database.NoExpiry;
-            return IsPacked ? ExpiringPack.NextExpiryOf(Pack) : Expiring.NextExpiryMs;
+            return IsPacked ? ExpiringListpack.NextExpiryOf(Pack) : Expiring.NextExpiryMs;
         }
     }
 
@@ -64,7 +64,7 @@ public readonly unsafe ref struct HashView
 
     private ElementTable Fields => new(&Root->Fields, null, _hasher);
 
-    private ExpiringTable Expiring => new((ExpiringHashRoot*)_block.ValueAddress, null, _hasher);
+    private ExpiringHashTable Expiring => new((ExpiringHashRoot*)_block.ValueAddress, null, _hasher);
 
     /// <summary>How many fields have expired at this time and are still there.</summary>
     public long CountExpired(long nowMs)
@@ -73,7 +73,7 @@ public readonly unsafe ref struct HashView
             return 0;
         if (!IsPacked)
             return Expiring.CountExpired(nowMs);
-        ExpiringPack.FirstUnexpired(Pack, nowMs, out var expired);
+        ExpiringListpack.FirstUnexpired(Pack, nowMs, out var expired);
         return expired;
     }
 
@@ -105,10 +105,10 @@ public readonly unsafe ref struct HashView
         if (IsPacked)
         {
             var pack = Pack;
-            var at = ExpiringPack.Find(pack, Element.Canonical(field));
+            var at = ExpiringListpack.Find(pack, Element.Canonical(field));
             if (at < 0)
                 return false;
-            expireAtMs = ExpiringPack.ExpiryOf(pack, at);
+            expireAtMs = ExpiringListpack.ExpiryOf(pack, at);
             value = Listpack.Get(pack, Listpack.Behind(pack, at));
         }
         else
@@ -137,7 +137,7 @@ public readonly unsafe ref struct HashView
         if (!IsPacked)
             return new HashEnumerator(Fields.GetEnumerator(), _nowMs);
         return _block.HasExpiringFields
-            ? new HashEnumerator(Pack, ExpiringPack.FirstUnexpired(Pack, _nowMs, out _), hasExpiries: true)
+            ? new HashEnumerator(Pack, ExpiringListpack.FirstUnexpired(Pack, _nowMs, out _), hasExpiries: true)
             : new HashEnumerator(Pack, Listpack.HeadSize, hasExpiries: false);
     }
 

@@ -12,7 +12,7 @@ public static unsafe class JsonAccess
     public static long KnownJsonTextSize(this Database database, Entry entry) => entry.Block.IsStructured ? JsonRoot.Of(entry.Block)->TextSize : 0;
 
     /// <summary>Changes the document of an entry of the database.</summary>
-    public static JsonEditor EditJson(this Database database, Entry entry) => new(database.PlaceOf(entry));
+    public static JsonEditor EditJson(this Database database, Entry entry) => new(database.LocationOf(entry));
 
     /// <summary>Adds a new key with a copy of a value from a <see cref="JsonParser"/>.</summary>
     public static void CreateJson(this Database database, ReadOnlySpan<byte> key, JsonValue value)

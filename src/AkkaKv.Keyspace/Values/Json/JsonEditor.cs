@@ -9,36 +9,36 @@ namespace AkkaKv.Keyspace.Values.Json;
 /// </remarks>
 public readonly unsafe struct JsonEditor
 {
-    private readonly ValuePlace _place;
+    private readonly ValueLocation _location;
 
-    internal JsonEditor(ValuePlace place)
+    internal JsonEditor(ValueLocation place)
     {
-        _place = place;
+        _location = place;
     }
 
     /// <summary>The top value.</summary>
-    public JsonValue Root => new(_place.Address);
+    public JsonValue Root => new(_location.Address);
 
-    private bool IsStructured => _place.Block.IsStructured;
+    private bool IsStructured => _location.Block.IsStructured;
 
-    private JsonBlocks Blocks => new(_place.Heap, JsonRoot.Of(_place.Block));
+    private JsonBlocks Blocks => new(_location.Heap, JsonRoot.Of(_location.Block));
 
     /// <summary>Whether the document's <see cref="JsonValue.TextSize"/> may grow by this amount. It walks the document only when close to the limit.</summary>
     public bool HasRoomFor(long textSize)
     {
         if (IsStructured)
-            return JsonRoot.Of(_place.Block)->TextSize + textSize <= JsonLimits.TextSizeMax;
+            return JsonRoot.Of(_location.Block)->TextSize + textSize <= JsonLimits.TextSizeMax;
         const long PackedTextSizeMax = JsonTag.PackedMax * JsonMeasures.FloatTextSize;
         return PackedTextSizeMax + textSize <= JsonLimits.TextSizeMax || Root.TextSize + textSize <= JsonLimits.TextSizeMax;
     }
 
     /// <summary>The value at a location.</summary>
-    public JsonValue At(ReadOnlySpan<int> location) => new(JsonTarget.Find(_place.Block, location).Value);
+    public JsonValue At(ReadOnlySpan<int> location) => new(JsonTarget.Find(_location.Block, location).Value);
 
     /// <summary>Replaces the value at a location; the whole document if that is empty.</summary>
     public void Replace(ReadOnlySpan<int> location, JsonValue value)
     {
-        _place.BeginChange();
+        _location.BeginChange();
         if (location.IsEmpty)
         {
             ReplaceDocument(value);
@@ -46,7 +46,7 @@ public readonly unsafe struct JsonEditor
         }
 
         var packed = value.Packed;
-        var target = JsonTarget.Find(_place.Block, location);
+        var target = JsonTarget.Find(_location.Block, location);
         while (!target.Steps.IsEmpty && !Fits(target, packed.Length - JsonTag.SizeOf(target.Value)))
             target = Unpack(target, location);
 
@@ -69,7 +69,7 @@ public readonly unsafe struct JsonEditor
     public void AddMember(ReadOnlySpan<int> location, ReadOnlySpan<byte> name, JsonValue value)
     {
         Debug.Assert(!At(location).TryGetMember(name, out _, out _));
-        _place.BeginChange();
+        _location.BeginChange();
         var packed = value.Packed;
         var size = (long)JsonTag.StringHeadSize(name.Length) + name.Length + packed.Length;
         var target = FindContainer(location, JsonKind.Object, size);
@@ -94,7 +94,7 @@ public readonly unsafe struct JsonEditor
     /// <summary>Inserts values into an array before the element at <paramref name="index"/>, or at its end if that is its length.</summary>
     public void Insert(ReadOnlySpan<int> location, int index, ReadOnlySpan<JsonValue> values)
     {
-        _place.BeginChange();
+        _location.BeginChange();
         var size = 0L;
         foreach (var value in values)
             size += value.Packed.Length;
@@ -120,7 +120,7 @@ public readonly unsafe struct JsonEditor
     /// <summary>Removes consecutive elements of an array.</summary>
     public void RemoveRange(ReadOnlySpan<int> location, int start, int count)
     {
-        _place.BeginChange();
+        _location.BeginChange();
         var target = FindContainer(location, JsonKind.Array, 0);
         if (JsonTag.IsTable(target.Value))
             CountText(-JsonTableEdits.RemoveRange(Blocks, target.Cell, start, count));
@@ -131,8 +131,8 @@ public readonly unsafe struct JsonEditor
     /// <summary>Removes elements or members, whose positions ascend strictly.</summary>
     public void RemoveChildren(ReadOnlySpan<int> location, ReadOnlySpan<int> positions)
     {
-        _place.BeginChange();
-        var target = JsonTarget.Find(_place.Block, location);
+        _location.BeginChange();
+        var target = JsonTarget.Find(_location.Block, location);
         if (JsonTag.IsTable(target.Value))
         {
             CountText(-JsonTableEdits.Remove(Blocks, target.Cell, positions));
@@ -144,7 +144,7 @@ public readonly unsafe struct JsonEditor
             var first = end - 1;
             while (first > 0 && positions[first - 1] == positions[first] - 1)
                 first--;
-            RemovePacked(JsonTarget.Find(_place.Block, location), positions[first], end - first);
+            RemovePacked(JsonTarget.Find(_location.Block, location), positions[first], end - first);
             end = first;
         }
     }
@@ -152,8 +152,8 @@ public readonly unsafe struct JsonEditor
     /// <summary>Appends valid UTF-8 to a string.</summary>
     public void AppendText(ReadOnlySpan<int> location, ReadOnlySpan<byte> text)
     {
-        _place.BeginChange();
-        var target = JsonTarget.Find(_place.Block, location);
+        _location.BeginChange();
+        var target = JsonTarget.Find(_location.Block, location);
         ThrowIfNot(target, JsonKind.String);
         var oldLength = JsonTag.TextOf(target.Value).Length;
         var oldHeadSize = JsonTag.HeadSizeOf(target.Value);
@@ -183,7 +183,7 @@ public readonly unsafe struct JsonEditor
     /// <summary>Finds a container, and makes sure that it is a table or has room for this many more bytes.</summary>
     private JsonTarget FindContainer(ReadOnlySpan<int> location, JsonKind kind, long growth)
     {
-        var target = JsonTarget.Find(_place.Block, location);
+        var target = JsonTarget.Find(_location.Block, location);
         ThrowIfNot(target, kind);
         while (!JsonTag.IsTable(target.Value) && !Fits(target, growth))
             target = Unpack(target, location);
@@ -204,7 +204,7 @@ public readonly unsafe struct JsonEditor
             Blocks.Replace(target.Cell, successor);
         }
 
-        return JsonTarget.Find(_place.Block, location);
+        return JsonTarget.Find(_location.Block, location);
     }
 
     private void RemovePacked(in JsonTarget target, int start, int count)
@@ -246,8 +246,8 @@ public readonly unsafe struct JsonEditor
     {
         if (target.Cell != null)
             return Blocks.Resize(target.Cell, kept, size);
-        _place.Resize(size);
-        return _place.Address;
+        _location.Resize(size);
+        return _location.Address;
     }
 
     private byte* TryShrink(in JsonTarget target, int size)
@@ -260,7 +260,7 @@ public readonly unsafe struct JsonEditor
         {
             // The bytes have moved already, so the edit must finish in the block that it has.
             if (target.Cell == null)
-                _place.Block.SetValueLength(size);
+                _location.Block.SetValueLength(size);
             return target.Outer;
         }
     }
@@ -268,26 +268,26 @@ public readonly unsafe struct JsonEditor
     private void ReplaceDocument(JsonValue value)
     {
         var wasStructured = IsStructured;
-        var old = wasStructured ? *JsonRoot.Of(_place.Block) : default;
+        var old = wasStructured ? *JsonRoot.Of(_location.Block) : default;
         var packed = value.Packed;
         if (packed.Length > JsonTag.PackedMax)
             SetStructured(value);
         else if (wasStructured)
-            _place.Convert(ValueLayout.Packed, packed);
+            _location.Convert(ValueLayout.Packed, packed);
         else
-            packed.CopyTo(_place.Resize(packed.Length));
+            packed.CopyTo(_location.Resize(packed.Length));
         if (wasStructured)
-            new JsonBlocks(_place.Heap, &old).Free(old.Cell);
+            new JsonBlocks(_location.Heap, &old).Free(old.Cell);
     }
 
     private void SetStructured(JsonValue value)
     {
         var root = new JsonRoot { TextSize = value.TextSize };
-        var blocks = new JsonBlocks(_place.Heap, &root);
+        var blocks = new JsonBlocks(_location.Heap, &root);
         blocks.Store(root.Cell, value);
         try
         {
-            _place.Convert(ValueLayout.Structured, new ReadOnlySpan<byte>(&root, sizeof(JsonRoot)));
+            _location.Convert(ValueLayout.Structured, new ReadOnlySpan<byte>(&root, sizeof(JsonRoot)));
         }
         catch (OutOfMemoryException)
         {
@@ -299,6 +299,6 @@ public readonly unsafe struct JsonEditor
     private void CountText(long growth)
     {
         if (IsStructured)
-            JsonRoot.Of(_place.Block)->TextSize += growth;
+            JsonRoot.Of(_location.Block)->TextSize += growth;
     }
 }

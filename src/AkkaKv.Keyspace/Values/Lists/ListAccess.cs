@@ -13,7 +13,7 @@ public static class ListAccess
     }
 
     /// <summary>Changes the list of an entry of the database.</summary>
-    public static ListEditor EditList(this Database database, Entry entry) => new(database.PlaceOf(entry));
+    public static ListEditor EditList(this Database database, Entry entry) => new(database.LocationOf(entry));
 
     /// <summary>Adds a new key with an empty list; the caller puts something into it or removes the key.</summary>
     public static ListEditor CreateList(this Database database, ReadOnlySpan<byte> key)

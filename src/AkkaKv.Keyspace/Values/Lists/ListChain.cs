@@ -46,7 +46,7 @@ internal readonly unsafe ref struct ListChain(ListRoot* root, NativeHeap heap, L
         if (node.IsNull || !Admits(node, size) || (node.RoomBefore < size && !TryMakeRoom(ref node, size, behind: false)))
         {
             node = NewNode(size);
-            node.Place(node.RoomBehind);
+            node.SetRoomBefore(node.RoomBehind);
             root->LinkBetween(default, node, root->First);
         }
 
@@ -65,7 +65,7 @@ internal readonly unsafe ref struct ListChain(ListRoot* root, NativeHeap heap, L
     {
         var before = heap.UsedBytes;
         var node = ListNode.Create(heap, entries.Length + roomBefore + roomBehind);
-        node.Place(roomBefore);
+        node.SetRoomBefore(roomBefore);
         node.Append(entries, count);
         root->LinkLast(node);
         root->Count += count;
@@ -190,7 +190,7 @@ internal readonly unsafe ref struct ListChain(ListRoot* root, NativeHeap heap, L
             // The other side keeps some room too, so that pushing at both in turn does not move everything each time.
             var other = Math.Min(free - size, free / 4);
             BeforeChange(node);
-            node.Place(behind ? other : free - other);
+            node.SetRoomBefore(behind ? other : free - other);
             return true;
         }
 
@@ -210,7 +210,7 @@ internal readonly unsafe ref struct ListChain(ListRoot* root, NativeHeap heap, L
         var free = larger.Capacity - ListNode.HeadSize - node.Length;
         Debug.Assert(free >= size);
         var other = Math.Min(behind ? node.RoomBefore : node.RoomBehind, free - size);
-        larger.Place(behind ? other : free - other);
+        larger.SetRoomBefore(behind ? other : free - other);
         larger.Append(node.Entries, node.Count);
         Replace(node, larger);
         return larger;
@@ -273,7 +273,7 @@ internal readonly unsafe ref struct ListChain(ListRoot* root, NativeHeap heap, L
         {
             var offset = at - node.Start;
             if (node.RoomBefore + node.RoomBehind >= size)
-                node.Place(roomBefore: 0);
+                node.SetRoomBefore(roomBefore: 0);
             else if (!TryMakeRoom(ref node, size, behind: true))
                 return false;
             at = node.Start + offset;
@@ -334,7 +334,7 @@ internal readonly unsafe ref struct ListChain(ListRoot* root, NativeHeap heap, L
         if (room <= FirstLength || node.Length >= room / ShrinkShare)
             return;
         var smaller = ListNode.Create(heap, Math.Max(FirstLength, node.Length * 2));
-        smaller.Place((smaller.Capacity - ListNode.HeadSize - node.Length) / 2);
+        smaller.SetRoomBefore((smaller.Capacity - ListNode.HeadSize - node.Length) / 2);
         smaller.Append(node.Entries, node.Count);
         Replace(node, smaller);
     }

@@ -8,30 +8,30 @@ public readonly unsafe ref struct ListEditor
     // Up to this many bytes, moving all entries for a push at the front is a better trade than a node's memory overhead.
     private const int PackedMax = 1024;
 
-    private readonly ValuePlace _place;
+    private readonly ValueLocation _location;
 
-    internal ListEditor(ValuePlace place)
+    internal ListEditor(ValueLocation location)
     {
-        _place = place;
+        _location = location;
     }
 
     /// <summary>The list as it is now, valid until the next change.</summary>
-    public ListView View => new(_place.Block);
+    public ListView View => new(_location.Block);
 
-    private bool IsPacked => !_place.Block.IsStructured;
+    private bool IsPacked => !_location.Block.IsStructured;
 
-    private PackedEditor Packed => new(_place);
+    private PackedEditor Packed => new(_location);
 
-    private ListRoot* Root => (ListRoot*)_place.Address;
+    private ListRoot* Root => (ListRoot*)_location.Address;
 
-    private ListNodeLimit Limit => new(_place.Limits.ListMaxListpackSize);
+    private ListNodeLimit Limit => new(_location.Limits.ListMaxListpackSize);
 
-    private ListChain Chain => new(Root, _place.Heap, Limit);
+    private ListChain Chain => new(Root, _location.Heap, Limit);
 
     /// <summary>Adds an element before the first one.</summary>
     public void PushFirst(ReadOnlySpan<byte> bytes)
     {
-        _place.BeginChange();
+        _location.BeginChange();
         var element = Element.Canonical(bytes);
         if (IsPacked && KeepsPacked(ListpackEntry.Size(element), isAtFront: true))
         {
@@ -41,14 +41,14 @@ public readonly unsafe ref struct ListEditor
 
         var root = Root;
         var limit = Limit;
-        new ListChain(root, _place.Heap, limit).PushFirst(element);
+        new ListChain(root, _location.Heap, limit).PushFirst(element);
         root->NoteGrowth(limit);
     }
 
     /// <summary>Adds an element after the last one.</summary>
     public void PushLast(ReadOnlySpan<byte> bytes)
     {
-        _place.BeginChange();
+        _location.BeginChange();
         var element = Element.Canonical(bytes);
         if (IsPacked && KeepsPacked(ListpackEntry.Size(element), isAtFront: false))
         {
@@ -58,14 +58,14 @@ public readonly unsafe ref struct ListEditor
 
         var root = Root;
         var limit = Limit;
-        new ListChain(root, _place.Heap, limit).PushLast(element);
+        new ListChain(root, _location.Heap, limit).PushLast(element);
         root->NoteGrowth(limit);
     }
 
     /// <summary>Removes elements from the front, at most as many as there are.</summary>
     public void RemoveFirst(long count)
     {
-        _place.BeginChange();
+        _location.BeginChange();
         if (IsPacked)
         {
             Packed.Delete(Listpack.HeadSize, (int)count);
@@ -74,7 +74,7 @@ public readonly unsafe ref struct ListEditor
 
         var root = Root;
         var limit = Limit;
-        new ListChain(root, _place.Heap, limit).RemoveFirst(count);
+        new ListChain(root, _location.Heap, limit).RemoveFirst(count);
         root->NoteShrinking(limit);
     }
 
@@ -83,7 +83,7 @@ public readonly unsafe ref struct ListEditor
     {
         if (count == 0)
             return;
-        _place.BeginChange();
+        _location.BeginChange();
         if (IsPacked)
         {
             Packed.Delete(Listpack.Seek(Packed.Pack, (int)-count), (int)count);
@@ -92,14 +92,14 @@ public readonly unsafe ref struct ListEditor
 
         var root = Root;
         var limit = Limit;
-        new ListChain(root, _place.Heap, limit).RemoveLast(count);
+        new ListChain(root, _location.Heap, limit).RemoveLast(count);
         root->NoteShrinking(limit);
     }
 
     /// <summary>Replaces the element at an existing index.</summary>
     public void Set(long index, ReadOnlySpan<byte> bytes)
     {
-        _place.BeginChange();
+        _location.BeginChange();
         var element = Element.Canonical(bytes);
         if (IsPacked && KeepsPacked(ListpackEntry.Size(element), isAtFront: false))
         {
@@ -122,7 +122,7 @@ public readonly unsafe ref struct ListEditor
             return;
         }
 
-        _place.BeginChange();
+        _location.BeginChange();
         var element = Element.Canonical(bytes);
         if (IsPacked && KeepsPacked(ListpackEntry.Size(element), isAtFront: false))
         {
@@ -138,7 +138,7 @@ public readonly unsafe ref struct ListEditor
     /// <summary>Removes elements equal to one, at most <paramref name="count"/> of them, from the front or from the end. Returns how many.</summary>
     public long RemoveEqual(ReadOnlySpan<byte> bytes, long count, bool fromEnd)
     {
-        _place.BeginChange();
+        _location.BeginChange();
         var element = Element.Canonical(bytes);
         var removed = IsPacked ? RemoveEqualPacked(element, count, fromEnd) : Chain.RemoveEqual(element, fromEnd, count);
         NoteShrinking();
@@ -149,13 +149,13 @@ public readonly unsafe ref struct ListEditor
     /// <param name="pack">A listpack that has been checked.</param>
     public void Append(ReadOnlySpan<byte> pack)
     {
-        _place.BeginChange();
+        _location.BeginChange();
         var entries = pack[Listpack.HeadSize..^1];
         var count = Listpack.Count(pack);
-        if (IsPacked && entries.Length + _place.Bytes.Length <= PackedMax && count + Listpack.Count(Packed.Pack) <= Limit.Count)
+        if (IsPacked && entries.Length + _location.Bytes.Length <= PackedMax && count + Listpack.Count(Packed.Pack) <= Limit.Count)
         {
-            var length = _place.Bytes.Length;
-            Listpack.InsertEncoded(_place.Resize(length + entries.Length), length - 1, entries, count);
+            var length = _location.Bytes.Length;
+            Listpack.InsertEncoded(_location.Resize(length + entries.Length), length - 1, entries, count);
             return;
         }
 
@@ -193,8 +193,8 @@ public readonly unsafe ref struct ListEditor
     {
         if (!IsPacked)
             return false;
-        var length = _place.Bytes.Length;
-        if (length + size <= PackedMax && Listpack.Count(_place.Bytes) < Limit.Count)
+        var length = _location.Bytes.Length;
+        if (length + size <= PackedMax && Listpack.Count(_location.Bytes) < Limit.Count)
             return true;
         Unpack(isAtFront ? length : 0, isAtFront ? 0 : length);
         return false;
@@ -206,10 +206,10 @@ public readonly unsafe ref struct ListEditor
         var pack = Packed.Pack;
         var count = Listpack.Count(pack);
         var entries = pack[Listpack.HeadSize..^1];
-        var chain = new ListChain(&root, _place.Heap, Limit);
+        var chain = new ListChain(&root, _location.Heap, Limit);
         if (count > 0)
             chain.AddLast(entries, count, roomBefore, roomBehind);
-        _place.Convert(ValueLayout.Structured, new ReadOnlySpan<byte>(&root, sizeof(ListRoot)));
+        _location.Convert(ValueLayout.Structured, new ReadOnlySpan<byte>(&root, sizeof(ListRoot)));
     }
 
     private long RemoveEqualPacked(Element element, long count, bool fromEnd)

@@ -73,7 +73,7 @@ internal readonly unsafe struct ListNode
     /// <summary>Whether both refer to the same node.</summary>
     public bool Is(ListNode other) => _head == other._head;
 
-    /// <summary>Allocates an empty node with room for this many bytes of entries; <see cref="Place"/> sets where they start.</summary>
+    /// <summary>Allocates an empty node with room for this many bytes of entries; <see cref="SetRoomBefore"/> sets where they start.</summary>
     public static ListNode Create(NativeHeap heap, int length)
     {
         var block = heap.Allocate((long)length + HeadSize, out var sizeClass);
@@ -89,7 +89,7 @@ internal readonly unsafe struct ListNode
     public void Free(NativeHeap heap) => heap.Free((byte*)_head, _head->SizeClass);
 
     /// <summary>Positions the entries after this many free bytes, moving them if there are any.</summary>
-    public void Place(int roomBefore)
+    public void SetRoomBefore(int roomBefore)
     {
         Debug.Assert(roomBefore >= 0 && HeadSize + roomBefore + Length <= Capacity);
         var start = HeadSize + roomBefore;

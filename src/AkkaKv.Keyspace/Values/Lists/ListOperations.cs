@@ -73,14 +73,14 @@ internal sealed unsafe class ListOperations : TypeOperations, IPartOperations, I
         return new Rewriter();
     }
 
-    public ValuePlace CreateEmpty(Database database, ReadOnlySpan<byte> key)
+    public ValueLocation CreateEmpty(Database database, ReadOnlySpan<byte> key)
     {
         Span<byte> empty = stackalloc byte[Listpack.EmptySize];
         Listpack.Initialize(empty);
         return database.Create(key, Type, ValueLayout.Packed, empty);
     }
 
-    public void Reserve(ValuePlace place, long count, long room, EncodingLimits limits)
+    public void Reserve(ValueLocation location, long count, long room, EncodingLimits limits)
     {
         // A list grows a node at a time.
     }

@@ -52,7 +52,7 @@ internal unsafe struct ListRoot
         for (var node = source->First; !node.IsNull; node = node.Next)
         {
             var copy = ListNode.Create(heap, node.Length);
-            copy.Place(roomBefore: 0);
+            copy.SetRoomBefore(roomBefore: 0);
             copy.Append(node.Entries, node.Count);
             target->LinkLast(copy);
         }

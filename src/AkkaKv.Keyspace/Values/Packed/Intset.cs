@@ -105,8 +105,8 @@ internal static class Intset
         var width = IntsetHead.Width(buffer);
         var count = IntsetHead.Count(buffer);
         Debug.Assert((uint)index < (uint)count);
-        var place = Size(width, index);
-        buffer[(place + width)..Size(width, count)].CopyTo(buffer[place..]);
+        var position = Size(width, index);
+        buffer[(position + width)..Size(width, count)].CopyTo(buffer[position..]);
         IntsetHead.Write(buffer, width, count - 1);
         return Size(width, count - 1);
     }

@@ -9,7 +9,7 @@ public static class SetAccess
     public static SetView ReadSet(this Database database, Entry entry) => new(entry.Block, database.Contents.Hasher);
 
     /// <summary>Changes the set of an entry of the database.</summary>
-    public static SetEditor EditSet(this Database database, Entry entry) => new(database.PlaceOf(entry));
+    public static SetEditor EditSet(this Database database, Entry entry) => new(database.LocationOf(entry));
 
     /// <summary>
     /// Adds a new key with an empty set; the caller puts something into it or removes the key. As in Redis it begins as a set of integers.

@@ -26,7 +26,7 @@ public unsafe ref struct SetBuilder
         Span<byte> empty = stackalloc byte[Intset.EmptySize];
         Intset.Initialize(empty);
         var block = EntryBlock.Create(_contents.Heap, [], empty.Length, empty.Length, expirySpace: false);
-        block.SetNature(DataType.Set, ValueLayout.Integers);
+        block.SetTypeAndLayout(DataType.Set, ValueLayout.Integers);
         empty.CopyTo(block.Value);
         _bucket = (Bucket*)_contents.Heap.Allocate(Bucket.Size, out _bucketClass);
         *_bucket = default;
@@ -34,7 +34,7 @@ public unsafe ref struct SetBuilder
     }
 
     /// <summary>Changes the set.</summary>
-    public readonly SetEditor Editor => new(new ValuePlace(_contents, Slot));
+    public readonly SetEditor Editor => new(new ValueLocation(_contents, Slot));
 
     /// <summary>Reads the set.</summary>
     public readonly SetView View => Editor.View;

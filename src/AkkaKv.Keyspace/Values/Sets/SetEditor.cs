@@ -15,40 +15,40 @@ public readonly unsafe ref struct SetEditor
     // An intset must not exceed the maximum value length, regardless of set-max-intset-entries.
     private const long MaxIntsetEntries = EntryBlock.MaxLength / (2 * sizeof(long));
 
-    private readonly ValuePlace _place;
+    private readonly ValueLocation _location;
 
-    internal SetEditor(ValuePlace place)
+    internal SetEditor(ValueLocation location)
     {
-        _place = place;
+        _location = location;
     }
 
     /// <summary>The set as it is now, valid until the next change.</summary>
-    public SetView View => new(_place.Block, _place.Hasher);
+    public SetView View => new(_location.Block, _location.Hasher);
 
     /// <summary>The key's entry as it is now.</summary>
-    public Entry Entry => _place.Entry;
+    public Entry Entry => _location.Entry;
 
-    private SetRoot* Root => (SetRoot*)_place.Address;
+    private SetRoot* Root => (SetRoot*)_location.Address;
 
-    private ElementTable Members => new(&Root->Members, _place.Heap, _place.Hasher);
+    private ElementTable Members => new(&Root->Members, _location.Heap, _location.Hasher);
 
-    private PackedEditor Packed => new(_place);
+    private PackedEditor Packed => new(_location);
 
-    private long MaxPackedCount => Math.Min(_place.Limits.SetMaxListpackEntries, PackedCountLimit);
+    private long MaxPackedCount => Math.Min(_location.Limits.SetMaxListpackEntries, PackedCountLimit);
 
-    private long MaxPackedLength => _place.Limits.SetMaxListpackValue;
+    private long MaxPackedLength => _location.Limits.SetMaxListpackValue;
 
     /// <summary>Adds a member, which must not point into this set. Returns whether it is new.</summary>
     public bool Add(ReadOnlySpan<byte> member)
     {
-        switch (_place.Layout)
+        switch (_location.Layout)
         {
             case ValueLayout.Integers:
                 return CanonicalInteger.TryParse(member, out var integer) ? AddInteger(integer) : AddToConverted(member);
             case ValueLayout.Packed:
                 return AddPacked(member);
             default:
-                _place.BeginChange();
+                _location.BeginChange();
                 return AddToTable(member);
         }
     }
@@ -58,7 +58,7 @@ public readonly unsafe ref struct SetEditor
     {
         if (!member.IsInteger)
             return Add(member.Text);
-        if (_place.Layout == ValueLayout.Integers)
+        if (_location.Layout == ValueLayout.Integers)
             return AddInteger(member.Integer);
         Span<byte> scratch = stackalloc byte[Element.ScratchSize];
         return Add(member.AsBytes(scratch));
@@ -67,17 +67,17 @@ public readonly unsafe ref struct SetEditor
     /// <summary>Removes a member; the argument may point into this set. False if it is not a member.</summary>
     public bool Remove(ReadOnlySpan<byte> member)
     {
-        switch (_place.Layout)
+        switch (_location.Layout)
         {
             case ValueLayout.Integers:
                 return CanonicalInteger.TryParse(member, out var integer) && RemoveInteger(integer);
             case ValueLayout.Packed:
                 return RemovePacked(Element.Canonical(member));
             default:
-                _place.BeginChange();
-                var before = _place.Heap.UsedBytes;
+                _location.BeginChange();
+                var before = _location.Heap.UsedBytes;
                 var removed = Members.Remove(member);
-                Root->Bytes += _place.Heap.UsedBytes - before;
+                Root->Bytes += _location.Heap.UsedBytes - before;
                 return removed;
         }
     }
@@ -87,9 +87,9 @@ public readonly unsafe ref struct SetEditor
     {
         if (!member.IsInteger)
             return Remove(member.Text);
-        if (_place.Layout == ValueLayout.Integers)
+        if (_location.Layout == ValueLayout.Integers)
             return RemoveInteger(member.Integer);
-        if (_place.Layout == ValueLayout.Packed)
+        if (_location.Layout == ValueLayout.Packed)
             return RemovePacked(member);
         Span<byte> scratch = stackalloc byte[Element.ScratchSize];
         return Remove(member.AsBytes(scratch));
@@ -100,7 +100,7 @@ public readonly unsafe ref struct SetEditor
     {
         if (View.Count > 0)
             return;
-        _place.BeginChange();
+        _location.BeginChange();
         if (count <= MaxPackedCount)
         {
             if (View.IsIntset)
@@ -108,11 +108,11 @@ public readonly unsafe ref struct SetEditor
             return;
         }
 
-        if (_place.Layout != ValueLayout.Structured)
+        if (_location.Layout != ValueLayout.Structured)
             ConvertToTable();
-        var before = _place.Heap.UsedBytes;
+        var before = _location.Heap.UsedBytes;
         Members.Table.Reserve(count);
-        Root->Bytes += _place.Heap.UsedBytes - before;
+        Root->Bytes += _location.Heap.UsedBytes - before;
     }
 
     /// <summary>Converts the set before this many members are added, as Redis 8 does: by their number, even if few of them turn out to be new.</summary>
@@ -120,7 +120,7 @@ public readonly unsafe ref struct SetEditor
     /// <param name="first">The first of them, which decides about an empty set.</param>
     public void Expect(long count, ReadOnlySpan<byte> first)
     {
-        var staysIntset = View.IsIntset && count <= _place.Limits.SetMaxIntsetEntries;
+        var staysIntset = View.IsIntset && count <= _location.Limits.SetMaxIntsetEntries;
         if (View.Count == 0)
         {
             if (!staysIntset || !CanonicalInteger.TryParse(first, out _))
@@ -128,7 +128,7 @@ public readonly unsafe ref struct SetEditor
         }
         else if (View.IsIntset ? !staysIntset : View.IsCompact && count > MaxPackedCount)
         {
-            _place.BeginChange();
+            _location.BeginChange();
             ConvertToTable();
         }
     }
@@ -136,40 +136,40 @@ public readonly unsafe ref struct SetEditor
     /// <summary>Makes a compact set of integers one that can hold any member.</summary>
     public void Expand()
     {
-        _place.BeginChange();
+        _location.BeginChange();
         ConvertFromIntegers(longestMember: 0, added: 0);
     }
 
     private bool AddInteger(long integer)
     {
-        var found = Intset.Find(_place.Bytes, integer);
+        var found = Intset.Find(_location.Bytes, integer);
         if (found >= 0)
             return false;
-        _place.BeginChange();
-        var size = Intset.SizeWith(_place.Bytes, integer);
-        Intset.Insert(_place.Resize(size), ~found, integer);
-        if (Intset.Count(_place.Bytes) > Math.Min(_place.Limits.SetMaxIntsetEntries, MaxIntsetEntries))
+        _location.BeginChange();
+        var size = Intset.SizeWith(_location.Bytes, integer);
+        Intset.Insert(_location.Resize(size), ~found, integer);
+        if (Intset.Count(_location.Bytes) > Math.Min(_location.Limits.SetMaxIntsetEntries, MaxIntsetEntries))
             ConvertToTable();
         return true;
     }
 
     private bool RemoveInteger(long integer)
     {
-        var index = Intset.Find(_place.Bytes, integer);
+        var index = Intset.Find(_location.Bytes, integer);
         if (index < 0)
             return false;
-        _place.BeginChange();
-        _place.Resize(Intset.Remove(_place.Bytes, index));
+        _location.BeginChange();
+        _location.Resize(Intset.Remove(_location.Bytes, index));
         return true;
     }
 
     private bool AddPacked(ReadOnlySpan<byte> member)
     {
         var element = Element.Canonical(member);
-        if (SetView.Find(_place.Bytes, element) >= 0)
+        if (SetView.Find(_location.Bytes, element) >= 0)
             return false;
-        _place.BeginChange();
-        if (member.Length <= MaxPackedLength && Listpack.Count(_place.Bytes) < MaxPackedCount && Packed.HasRoomFor(ListpackEntry.Size(element)))
+        _location.BeginChange();
+        if (member.Length <= MaxPackedLength && Listpack.Count(_location.Bytes) < MaxPackedCount && Packed.HasRoomFor(ListpackEntry.Size(element)))
         {
             Packed.Append(element);
             return true;
@@ -181,10 +181,10 @@ public readonly unsafe ref struct SetEditor
 
     private bool RemovePacked(Element member)
     {
-        var at = SetView.Find(_place.Bytes, member);
+        var at = SetView.Find(_location.Bytes, member);
         if (at < 0)
             return false;
-        _place.BeginChange();
+        _location.BeginChange();
         Packed.Delete(at, 1);
         return true;
     }
@@ -192,16 +192,16 @@ public readonly unsafe ref struct SetEditor
     /// <summary>Adds a member to a table. The caller has already called BeginChange.</summary>
     private bool AddToTable(ReadOnlySpan<byte> member)
     {
-        var before = _place.Heap.UsedBytes;
+        var before = _location.Heap.UsedBytes;
         var added = Members.Set(member, default);
-        Root->Bytes += _place.Heap.UsedBytes - before;
+        Root->Bytes += _location.Heap.UsedBytes - before;
         return added;
     }
 
     /// <summary>Adds a member that is no integer to a set of integers.</summary>
     private bool AddToConverted(ReadOnlySpan<byte> member)
     {
-        _place.BeginChange();
+        _location.BeginChange();
         ConvertFromIntegers(member.Length, added: 1);
         return Add(member);
     }
@@ -217,7 +217,7 @@ public readonly unsafe ref struct SetEditor
     /// <summary>The length of the longest member of an intset, which is its lowest or its highest.</summary>
     private int LongestInteger()
     {
-        var integers = _place.Bytes;
+        var integers = _location.Bytes;
         var count = Intset.Count(integers);
         return count == 0 ? 0 : Math.Max(new Element(Intset.Get(integers, 0)).Length, new Element(Intset.Get(integers, count - 1)).Length);
     }
@@ -231,20 +231,20 @@ public readonly unsafe ref struct SetEditor
         Listpack.Initialize(pack);
         foreach (var member in View)
             Listpack.Append(pack, member);
-        _place.Convert(ValueLayout.Packed, pack);
+        _location.Convert(ValueLayout.Packed, pack);
     }
 
     private void ConvertToTable()
     {
-        var heap = _place.Heap;
+        var heap = _location.Heap;
         var before = heap.UsedBytes;
         var root = default(SetRoot);
-        var members = new ElementTable(&root.Members, heap, _place.Hasher);
+        var members = new ElementTable(&root.Members, heap, _location.Hasher);
         members.Table.Reserve(View.Count + 1);
         Span<byte> scratch = stackalloc byte[Element.ScratchSize];
         foreach (var member in View)
             members.Set(member.AsBytes(scratch), default);
         root.Bytes = heap.UsedBytes - before;
-        _place.Convert(ValueLayout.Structured, new ReadOnlySpan<byte>(&root, sizeof(SetRoot)));
+        _location.Convert(ValueLayout.Structured, new ReadOnlySpan<byte>(&root, sizeof(SetRoot)));
     }
 }

@@ -47,17 +47,17 @@ internal sealed unsafe class SetOperations : TableOperations, ICollectionOperati
 
     public override void RewritePart(ReadOnlySpan<byte> key, in SnapshotPart part, ICommandOutput output) => output.AddToBatch(part.Element.Key);
 
-    public ValuePlace CreateEmpty(Database database, ReadOnlySpan<byte> key)
+    public ValueLocation CreateEmpty(Database database, ReadOnlySpan<byte> key)
     {
         Span<byte> empty = stackalloc byte[Intset.EmptySize];
         Intset.Initialize(empty);
         return database.Create(key, Type, ValueLayout.Integers, empty);
     }
 
-    public void Reserve(ValuePlace place, long count, long room, EncodingLimits limits)
+    public void Reserve(ValueLocation location, long count, long room, EncodingLimits limits)
     {
         if (count > limits.SetMaxIntsetEntries)
-            new SetEditor(place).Reserve(room);
+            new SetEditor(location).Reserve(room);
     }
 
     internal override bool IsExpanded(Entry entry) => !entry.IsIntset;

@@ -4,12 +4,12 @@ namespace AkkaKv.Keyspace.Values.Sketches;
 internal static class FlatValue
 {
     /// <summary>Gives a key a value filled with zeros and no expiry, whatever it had before. If there is no memory, nothing changes.</summary>
-    public static ValuePlace Create(Database database, ReadOnlySpan<byte> key, DataType type, int length)
+    public static ValueLocation Create(Database database, ReadOnlySpan<byte> key, DataType type, int length)
     {
         Database.CheckLength(key.Length);
         var entry = EntryBlock.Create(database.Contents.Heap, key, length, length, expirySpace: false);
-        entry.SetNature(type, ValueLayout.Packed);
+        entry.SetTypeAndLayout(type, ValueLayout.Packed);
         entry.Value.Clear();
-        return new ValuePlace(database.Contents, database.Place(entry, Database.NoExpiry));
+        return new ValueLocation(database.Contents, database.PutEntry(entry, Database.NoExpiry));
     }
 }

@@ -40,7 +40,7 @@ internal readonly unsafe struct CountedTree(TreeRoot* root, NativeHeap heap)
     }
 
     /// <summary>The element at a rank; none if the rank is out of range.</summary>
-    public TreePlace At(long rank)
+    public TreeCursor At(long rank)
     {
         if ((ulong)rank >= (ulong)root->Count)
             return default;
@@ -53,7 +53,7 @@ internal readonly unsafe struct CountedTree(TreeRoot* root, NativeHeap heap)
             node = node->ChildAt(index)->Child;
         }
 
-        return new TreePlace(node, (int)rank);
+        return new TreeCursor(node, (int)rank);
     }
 
     /// <summary>Adds a new element.</summary>
@@ -140,15 +140,15 @@ internal readonly unsafe struct CountedTree(TreeRoot* root, NativeHeap heap)
         }
 
         // Find the index only now, because making room may run out of memory.
-        var place = node->Below(bound);
+        var position = node->Below(bound);
         while (height-- > 0)
         {
             path[height]->Count++;
-            if (place == 0 && !bound.Follows(&path[height]->Least))
+            if (position == 0 && !bound.Follows(&path[height]->Least))
                 path[height]->Least = slot;
         }
 
-        node->Insert(place, slot);
+        node->Insert(position, slot);
         root->Count++;
     }
 
@@ -162,7 +162,7 @@ internal readonly unsafe struct CountedTree(TreeRoot* root, NativeHeap heap)
         while (!node->IsLeaf)
         {
             var index = route.ChildOf(node);
-            if (TreeBalance.IsScarce(node->ChildAt(index)->Child))
+            if (TreeBalance.IsUnderfull(node->ChildAt(index)->Child))
             {
                 TreeBalance.Refill(node, index, heap);
                 index = route.ChildOf(node);
@@ -176,9 +176,9 @@ internal readonly unsafe struct CountedTree(TreeRoot* root, NativeHeap heap)
             node = branch->Child;
         }
 
-        var place = route.PlaceIn(node);
-        Expect((uint)place < node->Count && node->At(place)->Element.Address == element.Address);
-        node->Remove(place);
+        var position = route.IndexIn(node);
+        Expect((uint)position < node->Count && node->At(position)->Element.Address == element.Address);
+        node->Remove(position);
         root->Count--;
         if (node->Count == 0)
         {
@@ -199,17 +199,17 @@ internal readonly unsafe struct CountedTree(TreeRoot* root, NativeHeap heap)
         var node = root->Top;
         while (!node->IsLeaf)
             node = node->ChildAt(node->ChildFor(bound))->Child;
-        var place = node->Below(bound) - 1;
-        Expect(place >= 0 && node->At(place)->Element.Address == element.Address);
+        var position = node->Below(bound) - 1;
+        Expect(position >= 0 && node->At(position)->Element.Address == element.Address);
 
         // Branches have a copy of a leaf's first slot.
-        if (place == 0)
+        if (position == 0)
             return false;
         var newBound = new ElementBound(newScore, element.Key, behind: false);
-        var next = place + 1 < node->Count ? node->At(place + 1) : node->Next == null ? null : node->Next->At(0);
-        if (!newBound.Follows(node->At(place - 1)) || (next != null && newBound.Follows(next)))
+        var next = position + 1 < node->Count ? node->At(position + 1) : node->Next == null ? null : node->Next->At(0);
+        if (!newBound.Follows(node->At(position - 1)) || (next != null && newBound.Follows(next)))
             return false;
-        node->At(place)->Score = newScore;
+        node->At(position)->Score = newScore;
         return true;
     }
 

@@ -26,8 +26,8 @@ internal readonly unsafe struct LargeSortedSet(SortedSetRoot* root, NativeHeap? 
         var copy = new LargeSortedSet(target, heap, hasher);
         var tree = new CountedTree(&source->Tree, heap);
         copy.Reserve(tree.Count);
-        for (var place = tree.At(0); place.Exists; place.MoveNext())
-            copy.Append(place.Element.Key, place.Score);
+        for (var cursor = tree.At(0); cursor.Exists; cursor.MoveNext())
+            copy.Append(cursor.Element.Key, cursor.Score);
     }
 
     /// <summary>Number of elements.</summary>

@@ -40,19 +40,19 @@ internal static class PackedSortedSet
     }
 
     /// <summary>Adds a new member.</summary>
-    public static void Add(ValuePlace place, ReadOnlySpan<byte> member, double score)
+    public static void Add(ValueLocation location, ReadOnlySpan<byte> member, double score)
     {
         Span<byte> scratch = stackalloc byte[ScoreText.MaxLength];
         var scoreElement = ScoreText.Write(score, scratch);
         var memberElement = Element.Canonical(member);
-        new PackedEditor(place).InsertPair(PlaceFor(place.Bytes, member, score), memberElement, scoreElement);
+        new PackedEditor(location).InsertPair(InsertionOffset(location.Bytes, member, score), memberElement, scoreElement);
     }
 
     /// <summary>Removes a number of elements, starting at an offset.</summary>
-    public static void Remove(ValuePlace place, int at, int count) => new PackedEditor(place).Delete(at, count * 2);
+    public static void Remove(ValueLocation location, int at, int count) => new PackedEditor(location).Delete(at, count * 2);
 
     /// <summary>The offset at which to insert an element.</summary>
-    private static int PlaceFor(ReadOnlySpan<byte> pack, ReadOnlySpan<byte> member, double score)
+    private static int InsertionOffset(ReadOnlySpan<byte> pack, ReadOnlySpan<byte> member, double score)
     {
         Span<byte> scratch = stackalloc byte[Element.ScratchSize];
         for (var at = Listpack.First(pack); at >= 0; at = Next(pack, at))

@@ -11,7 +11,7 @@ public static class SortedSetAccess
     public static SortedSetView ReadSortedSet(this Database database, Entry entry) => new(entry.Block, database.Contents.Heap, database.Contents.Hasher);
 
     /// <summary>A key's sorted set to be changed.</summary>
-    public static SortedSetEditor EditSortedSet(this Database database, Entry entry) => new(database.PlaceOf(entry));
+    public static SortedSetEditor EditSortedSet(this Database database, Entry entry) => new(database.LocationOf(entry));
 
     /// <summary>Adds a new key with an empty sorted set, which the caller fills or removes.</summary>
     public static SortedSetEditor CreateSortedSet(this Database database, ReadOnlySpan<byte> key)

@@ -24,7 +24,7 @@ public readonly unsafe ref struct SortedSetBuilder
         _contents = database.Contents;
         var root = default(SortedSetRoot);
         var block = EntryBlock.Create(_contents.Heap, [], sizeof(SortedSetRoot), sizeof(SortedSetRoot), expirySpace: false);
-        block.SetNature(DataType.ZSet, ValueLayout.Structured);
+        block.SetTypeAndLayout(DataType.ZSet, ValueLayout.Structured);
         new ReadOnlySpan<byte>(&root, sizeof(SortedSetRoot)).CopyTo(block.Value);
         _bucket = (Bucket*)_contents.Heap.Allocate(Bucket.Size, out _bucketClass);
         *_bucket = default;
@@ -32,7 +32,7 @@ public readonly unsafe ref struct SortedSetBuilder
     }
 
     /// <summary>Changes the sorted set.</summary>
-    public SortedSetEditor Editor => new(new ValuePlace(_contents, Slot));
+    public SortedSetEditor Editor => new(new ValueLocation(_contents, Slot));
 
     /// <summary>Reads the sorted set.</summary>
     public SortedSetView View => Editor.View;

@@ -6,19 +6,19 @@ namespace AkkaKv.Keyspace.Values.SortedSets;
 /// <summary>A sorted set to be changed in place. Valid until something else changes its database.</summary>
 public readonly unsafe ref struct SortedSetEditor
 {
-    private readonly ValuePlace _place;
+    private readonly ValueLocation _location;
 
-    internal SortedSetEditor(ValuePlace place)
+    internal SortedSetEditor(ValueLocation location)
     {
-        _place = place;
+        _location = location;
     }
 
     /// <summary>The sorted set as it is now.</summary>
-    public SortedSetView View => new(_place.Block, _place.Heap, _place.Hasher);
+    public SortedSetView View => new(_location.Block, _location.Heap, _location.Hasher);
 
-    private bool IsLarge => _place.Block.IsStructured;
+    private bool IsLarge => _location.Block.IsStructured;
 
-    private LargeSortedSet Large => new((SortedSetRoot*)_place.Address, _place.Heap, _place.Hasher);
+    private LargeSortedSet Large => new((SortedSetRoot*)_location.Address, _location.Heap, _location.Hasher);
 
     /// <summary>Finds a member. The result can be used to change its score or remove it, until the next change.</summary>
     public SortedSetElement Find(ReadOnlySpan<byte> member)
@@ -29,7 +29,7 @@ public readonly unsafe ref struct SortedSetEditor
             return element.IsNull ? default : new SortedSetElement(element, LargeSortedSet.ScoreOf(element));
         }
 
-        var pack = _place.Bytes;
+        var pack = _location.Bytes;
         var at = PackedSortedSet.Find(pack, member);
         return at < 0 ? default : new SortedSetElement(at, PackedSortedSet.ScoreAt(pack, at));
     }
@@ -42,13 +42,13 @@ public readonly unsafe ref struct SortedSetEditor
     public void Add(ReadOnlySpan<byte> member, double score)
     {
         Debug.Assert(!double.IsNaN(score) && !Find(member).Exists);
-        _place.BeginChange();
+        _location.BeginChange();
         if (!IsLarge && !FitsPacked(member))
             MakeLarge();
         if (IsLarge)
             Large.Add(member, score);
         else
-            PackedSortedSet.Add(_place, member, score);
+            PackedSortedSet.Add(_location, member, score);
     }
 
     /// <summary>Gives a member that <see cref="Find"/> found another score.</summary>
@@ -58,15 +58,15 @@ public readonly unsafe ref struct SortedSetEditor
     public void ChangeScore(SortedSetElement element, ReadOnlySpan<byte> member, double score)
     {
         Debug.Assert(element.Exists && !double.IsNaN(score));
-        _place.BeginChange();
+        _location.BeginChange();
         if (IsLarge)
         {
             Large.ChangeScore(element.Block, score);
             return;
         }
 
-        PackedSortedSet.Remove(_place, element.Offset, 1);
-        PackedSortedSet.Add(_place, member, score);
+        PackedSortedSet.Remove(_location, element.Offset, 1);
+        PackedSortedSet.Add(_location, member, score);
     }
 
     /// <summary>Adds a member, or gives it another score.</summary>
@@ -85,11 +85,11 @@ public readonly unsafe ref struct SortedSetEditor
         var element = Find(member);
         if (!element.Exists)
             return false;
-        _place.BeginChange();
+        _location.BeginChange();
         if (IsLarge)
             Large.Remove(element.Block);
         else
-            PackedSortedSet.Remove(_place, element.Offset, 1);
+            PackedSortedSet.Remove(_location, element.Offset, 1);
         return true;
     }
 
@@ -99,10 +99,10 @@ public readonly unsafe ref struct SortedSetEditor
         Debug.Assert(range.First >= 0 && range.Count >= 0 && range.First + range.Count <= View.Count);
         if (range.Count == 0)
             return;
-        _place.BeginChange();
+        _location.BeginChange();
         if (!IsLarge)
         {
-            PackedSortedSet.Remove(_place, PackedSortedSet.At(_place.Bytes, (int)range.First), (int)range.Count);
+            PackedSortedSet.Remove(_location, PackedSortedSet.At(_location.Bytes, (int)range.First), (int)range.Count);
             return;
         }
 
@@ -115,7 +115,7 @@ public readonly unsafe ref struct SortedSetEditor
     public void Grow(long count)
     {
         Debug.Assert(View.Count == 0);
-        _place.BeginChange();
+        _location.BeginChange();
         if (!IsLarge)
             MakeLarge();
         Large.Reserve(count);
@@ -127,7 +127,7 @@ public readonly unsafe ref struct SortedSetEditor
     /// </summary>
     public void PackIfSmall()
     {
-        var limits = _place.Limits;
+        var limits = _location.Limits;
         if (!IsLarge || View.Count > limits.ZsetMaxListpackEntries)
             return;
         var members = new List<(byte[] Member, double Score)>();
@@ -138,40 +138,40 @@ public readonly unsafe ref struct SortedSetEditor
             members.Add((element.Member.Text.ToArray(), element.Score));
         }
 
-        _place.BeginChange();
+        _location.BeginChange();
         var unlimited = int.MaxValue;
-        LargeSortedSet.FreeSome((SortedSetRoot*)_place.Address, _place.Heap, ref unlimited);
+        LargeSortedSet.FreeSome((SortedSetRoot*)_location.Address, _location.Heap, ref unlimited);
         Span<byte> empty = stackalloc byte[Listpack.EmptySize];
         Listpack.Initialize(empty);
-        _place.Convert(ValueLayout.Packed, empty);
+        _location.Convert(ValueLayout.Packed, empty);
         foreach (var (member, score) in members)
-            PackedSortedSet.Add(_place, member, score);
+            PackedSortedSet.Add(_location, member, score);
     }
 
     /// <summary>Makes a compact sorted set a large one, however small it is.</summary>
     public void Expand()
     {
-        _place.BeginChange();
+        _location.BeginChange();
         MakeLarge();
     }
 
     private bool FitsPacked(ReadOnlySpan<byte> member)
     {
-        var limits = _place.Limits;
-        var pack = _place.Bytes;
+        var limits = _location.Limits;
+        var pack = _location.Bytes;
         return PackedSortedSet.Count(pack) < limits.ZsetMaxListpackEntries
             && member.Length <= limits.ZsetMaxListpackValue
-            && new PackedEditor(_place).HasRoomFor((long)member.Length + (2 * ListpackEntry.MaxOverhead) + ScoreText.MaxLength);
+            && new PackedEditor(_location).HasRoomFor((long)member.Length + (2 * ListpackEntry.MaxOverhead) + ScoreText.MaxLength);
     }
 
     private void MakeLarge()
     {
         var root = default(SortedSetRoot);
-        var large = new LargeSortedSet(&root, _place.Heap, _place.Hasher);
+        var large = new LargeSortedSet(&root, _location.Heap, _location.Hasher);
         Span<byte> scratch = stackalloc byte[Element.ScratchSize];
         foreach (var element in View)
             large.Append(element.Member.AsBytes(scratch), element.Score);
-        _place.Convert(ValueLayout.Structured, new ReadOnlySpan<byte>(&root, sizeof(SortedSetRoot)));
+        _location.Convert(ValueLayout.Structured, new ReadOnlySpan<byte>(&root, sizeof(SortedSetRoot)));
     }
 }
 

@@ -64,14 +64,14 @@ internal sealed unsafe class SortedSetOperations : TableOperations, ICollectionO
         output.AddToBatch(score[..length], part.Element.Key);
     }
 
-    public ValuePlace CreateEmpty(Database database, ReadOnlySpan<byte> key)
+    public ValueLocation CreateEmpty(Database database, ReadOnlySpan<byte> key)
     {
         Span<byte> empty = stackalloc byte[Listpack.EmptySize];
         Listpack.Initialize(empty);
         return database.Create(key, Type, ValueLayout.Packed, empty);
     }
 
-    public void Reserve(ValuePlace place, long count, long room, EncodingLimits limits) => new SortedSetEditor(place).Grow(room);
+    public void Reserve(ValueLocation location, long count, long room, EncodingLimits limits) => new SortedSetEditor(location).Grow(room);
 
     internal override bool IsExpanded(Entry entry) => !entry.IsCompact;
 

@@ -7,14 +7,14 @@ public ref struct SortedSetWalk
     private readonly bool _isLarge;
     private readonly bool _downwards;
     private int _at;
-    private TreePlace _place;
+    private TreeCursor _cursor;
     private long _left;
     private bool _hasBegun;
 
-    internal SortedSetWalk(TreePlace first, long count, bool downwards)
+    internal SortedSetWalk(TreeCursor first, long count, bool downwards)
     {
         _isLarge = true;
-        _place = first;
+        _cursor = first;
         _left = count;
         _downwards = downwards;
     }
@@ -28,10 +28,10 @@ public ref struct SortedSetWalk
     }
 
     /// <summary>The member.</summary>
-    public readonly Element Member => _isLarge ? new Element(_place.Element.Key) : PackedSortedSet.MemberAt(_pack, _at);
+    public readonly Element Member => _isLarge ? new Element(_cursor.Element.Key) : PackedSortedSet.MemberAt(_pack, _at);
 
     /// <summary>The member's score.</summary>
-    public readonly double Score => _isLarge ? _place.Score : PackedSortedSet.ScoreAt(_pack, _at);
+    public readonly double Score => _isLarge ? _cursor.Score : PackedSortedSet.ScoreAt(_pack, _at);
 
     /// <summary>The enumerator itself, positioned at the current element.</summary>
     public readonly SortedSetWalk Current => this;
@@ -51,10 +51,10 @@ public ref struct SortedSetWalk
         if (_isLarge)
         {
             if (_downwards)
-                _place.MovePrevious();
+                _cursor.MovePrevious();
             else
-                _place.MoveNext();
-            return _place.Exists;
+                _cursor.MoveNext();
+            return _cursor.Exists;
         }
 
         _at = _downwards ? PackedSortedSet.Previous(_pack, _at) : PackedSortedSet.Next(_pack, _at);

@@ -23,11 +23,11 @@ internal static unsafe class TreeBalance
         }
         else if (index > 0 && IsRoomy(parent->ChildAt(index - 1)->Child))
         {
-            Level(parent, index - 1);
+            Rebalance(parent, index - 1);
         }
         else if (index + 1 < parent->Count && IsRoomy(parent->ChildAt(index + 1)->Child))
         {
-            Level(parent, index);
+            Rebalance(parent, index);
         }
         else
         {
@@ -36,7 +36,7 @@ internal static unsafe class TreeBalance
     }
 
     /// <summary>Whether a node is underfull and must be refilled before a removal.</summary>
-    public static bool IsScarce(TreeNode* node) => node->Count <= node->Capacity / 4;
+    public static bool IsUnderfull(TreeNode* node) => node->Count <= node->Capacity / 4;
 
     /// <summary>Refills an underfull child from a sibling, or merges the two.</summary>
     public static void Refill(TreeNode* parent, int index, NativeHeap heap)
@@ -50,7 +50,7 @@ internal static unsafe class TreeBalance
         // Joined nodes keep a quarter free, so that they are not split again soon.
         if (first->Count + second->Count > first->Capacity * 3 / 4)
         {
-            Level(parent, left);
+            Rebalance(parent, left);
             return;
         }
 
@@ -88,7 +88,7 @@ internal static unsafe class TreeBalance
     }
 
     /// <summary>Shares the slots of a child and the next one equally between them.</summary>
-    private static void Level(TreeNode* parent, int index)
+    private static void Rebalance(TreeNode* parent, int index)
     {
         var left = parent->ChildAt(index);
         var right = parent->ChildAt(index + 1);

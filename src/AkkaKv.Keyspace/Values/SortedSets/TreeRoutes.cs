@@ -10,7 +10,7 @@ internal unsafe interface ITreeRoute
     void Enter(TreeNode* branch, int child);
 
     /// <summary>The element's index in the final leaf.</summary>
-    int PlaceIn(TreeNode* leaf);
+    int IndexIn(TreeNode* leaf);
 }
 
 /// <summary>The path to an element by score and member.</summary>
@@ -24,7 +24,7 @@ internal readonly unsafe ref struct RouteToElement(double score, ReadOnlySpan<by
     {
     }
 
-    public int PlaceIn(TreeNode* leaf) => leaf->Below(_bound) - 1;
+    public int IndexIn(TreeNode* leaf) => leaf->Below(_bound) - 1;
 }
 
 /// <summary>The path to an element by rank.</summary>
@@ -42,5 +42,5 @@ internal unsafe struct RouteToRank(long rank) : ITreeRoute
 
     public void Enter(TreeNode* branch, int child) => _left -= branch->ElementsIn(0, child);
 
-    public readonly int PlaceIn(TreeNode* leaf) => (int)_left;
+    public readonly int IndexIn(TreeNode* leaf) => (int)_left;
 }

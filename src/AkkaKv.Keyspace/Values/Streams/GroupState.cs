@@ -93,21 +93,21 @@ internal unsafe struct GroupState
             ConsumerState.Of(consumer)->SeenAtMs = original->SeenAtMs;
             ConsumerState.Of(consumer)->ActiveAtMs = original->ActiveAtMs;
             var own = new IdTree(&ConsumerState.Of(consumer)->Pending, heap);
-            for (var place = new IdTree(&original->Pending, null).First; place.Exists; place = place.Next)
+            for (var position = new IdTree(&original->Pending, null).First; position.Exists; position = position.Next)
             {
                 var copy = PendingState.Create(heap);
-                *copy = *(PendingState*)place.Value;
+                *copy = *(PendingState*)position.Value;
                 copy->Consumer = consumer.Address;
-                own.Insert(place.Id, (byte*)copy);
-                pending.Insert(place.Id, (byte*)copy);
+                own.Insert(position.Id, (byte*)copy);
+                pending.Insert(position.Id, (byte*)copy);
             }
         }
 
-        for (var place = new IdTree(&from->Nacked, null).First; place.Exists; place = place.Next)
+        for (var position = new IdTree(&from->Nacked, null).First; position.Exists; position = position.Next)
         {
             var copy = PendingState.Create(heap);
-            *copy = *(PendingState*)place.Value;
-            new IdTree(&to->Nacked, heap).Insert(place.Id, (byte*)copy);
+            *copy = *(PendingState*)position.Value;
+            new IdTree(&to->Nacked, heap).Insert(position.Id, (byte*)copy);
             pending.Insert(copy->Id, (byte*)copy);
         }
 

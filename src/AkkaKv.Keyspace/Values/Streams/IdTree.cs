@@ -26,44 +26,44 @@ internal readonly unsafe struct IdTree(IdTreeRoot* root, NativeHeap? heap)
     public long Count => root->Count;
 
     /// <summary>The smallest id.</summary>
-    public IdPlace First => root->Top == null ? default : new IdPlace(Edge(last: false), 0);
+    public IdTreeCursor First => root->Top == null ? default : new IdTreeCursor(Edge(last: false), 0);
 
     /// <summary>The largest id.</summary>
-    public IdPlace Last
+    public IdTreeCursor Last
     {
         get
         {
             if (root->Top == null)
                 return default;
             var leaf = Edge(last: true);
-            return new IdPlace(leaf, leaf->Count - 1);
+            return new IdTreeCursor(leaf, leaf->Count - 1);
         }
     }
 
     /// <summary>Finds an id.</summary>
-    public IdPlace Find(StreamId id)
+    public IdTreeCursor Find(StreamId id)
     {
-        var place = Seek(id);
-        return place.Exists && place.Id == id ? place : default;
+        var position = Seek(id);
+        return position.Exists && position.Id == id ? position : default;
     }
 
     /// <summary>The smallest id that is at least this one.</summary>
-    public IdPlace Seek(StreamId id)
+    public IdTreeCursor Seek(StreamId id)
     {
         if (root->Top == null)
             return default;
         var leaf = LeafOf(id);
         var index = IdTreeNode.CountBelow(leaf, id);
-        return index < leaf->Count ? new IdPlace(leaf, index)
+        return index < leaf->Count ? new IdTreeCursor(leaf, index)
             : leaf->Next == null ? default
-            : new IdPlace(leaf->Next, 0);
+            : new IdTreeCursor(leaf->Next, 0);
     }
 
     /// <summary>The largest id that is at most this one.</summary>
-    public IdPlace SeekBack(StreamId id)
+    public IdTreeCursor SeekBack(StreamId id)
     {
-        var place = Seek(id);
-        return !place.Exists ? Last : place.Id == id ? place : place.Previous;
+        var position = Seek(id);
+        return !position.Exists ? Last : position.Id == id ? position : position.Previous;
     }
 
     /// <summary>Adds a new id.</summary>

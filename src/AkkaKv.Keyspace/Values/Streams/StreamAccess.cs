@@ -10,7 +10,7 @@ public static class StreamAccess
     public static StreamView ReadStream(this Database database, Entry entry) => new(entry.Block, database.Contents.Hasher);
 
     /// <summary>Changes the stream of an entry of the database.</summary>
-    public static StreamEditor EditStream(this Database database, Entry entry) => new(database.PlaceOf(entry));
+    public static StreamEditor EditStream(this Database database, Entry entry) => new(database.LocationOf(entry));
 
     /// <summary>Removes some expired idempotent ids. False if none were due.</summary>
     public static bool ExpireIdempotentIds(this Database database, long nowMs)

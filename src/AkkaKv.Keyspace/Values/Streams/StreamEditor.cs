@@ -7,30 +7,30 @@ namespace AkkaKv.Keyspace.Values.Streams;
 /// <summary>A stream whose entries and state change. For its groups see <see cref="Groups"/>.</summary>
 public readonly unsafe ref struct StreamEditor
 {
-    private readonly ValuePlace _place;
+    private readonly ValueLocation _location;
 
-    internal StreamEditor(ValuePlace place)
+    internal StreamEditor(ValueLocation location)
     {
-        _place = place;
+        _location = location;
     }
 
     /// <summary>The stream as it is now.</summary>
-    public StreamView View => new(_place.Block, _place.Hasher);
+    public StreamView View => new(_location.Block, _location.Hasher);
 
     /// <summary>The key's entry as it is now.</summary>
-    public Entry Entry => _place.Entry;
+    public Entry Entry => _location.Entry;
 
     /// <summary>The groups, to be changed.</summary>
-    public StreamGroupEditor Groups => new(_place);
+    public StreamGroupEditor Groups => new(_location);
 
     /// <summary>The producers' idempotent ids, to be changed.</summary>
-    public StreamProducerEditor Producers => new(_place);
+    public StreamProducerEditor Producers => new(_location);
 
-    private StreamRoot* Root => (StreamRoot*)_place.Address;
+    private StreamRoot* Root => (StreamRoot*)_location.Address;
 
-    private NativeHeap Heap => _place.Heap;
+    private NativeHeap Heap => _location.Heap;
 
-    private IdTree Nodes => new(&Root->Nodes, _place.Heap);
+    private IdTree Nodes => new(&Root->Nodes, _location.Heap);
 
     /// <summary>Whether an entry is not too large to be added.</summary>
     public static bool Fits<TFields>(in TFields fields)
@@ -42,11 +42,11 @@ public readonly unsafe ref struct StreamEditor
         where TFields : IStreamFields, allows ref struct
     {
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(id, Root->LastId);
-        _place.BeginChange();
+        _location.BeginChange();
         RemoveEmptyNodesFrom(id);
         BeforeChange(Nodes.Last);
         var before = Heap.UsedBytes;
-        StreamAppender.Append(Nodes, Heap, _place.Limits, id, fields);
+        StreamAppender.Append(Nodes, Heap, _location.Limits, id, fields);
         Root->Length++;
         Root->EntriesAdded++;
         Root->LastId = id;
@@ -61,17 +61,17 @@ public readonly unsafe ref struct StreamEditor
         var range = View.Range(id, id);
         if (!range.MoveNext())
             return false;
-        _place.BeginChange();
+        _location.BeginChange();
         var before = Heap.UsedBytes;
-        var (place, entry) = range.Found;
-        if (StreamNode.Of(place).Count == 1)
+        var (position, entry) = range.Found;
+        if (StreamNode.Of(position).Count == 1)
         {
-            BeforeChange(place);
-            RemoveNode(place);
+            BeforeChange(position);
+            RemoveNode(position);
         }
         else
         {
-            MarkDeleted(place, entry);
+            MarkDeleted(position, entry);
         }
 
         Root->Length--;
@@ -86,29 +86,29 @@ public readonly unsafe ref struct StreamEditor
     /// <summary>Removes old entries and returns how many.</summary>
     public long Trim(in StreamTrim trim)
     {
-        _place.BeginChange();
+        _location.BeginChange();
         var before = Heap.UsedBytes;
         var deleted = 0L;
         try
         {
-            for (var place = Nodes.First; place.Exists; place = Nodes.First)
+            for (var position = Nodes.First; position.Exists; position = Nodes.First)
             {
                 if (Root->Length <= trim.MaxLength)
                     break;
-                var node = StreamNode.Of(place);
+                var node = StreamNode.Of(position);
                 if (trim.Limit > 0 && deleted + node.Count > trim.Limit)
                     break;
                 if (trim.MaxLength is { } maxLength ? Root->Length - node.Count >= maxLength : node.LastId < trim.MinId)
                 {
-                    BeforeChange(place);
+                    BeforeChange(position);
                     Root->Length -= node.Count;
                     deleted += node.Count;
-                    RemoveNode(place);
+                    RemoveNode(position);
                     continue;
                 }
 
                 if (!trim.IsApproximate)
-                    deleted += TrimWithin(place, trim);
+                    deleted += TrimWithin(position, trim);
                 break;
             }
         }
@@ -126,28 +126,28 @@ public readonly unsafe ref struct StreamEditor
     public long Trim<TFilter>(in StreamTrim trim, ref TFilter filter)
         where TFilter : ITrimFilter, allows ref struct
     {
-        _place.BeginChange();
+        _location.BeginChange();
         var deleted = 0L;
         try
         {
-            for (var place = Nodes.First; place.Exists && !(Root->Length <= trim.MaxLength);)
+            for (var position = Nodes.First; position.Exists && !(Root->Length <= trim.MaxLength);)
             {
-                var node = StreamNode.Of(place);
+                var node = StreamNode.Of(position);
                 if (trim.Limit > 0 && deleted + node.Count > trim.Limit)
                     break;
                 var isAllOld = trim.MaxLength is { } maxLength ? Root->Length - node.Count >= maxLength : node.LastId < trim.MinId;
-                var (masterId, count) = (place.Id, node.Count);
-                var deletedHere = FilterWithin(place, trim, ref filter, out var isStopped);
+                var (masterId, count) = (position.Id, node.Count);
+                var deletedHere = FilterWithin(position, trim, ref filter, out var isStopped);
                 deleted += deletedHere;
                 if (isAllOld && deletedHere == count)
                 {
-                    BeforeChange(place);
+                    BeforeChange(position);
                     var before = Heap.UsedBytes;
-                    RemoveNode(place);
+                    RemoveNode(position);
                     Root->Bytes += Heap.UsedBytes - before;
                 }
 
-                place = isAllOld && !isStopped && masterId.TryNext(out var next) ? Nodes.Seek(next) : default;
+                position = isAllOld && !isStopped && masterId.TryNext(out var next) ? Nodes.Seek(next) : default;
             }
         }
         finally
@@ -164,7 +164,7 @@ public readonly unsafe ref struct StreamEditor
     /// <param name="maxDeletedId">The largest id that was deleted, or null to leave it.</param>
     public void SetState(StreamId lastId, long? entriesAdded, StreamId? maxDeletedId)
     {
-        _place.BeginChange();
+        _location.BeginChange();
         Root->LastId = lastId;
         Root->EntriesAdded = entriesAdded ?? Root->EntriesAdded;
         Root->MaxDeletedId = maxDeletedId ?? Root->MaxDeletedId;
@@ -176,7 +176,7 @@ public readonly unsafe ref struct StreamEditor
     /// <param name="count">Entries of it that are not deleted.</param>
     public void AddNode(StreamId masterId, ReadOnlySpan<byte> pack, int count)
     {
-        _place.BeginChange();
+        _location.BeginChange();
         var node = new StreamNode(pack, masterId);
         if (node.FirstLiveId is { } first && first < masterId)
         {
@@ -204,12 +204,12 @@ public readonly unsafe ref struct StreamEditor
         Listpack.Replace(buffer, Listpack.Behind(buffer, at), new Element(deleted));
     }
 
-    private int TrimWithin(IdPlace place, in StreamTrim trim)
+    private int TrimWithin(IdTreeCursor position, in StreamTrim trim)
     {
-        BeforeChange(place);
-        var block = new StreamBlock(place.Value).WithRoom(Heap, 2 * ListpackEntry.MaxIntegerSize);
-        place.Value = block.Address;
-        var node = StreamNode.Of(place);
+        BeforeChange(position);
+        var block = new StreamBlock(position.Value).WithRoom(Heap, 2 * ListpackEntry.MaxIntegerSize);
+        position.Value = block.Address;
+        var node = StreamNode.Of(position);
         var deleted = 0;
         for (var at = node.EntriesAt; at >= 0 && at < node.Pack.Length - 1;)
         {
@@ -226,7 +226,7 @@ public readonly unsafe ref struct StreamEditor
                 continue;
 
             // The flags were stored in a longer encoding than necessary.
-            node = StreamNode.Of(place);
+            node = StreamNode.Of(position);
             at = at < 0 ? at : at + moved;
         }
 
@@ -234,12 +234,12 @@ public readonly unsafe ref struct StreamEditor
         return deleted;
     }
 
-    private int FilterWithin<TFilter>(IdPlace place, in StreamTrim trim, ref TFilter filter, out bool isStopped)
+    private int FilterWithin<TFilter>(IdTreeCursor position, in StreamTrim trim, ref TFilter filter, out bool isStopped)
         where TFilter : ITrimFilter, allows ref struct
     {
         isStopped = false;
         var deleted = 0;
-        var node = StreamNode.Of(place);
+        var node = StreamNode.Of(position);
         for (var at = node.EntriesAt; !isStopped && at >= 0 && at < node.Pack.Length - 1;)
         {
             var entry = node.EntryAt(at);
@@ -251,35 +251,35 @@ public readonly unsafe ref struct StreamEditor
             if (decision != TrimDecision.Remove)
                 continue;
             var (length, before) = (node.Pack.Length, Heap.UsedBytes);
-            MarkDeleted(place, entry);
+            MarkDeleted(position, entry);
             Root->Bytes += Heap.UsedBytes - before;
             Root->Length--;
             deleted++;
 
             // The node may have moved, and the numbers before the next entry may have changed their size.
-            node = StreamNode.Of(place);
+            node = StreamNode.Of(position);
             at = at < 0 ? at : at + node.Pack.Length - length;
         }
 
         return deleted;
     }
 
-    private void MarkDeleted(IdPlace place, in StreamNodeEntry entry)
+    private void MarkDeleted(IdTreeCursor position, in StreamNodeEntry entry)
     {
-        BeforeChange(place);
-        var node = StreamNode.Of(place);
+        BeforeChange(position);
+        var node = StreamNode.Of(position);
         var (count, deleted) = (node.Count, node.Deleted);
-        var block = new StreamBlock(place.Value).WithRoom(Heap, 3 * ListpackEntry.MaxIntegerSize);
-        place.Value = block.Address;
+        var block = new StreamBlock(position.Value).WithRoom(Heap, 3 * ListpackEntry.MaxIntegerSize);
+        position.Value = block.Address;
         MarkDeleted(block.Buffer, entry);
         SetCounts(block.Buffer, count - 1, deleted + 1);
     }
 
     /// <summary>Gives a node, if there is one, to the snapshots that walk the stream and have not seen it.</summary>
-    private void BeforeChange(IdPlace place)
+    private void BeforeChange(IdTreeCursor position)
     {
-        if (Root->SnapshotLink != 0 && place.Exists)
-            Heap.Walks.BeforeChange(Root->SnapshotLink, new StreamBlock(place.Value));
+        if (Root->SnapshotLink != 0 && position.Exists)
+            Heap.Walks.BeforeChange(Root->SnapshotLink, new StreamBlock(position.Value));
     }
 
     /// <summary>Keeps the nodes in order before adding an id above all live ones. A trim can leave nodes with only deleted entries, and XSETID can set the last id below those. No live id is below its node's id, so every node from this id on has only deleted entries.</summary>
@@ -294,10 +294,10 @@ public readonly unsafe ref struct StreamEditor
         }
     }
 
-    private void RemoveNode(IdPlace place)
+    private void RemoveNode(IdTreeCursor position)
     {
-        new StreamBlock(place.Value).Free(Heap);
-        Nodes.Remove(place.Id);
+        new StreamBlock(position.Value).Free(Heap);
+        Nodes.Remove(position.Id);
     }
 
     private void FindFirst()

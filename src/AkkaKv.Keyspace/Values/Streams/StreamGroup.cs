@@ -109,15 +109,15 @@ public readonly unsafe struct StreamConsumer
 /// <summary>A delivery that was not acknowledged, viewed without copying; valid until another one is added or removed. <c>default</c> stands for none.</summary>
 public readonly unsafe struct PendingEntry
 {
-    private readonly IdPlace _place;
+    private readonly IdTreeCursor _position;
 
-    internal PendingEntry(IdPlace place)
+    internal PendingEntry(IdTreeCursor position)
     {
-        _place = place;
+        _position = position;
     }
 
     /// <summary>Whether there is such a delivery.</summary>
-    public bool Exists => _place.Exists;
+    public bool Exists => _position.Exists;
 
     /// <summary>The entry's id.</summary>
     public StreamId Id => State->Id;
@@ -135,7 +135,7 @@ public readonly unsafe struct PendingEntry
     public StreamConsumer Consumer => new(new EntryBlock(State->Consumer));
 
     /// <summary>The next pending entry in the list where this one was found: the group's, a consumer's or the nacked entries.</summary>
-    public PendingEntry Next => new(_place.Next);
+    public PendingEntry Next => new(_position.Next);
 
-    internal PendingState* State => (PendingState*)_place.Value;
+    internal PendingState* State => (PendingState*)_position.Value;
 }

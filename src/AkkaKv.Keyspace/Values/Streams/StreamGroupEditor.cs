@@ -7,26 +7,26 @@ namespace AkkaKv.Keyspace.Values.Streams;
 /// <summary>Edits a stream's groups, consumers and pending entries. Group and consumer arguments must belong to this stream.</summary>
 public readonly unsafe ref struct StreamGroupEditor
 {
-    private readonly ValuePlace _place;
+    private readonly ValueLocation _location;
 
-    internal StreamGroupEditor(ValuePlace place)
+    internal StreamGroupEditor(ValueLocation location)
     {
-        _place = place;
+        _location = location;
     }
 
-    private StreamRoot* Root => (StreamRoot*)_place.Address;
+    private StreamRoot* Root => (StreamRoot*)_location.Address;
 
-    private NativeHeap Heap => _place.Heap;
+    private NativeHeap Heap => _location.Heap;
 
     /// <summary>Adds a group. False if there is one of that name; <paramref name="group"/> then is that.</summary>
     public bool TryCreate(ReadOnlySpan<byte> name, StreamId lastId, long entriesRead, out StreamGroup group)
     {
-        group = new StreamView(_place.Block, _place.Hasher).FindGroup(name);
+        group = new StreamView(_location.Block, _location.Hasher).FindGroup(name);
         if (group.Exists)
             return false;
-        _place.BeginChange();
+        _location.BeginChange();
         var before = Heap.UsedBytes;
-        group = new StreamGroup(GroupState.Create(&Root->Groups, Heap, _place.Hasher, name), _place.Hasher);
+        group = new StreamGroup(GroupState.Create(&Root->Groups, Heap, _location.Hasher, name), _location.Hasher);
         group.State->LastId = lastId;
         group.State->EntriesRead = entriesRead;
         Root->Bytes += Heap.UsedBytes - before;
@@ -39,12 +39,12 @@ public readonly unsafe ref struct StreamGroupEditor
         BeginChange(group);
         var before = Heap.UsedBytes;
         Root->NackedCount -= group.NackedCount;
-        var detached = StreamRoot.Detach(Root, group.Element, Heap, _place.Hasher);
+        var detached = StreamRoot.Detach(Root, group.Element, Heap, _location.Hasher);
         Root->Bytes += Heap.UsedBytes - before - detached.Cost - ValueTypes.StructureOf(detached).CostOf(detached);
         if (Root->SnapshotLink != 0)
             Heap.Walks.Keep(Root->SnapshotLink, detached);
         else
-            _place.Reclaimer.Free(detached);
+            _location.Reclaimer.Free(detached);
     }
 
     /// <summary>Sets the last entry that was delivered to a group, and how many it has read.</summary>
@@ -60,7 +60,7 @@ public readonly unsafe ref struct StreamGroupEditor
     {
         BeginChange(group);
         var before = Heap.UsedBytes;
-        var consumer = new StreamConsumer(ConsumerState.Create(&group.State->Consumers, Heap, _place.Hasher, name));
+        var consumer = new StreamConsumer(ConsumerState.Create(&group.State->Consumers, Heap, _location.Hasher, name));
         consumer.State->SeenAtMs = nowMs;
         consumer.State->ActiveAtMs = StreamConsumer.NeverActive;
         EndChange(group, before);
@@ -83,12 +83,12 @@ public readonly unsafe ref struct StreamGroupEditor
             own.Remove(last.Id);
         }
 
-        new ElementTable(&group.State->Consumers, Heap, _place.Hasher).Remove(consumer.Name);
+        new ElementTable(&group.State->Consumers, Heap, _location.Hasher).Remove(consumer.Name);
         EndChange(group, before);
     }
 
     /// <summary>Records when a consumer was last seen.</summary>
-    public void Saw(StreamGroup group, StreamConsumer consumer, long nowMs)
+    public void SetSeen(StreamGroup group, StreamConsumer consumer, long nowMs)
     {
         BeginChange(group, consumer);
         consumer.State->SeenAtMs = nowMs;
@@ -106,14 +106,14 @@ public readonly unsafe ref struct StreamGroupEditor
     public void SetPending(StreamGroup group, StreamConsumer consumer, StreamId id, long deliveredAtMs, long deliveries)
     {
         var all = new IdTree(&group.State->Pending, Heap);
-        var place = all.Find(id);
-        if (place.Exists)
-            BeginChange(group, new PendingEntry(place).Consumer, id);
+        var position = all.Find(id);
+        if (position.Exists)
+            BeginChange(group, new PendingEntry(position).Consumer, id);
         BeginChange(group, consumer, id);
         var before = Heap.UsedBytes;
-        var state = place.Exists ? (PendingState*)place.Value : PendingState.Create(Heap);
+        var state = position.Exists ? (PendingState*)position.Value : PendingState.Create(Heap);
         var changesOwner = state->Consumer != consumer.Element.Address;
-        if (place.Exists)
+        if (position.Exists)
             Unlink(group, state, changesOwner);
         else
             all.Insert(id, (byte*)state);
@@ -148,12 +148,12 @@ public readonly unsafe ref struct StreamGroupEditor
     public bool RemovePending(StreamGroup group, StreamId id)
     {
         var all = new IdTree(&group.State->Pending, Heap);
-        var place = all.Find(id);
-        if (!place.Exists)
+        var position = all.Find(id);
+        if (!position.Exists)
             return false;
-        BeginChange(group, new PendingEntry(place).Consumer, id);
+        BeginChange(group, new PendingEntry(position).Consumer, id);
         var before = Heap.UsedBytes;
-        var state = (PendingState*)place.Value;
+        var state = (PendingState*)position.Value;
         Unlink(group, state, fromConsumer: true);
         all.Remove(id);
         PendingState.Free(state, Heap);
@@ -162,7 +162,7 @@ public readonly unsafe ref struct StreamGroupEditor
     }
 
     /// <summary>The pending entries that were last delivered at a time or before. The first call for a group orders all its pending entries by time.</summary>
-    public IdleEntries DeliveredBy(StreamGroup group, long timeMs)
+    public IdlePendingEntries DeliveredBy(StreamGroup group, long timeMs)
     {
         if (!group.State->IsOrderedByTime)
         {
@@ -179,7 +179,7 @@ public readonly unsafe ref struct StreamGroupEditor
             EndChange(group, before);
         }
 
-        return new IdleEntries(group.State, timeMs);
+        return new IdlePendingEntries(group.State, timeMs);
     }
 
     /// <summary>Takes a pending entry out of the trees that are ordered by time, and if asked out of its consumer's.</summary>
@@ -201,7 +201,7 @@ public readonly unsafe ref struct StreamGroupEditor
     /// <summary>Saves the old state for snapshots that have not visited it: the group's position, a consumer, or one delivery.</summary>
     private void BeginChange(StreamGroup group, StreamConsumer consumer = default, StreamId? delivery = null)
     {
-        _place.BeginChange();
+        _location.BeginChange();
         if (Root->SnapshotLink != 0)
             Heap.Walks.BeforeChange(Root->SnapshotLink, group.Element, consumer.Element, delivery);
     }

@@ -51,7 +51,7 @@ internal readonly ref struct StreamNode
     /// <summary>Where the first entry is; the end if there is none.</summary>
     public int EntriesAt => Listpack.Behind(Pack, Skip(Pack, FieldsAt, FieldCount));
 
-    public static unsafe StreamNode Of(IdPlace place) => new(new StreamBlock(place.Value).Pack, place.Id);
+    public static unsafe StreamNode Of(IdTreeCursor position) => new(new StreamBlock(position.Value).Pack, position.Id);
 
     /// <summary>The entry at an offset.</summary>
     public StreamNodeEntry EntryAt(int at)

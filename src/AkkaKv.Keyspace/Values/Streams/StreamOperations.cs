@@ -79,9 +79,9 @@ internal sealed unsafe class StreamOperations : TypeOperations, IPartOperations,
     public IPartRewriter? BeginRewrite(in SnapshotPart start, ICommandOutput output) =>
         start.StreamBytes <= PayloadBytesMax ? null : new StreamRewriter(output.Commands);
 
-    public ValuePlace CreateEmpty(Database database, ReadOnlySpan<byte> key) => database.PlaceOf(database.CreateStream(key).Entry);
+    public ValueLocation CreateEmpty(Database database, ReadOnlySpan<byte> key) => database.LocationOf(database.CreateStream(key).Entry);
 
-    public void Reserve(ValuePlace place, long count, long room, EncodingLimits limits)
+    public void Reserve(ValueLocation location, long count, long room, EncodingLimits limits)
     {
         // A stream grows a node at a time.
     }

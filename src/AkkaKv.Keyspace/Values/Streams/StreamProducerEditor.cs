@@ -7,20 +7,20 @@ namespace AkkaKv.Keyspace.Values.Streams;
 /// <summary>Changes the idempotent ids of a stream's producers, and the limits on them.</summary>
 public readonly unsafe ref struct StreamProducerEditor
 {
-    private readonly ValuePlace _place;
+    private readonly ValueLocation _location;
 
-    internal StreamProducerEditor(ValuePlace place)
+    internal StreamProducerEditor(ValueLocation location)
     {
-        _place = place;
+        _location = location;
     }
 
-    private StreamRoot* Stream => (StreamRoot*)_place.Address;
+    private StreamRoot* Stream => (StreamRoot*)_location.Address;
 
     private ProducersRoot* Root => Stream->Producers;
 
-    private NativeHeap Heap => _place.Heap;
+    private NativeHeap Heap => _location.Heap;
 
-    private ElementTable Producers => new(&Root->Producers, Heap, _place.Hasher);
+    private ElementTable Producers => new(&Root->Producers, Heap, _location.Hasher);
 
     private IdTree ByExpiry => new(&Root->ByExpiry, Heap);
 
@@ -29,12 +29,12 @@ public readonly unsafe ref struct StreamProducerEditor
     {
         if (Root != null && Root->DurationSeconds == durationSeconds && Root->MaxSize == maxSize)
             return false;
-        _place.BeginChange();
+        _location.BeginChange();
         if (Root != null && Root->Producers.Count > 0)
         {
             for (var producers = Producers.GetEnumerator(); producers.MoveNext();)
                 BeforeChange(producers.Current);
-            _place.ExpiringProducers.Remove(_place.Block.Key);
+            _location.ExpiringProducers.Remove(_location.Block.Key);
         }
 
         var before = Heap.UsedBytes;
@@ -51,7 +51,7 @@ public readonly unsafe ref struct StreamProducerEditor
     /// <summary>Sets the counters, after <see cref="SetLimits"/>.</summary>
     public void SetCounters(long added, long duplicates)
     {
-        _place.BeginChange();
+        _location.BeginChange();
         Root->Added = added;
         Root->Duplicates = duplicates;
     }
@@ -60,7 +60,7 @@ public readonly unsafe ref struct StreamProducerEditor
     public void Record(ReadOnlySpan<byte> producerName, ReadOnlySpan<byte> name, StreamId entryId)
     {
         Debug.Assert(Root != null && Root->MaxSize > 0);
-        _place.BeginChange();
+        _location.BeginChange();
         var element = Producers.Find(producerName);
         var isNew = element.IsNull;
         if (!isNew)
@@ -69,19 +69,19 @@ public readonly unsafe ref struct StreamProducerEditor
         if (isNew)
             element = ProducerState.Create(Heap, producerName, new StreamId(entryId.Ms, Root->NextSerial++));
         var producer = ProducerState.Of(element);
-        var earlier = new ElementTable(&producer->Ids, Heap, _place.Hasher).Find(name);
+        var earlier = new ElementTable(&producer->Ids, Heap, _location.Hasher).Find(name);
         if (!earlier.IsNull)
             Remove(producer, earlier.Address);
-        ProducerState.Append(producer, name, entryId, Heap, _place.Hasher);
+        ProducerState.Append(producer, name, entryId, Heap, _location.Hasher);
         if (isNew)
-            ProducersRoot.Insert(Root, element, Heap, _place.Hasher);
+            ProducersRoot.Insert(Root, element, Heap, _location.Hasher);
         Root->IdCount++;
         Root->Added++;
         if (producer->Ids.Count > Root->MaxSize)
             Remove(producer, producer->Oldest);
         Stream->Bytes += Heap.UsedBytes - before;
         if (isNew)
-            _place.ExpiringProducers.Set(_place.Block.Key, ProducersRoot.NextExpiryMs(_place.Block));
+            _location.ExpiringProducers.Set(_location.Block.Key, ProducersRoot.NextExpiryMs(_location.Block));
     }
 
     /// <summary>Removes some expired ids of the producer that is due first. The stream must be due.</summary>
@@ -89,7 +89,7 @@ public readonly unsafe ref struct StreamProducerEditor
     {
         var element = new EntryBlock(ByExpiry.First.Value);
         var producer = ProducerState.Of(element);
-        _place.BeginChange();
+        _location.BeginChange();
         BeforeChange(element);
         var before = Heap.UsedBytes;
         var expiredUpToMs = (ulong)(nowMs - (Root->DurationSeconds * 1000L));
@@ -109,14 +109,14 @@ public readonly unsafe ref struct StreamProducerEditor
 
         Stream->Bytes += Heap.UsedBytes - before;
         if (Root->Producers.Count == 0)
-            _place.ExpiringProducers.Remove(_place.Block.Key);
+            _location.ExpiringProducers.Remove(_location.Block.Key);
         else
-            _place.ExpiringProducers.Set(_place.Block.Key, ProducersRoot.NextExpiryMs(_place.Block));
+            _location.ExpiringProducers.Set(_location.Block.Key, ProducersRoot.NextExpiryMs(_location.Block));
     }
 
     private void Remove(ProducerState* producer, byte* element)
     {
-        ProducerState.Remove(producer, element, Heap, _place.Hasher);
+        ProducerState.Remove(producer, element, Heap, _location.Hasher);
         Root->IdCount--;
     }
 

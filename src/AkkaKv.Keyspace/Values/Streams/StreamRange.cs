@@ -8,7 +8,7 @@ public ref struct StreamRange
     private readonly StreamId _first;
     private readonly StreamId _last;
     private readonly bool _backwards;
-    private IdPlace _place;
+    private IdTreeCursor _position;
     private StreamNode _node;
     private StreamNodeEntry _entry;
     private int _next;
@@ -18,17 +18,17 @@ public ref struct StreamRange
         _first = first;
         _last = last;
         _backwards = backwards;
-        var place = nodes.SeekBack(backwards ? last : first);
-        if (!place.Exists && !backwards)
-            place = nodes.First;
-        Enter(first > last ? default : place);
+        var position = nodes.SeekBack(backwards ? last : first);
+        if (!position.Exists && !backwards)
+            position = nodes.First;
+        Enter(first > last ? default : position);
     }
 
     /// <summary>The entry at the enumerator's position.</summary>
     public readonly StreamEntry Current => new(_node, _entry);
 
     /// <summary>Where the entry at the enumerator's position is.</summary>
-    internal readonly (IdPlace Place, StreamNodeEntry Entry) Found => (_place, _entry);
+    internal readonly (IdTreeCursor Place, StreamNodeEntry Entry) Found => (_position, _entry);
 
     /// <summary>The enumerator itself, for foreach.</summary>
     public readonly StreamRange GetEnumerator() => this;
@@ -36,11 +36,11 @@ public ref struct StreamRange
     /// <summary>Finds the next entry; false at the end.</summary>
     public bool MoveNext()
     {
-        while (_place.Exists)
+        while (_position.Exists)
         {
             if (_next < 0)
             {
-                Enter(_backwards ? _place.Previous : _place.Next);
+                Enter(_backwards ? _position.Previous : _position.Next);
                 continue;
             }
 
@@ -52,7 +52,7 @@ public ref struct StreamRange
                 continue;
             if (_backwards ? _entry.Id < _first : _entry.Id > _last)
             {
-                _place = default;
+                _position = default;
                 return false;
             }
 
@@ -63,12 +63,12 @@ public ref struct StreamRange
         return false;
     }
 
-    private unsafe void Enter(IdPlace place)
+    private unsafe void Enter(IdTreeCursor position)
     {
-        _place = place;
-        if (!place.Exists)
+        _position = position;
+        if (!position.Exists)
             return;
-        _node = StreamNode.Of(place);
+        _node = StreamNode.Of(position);
         var end = _node.Pack.Length - 1;
         if (_backwards)
             _next = _node.Before(end);

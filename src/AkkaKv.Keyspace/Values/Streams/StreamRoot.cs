@@ -82,8 +82,8 @@ internal unsafe struct StreamRoot
         target->SnapshotLink = 0;
         var before = heap.UsedBytes;
         var nodes = new IdTree(&target->Nodes, heap);
-        for (var place = new IdTree(&source->Nodes, null).First; place.Exists; place = place.Next)
-            nodes.Insert(place.Id, StreamBlock.Create(heap, new StreamBlock(place.Value).Pack).Address);
+        for (var position = new IdTree(&source->Nodes, null).First; position.Exists; position = position.Next)
+            nodes.Insert(position.Id, StreamBlock.Create(heap, new StreamBlock(position.Value).Pack).Address);
         for (var groups = new TableEnumerator(&source->Groups); groups.MoveNext();)
             GroupState.Copy(groups.Current, &target->Groups, heap, hasher);
         if (source->Producers != null)
@@ -95,7 +95,7 @@ internal unsafe struct StreamRoot
     public static EntryBlock Detach(StreamRoot* stream, EntryBlock group, NativeHeap heap, KeyHasher hasher)
     {
         var entry = EntryBlock.Create(heap, default, sizeof(StreamRoot), sizeof(StreamRoot), expirySpace: false);
-        entry.SetNature(DataType.Stream, ValueLayout.Structured);
+        entry.SetTypeAndLayout(DataType.Stream, ValueLayout.Structured);
         var detached = (StreamRoot*)entry.ValueAddress;
         *detached = default;
         var hash = hasher.Hash(group.Key);
@@ -111,9 +111,9 @@ internal unsafe struct StreamRoot
     /// <summary>Sets one snapshot's bit in the marks of the nodes, groups, consumers and producers.</summary>
     public static void MarkAll(StreamRoot* root, byte bit, byte marks)
     {
-        for (var place = new IdTree(&root->Nodes, null).First; place.Exists; place = place.Next)
+        for (var position = new IdTree(&root->Nodes, null).First; position.Exists; position = position.Next)
         {
-            var node = new StreamBlock(place.Value);
+            var node = new StreamBlock(position.Value);
             node.SnapshotMarks = (byte)((node.SnapshotMarks & ~bit) | (marks & bit));
         }
 

@@ -178,10 +178,10 @@ public ref struct StreamGroups
 /// <summary>The walk through a stream's nodes.</summary>
 public ref struct StreamNodes
 {
-    private IdPlace _next;
-    private IdPlace _current;
+    private IdTreeCursor _next;
+    private IdTreeCursor _current;
 
-    internal StreamNodes(IdPlace first)
+    internal StreamNodes(IdTreeCursor first)
     {
         _next = first;
     }

@@ -6,12 +6,12 @@ namespace AkkaKv.Keyspace.Values.TDigests;
 /// <remarks>Redis buffers new values and compresses them on each read or save, so its content depends on reads, and its files cannot hold the buffer. Here every write ends compressed, as if Redis were read after it. Reads and saves then change and sort nothing, and a saved digest is the whole state. The price is one pass over the centroids per write command.</remarks>
 public readonly ref struct TDigestEditor
 {
-    private readonly ValuePlace _place;
+    private readonly ValueLocation _location;
 
     /// <summary>The digest of an entry of the database.</summary>
-    public TDigestEditor(Database database, Entry entry) => _place = database.PlaceOf(entry);
+    public TDigestEditor(Database database, Entry entry) => _location = database.LocationOf(entry);
 
-    private TDigestView View => new(_place.Entry);
+    private TDigestView View => new(_location.Entry);
 
     /// <summary>Adds a new key with an empty digest.</summary>
     /// <param name="database">The database.</param>
@@ -27,7 +27,7 @@ public readonly ref struct TDigestEditor
     public static bool Merge(Database database, ReadOnlySpan<byte> key, int compression, ReadOnlySpan<Entry> sources)
     {
         var head = TDigestHead.Empty(compression);
-        using var merged = new Borrowed<Centroid>(MergedCountMax(compression, sources));
+        using var merged = new PooledBuffer<Centroid>(MergedCountMax(compression, sources));
         var count = 0;
         foreach (var entry in sources)
         {
@@ -52,13 +52,13 @@ public readonly ref struct TDigestEditor
     /// <summary>Adds finite values, and leaves them in another order. The digest must not exceed <see cref="TDigestView.ObservationsMax"/> with them.</summary>
     public void Add(Span<double> values)
     {
-        _place.BeginChange();
+        _location.BeginChange();
 
         // All memory is taken first, so that nothing has changed if there is none.
         var count = View.Centroids.Length;
         var batchMax = Math.Min(values.Length, View.Capacity);
-        using var room = new Borrowed<Centroid>(batchMax);
-        _place.Resize(TDigestView.SizeOf(Math.Min(count + batchMax, View.Capacity + 1)));
+        using var room = new PooledBuffer<Centroid>(batchMax);
+        _location.Resize(TDigestView.SizeOf(Math.Min(count + batchMax, View.Capacity + 1)));
         var digest = View;
         while (!values.IsEmpty)
         {
@@ -76,7 +76,7 @@ public readonly ref struct TDigestEditor
     /// <summary>Forgets all observations.</summary>
     public void Reset()
     {
-        _place.BeginChange();
+        _location.BeginChange();
         View.Head = TDigestHead.Empty(View.Compression);
         Truncate(0);
     }
@@ -101,14 +101,14 @@ public readonly ref struct TDigestEditor
     private void Truncate(int count)
     {
         var length = TDigestView.SizeOf(count);
-        _place.Block.SetValueLength(length);
-        if (ValuePlace.IsWorthKeeping(_place.Block, length))
+        _location.Block.SetValueLength(length);
+        if (ValueLocation.IsWorthKeeping(_location.Block, length))
             return;
         try
         {
-            using var content = new Borrowed<byte>(length);
-            _place.Bytes.CopyTo(content.Span);
-            _place.Convert(ValueLayout.Packed, content.Span);
+            using var content = new PooledBuffer<byte>(length);
+            _location.Bytes.CopyTo(content.Span);
+            _location.Convert(ValueLayout.Packed, content.Span);
         }
         catch (OutOfMemoryException)
         {

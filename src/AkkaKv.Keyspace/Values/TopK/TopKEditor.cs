@@ -10,12 +10,12 @@ public readonly ref struct TopKEditor
 
     private const int SpareTextMin = 64;
 
-    private readonly ValuePlace _place;
+    private readonly ValueLocation _location;
 
     /// <summary>The list of an entry of the database.</summary>
-    public TopKEditor(Database database, Entry entry) => _place = database.PlaceOf(entry);
+    public TopKEditor(Database database, Entry entry) => _location = database.LocationOf(entry);
 
-    private TopKView View => new(_place.Entry);
+    private TopKView View => new(_location.Entry);
 
     /// <summary>Adds a new key with an empty list of dimensions that <see cref="TopKView.Allows"/>.</summary>
     public static TopKView Create(Database database, ReadOnlySpan<byte> key, int k, int width, int depth, double decay, int textBytes = 0)
@@ -31,7 +31,7 @@ public readonly ref struct TopKEditor
     /// <param name="expelled">The other item; valid until the next change.</param>
     public bool Add(ReadOnlySpan<byte> item, uint increment, out ReadOnlySpan<byte> expelled)
     {
-        _place.BeginChange();
+        _location.BeginChange();
 
         // Allocate first, so that nothing has changed if memory runs out.
         MakeRoom(item.Length);
@@ -43,11 +43,11 @@ public readonly ref struct TopKEditor
         if (count < leaders[0].Count)
             return false;
 
-        var place = list.Find(item, fingerprint);
-        if (place >= 0)
+        var position = list.Find(item, fingerprint);
+        if (position >= 0)
         {
-            leaders[place].Count = count;
-            SiftDown(leaders, place);
+            leaders[position].Count = count;
+            SiftDown(leaders, position);
             return false;
         }
 
@@ -86,18 +86,18 @@ public readonly ref struct TopKEditor
     private static void SiftDown(Span<TopKLeader> heap, int start)
     {
         var moving = heap[start];
-        var place = start;
-        for (var child = (2 * place) + 1; child < heap.Length; child = (2 * place) + 1)
+        var position = start;
+        for (var child = (2 * position) + 1; child < heap.Length; child = (2 * position) + 1)
         {
             if (child + 1 < heap.Length && heap[child + 1].Count < heap[child].Count)
                 child++;
-            if (heap[child].Count > moving.Count || (heap[child].Count == moving.Count && place != start))
+            if (heap[child].Count > moving.Count || (heap[child].Count == moving.Count && position != start))
                 break;
-            heap[place] = heap[child];
-            place = child;
+            heap[position] = heap[child];
+            position = child;
         }
 
-        heap[place] = moving;
+        heap[position] = moving;
     }
 
     /// <summary>When the text buffer is full, drops the expelled items from it. The spare room left amortises the next pass over the leaders.</summary>
@@ -107,7 +107,7 @@ public readonly ref struct TopKEditor
         if (bytes <= list.Text.Length - list.Head.TextEnd)
             return;
 
-        using var kept = new Borrowed<byte>(list.ItemBytes);
+        using var kept = new PooledBuffer<byte>(list.ItemBytes);
         var end = 0;
         foreach (var leader in list.Leaders)
         {
@@ -115,7 +115,7 @@ public readonly ref struct TopKEditor
             end += leader.Length;
         }
 
-        _place.Resize(list.TextStart + end + bytes + (end / 2) + list.K + SpareTextMin);
+        _location.Resize(list.TextStart + end + bytes + (end / 2) + list.K + SpareTextMin);
         list = View;
         kept.Span.CopyTo(list.Text);
         list.Head.TextEnd = 0;

@@ -29,8 +29,8 @@ internal sealed class TopKOperations() : ModuleOperations("TopK-TYPE", version: 
         var leaders = MemoryMarshal.Cast<byte, SavedLeader>(image);
         buckets.CopyTo(MemoryMarshal.AsBytes(list.Buckets));
         list.Head.Additions = leaders[0].Padding;
-        for (var place = 0; place < k; place++)
-            list.Put(place, text.Slice(list.Head.TextEnd, lengths[place]), leaders[place].Fingerprint, leaders[place].Count);
+        for (var position = 0; position < k; position++)
+            list.Put(position, text.Slice(list.Head.TextEnd, lengths[position]), leaders[position].Fingerprint, leaders[position].Count);
     }
 
     internal override void Digest(Entry entry, ref ValueDigest digest)
@@ -40,11 +40,11 @@ internal sealed class TopKOperations() : ModuleOperations("TopK-TYPE", version: 
         var head = list.Head with { TextEnd = 0 };
         digest.Mix(MemoryMarshal.AsBytes(new ReadOnlySpan<TopKHead>(in head)));
         digest.Mix(MemoryMarshal.AsBytes(list.Buckets));
-        for (var place = 0; place < list.K; place++)
+        for (var position = 0; position < list.K; position++)
         {
-            var leader = list.Leaders[place] with { TextStart = 0 };
+            var leader = list.Leaders[position] with { TextStart = 0 };
             digest.Mix(MemoryMarshal.AsBytes(new ReadOnlySpan<TopKLeader>(in leader)));
-            digest.Mix(list.ItemAt(place));
+            digest.Mix(list.ItemAt(position));
         }
     }
 
@@ -64,22 +64,22 @@ internal sealed class TopKOperations() : ModuleOperations("TopK-TYPE", version: 
         fields.Double(list.Decay);
         fields.String(MemoryMarshal.AsBytes(list.Buckets));
 
-        using var image = new Borrowed<SavedLeader>(list.K);
+        using var image = new PooledBuffer<SavedLeader>(list.K);
         var longest = 0;
-        for (var place = 0; place < list.K; place++)
+        for (var position = 0; position < list.K; position++)
         {
-            var leader = list.Leaders[place];
-            image.Span[place] = new SavedLeader(leader.Fingerprint, (uint)leader.Length, Pointer: 0, leader.Count, Padding: 0);
+            var leader = list.Leaders[position];
+            image.Span[position] = new SavedLeader(leader.Fingerprint, (uint)leader.Length, Pointer: 0, leader.Count, Padding: 0);
             longest = Math.Max(longest, leader.Length);
         }
 
         image.Span[0].Padding = list.Head.Additions;
         fields.String(MemoryMarshal.AsBytes(image.Span));
 
-        using var terminated = new Borrowed<byte>(longest + 1);
-        for (var place = 0; place < list.K; place++)
+        using var terminated = new PooledBuffer<byte>(longest + 1);
+        for (var position = 0; position < list.K; position++)
         {
-            var item = list.ItemAt(place);
+            var item = list.ItemAt(position);
             item.CopyTo(terminated.Span);
             terminated.Span[item.Length] = 0;
             fields.String(terminated.Span[..(item.Length + 1)]);
@@ -90,14 +90,14 @@ internal sealed class TopKOperations() : ModuleOperations("TopK-TYPE", version: 
     private static ReadOnlySpan<byte> TakeItems(ModuleFields fields, int[] lengths)
     {
         var text = new List<byte>();
-        for (var place = 0; place < lengths.Length; place++)
+        for (var position = 0; position < lengths.Length; position++)
         {
             if (fields.TakeString() is not [.. var item, 0])
                 throw new InvalidDataException("an item of a top-k list does not end in a zero byte");
             if (item.Length > TopKView.ItemBytesMax - text.Count)
                 throw new InvalidDataException($"the items of a top-k list have more than {TopKView.ItemBytesMax} bytes");
             text.AddRange(item);
-            lengths[place] = item.Length;
+            lengths[position] = item.Length;
         }
 
         return CollectionsMarshal.AsSpan(text);

@@ -76,10 +76,10 @@ public readonly ref struct TopKView
     }
 
     /// <summary>The item at a heap index.</summary>
-    public ReadOnlySpan<byte> ItemAt(int place) => Text.Slice(Leaders[place].TextStart, Leaders[place].Length);
+    public ReadOnlySpan<byte> ItemAt(int position) => Text.Slice(Leaders[position].TextStart, Leaders[position].Length);
 
     /// <summary>The count of the item at a heap index, as of its last addition.</summary>
-    public uint CountAt(int place) => Leaders[place].Count;
+    public uint CountAt(int position) => Leaders[position].Count;
 
     /// <summary>The heap indexes with a non-zero count, highest count first; equal counts keep their heap order.</summary>
     /// <param name="room">A buffer for <see cref="K"/> indexes.</param>
@@ -87,16 +87,16 @@ public readonly ref struct TopKView
     {
         var leaders = Leaders;
         var listed = 0;
-        for (var place = 0; place < leaders.Length; place++)
+        for (var position = 0; position < leaders.Length; position++)
         {
-            if (leaders[place].Count != 0)
-                room[listed++] = (-(long)leaders[place].Count << 31) + place;
+            if (leaders[position].Count != 0)
+                room[listed++] = (-(long)leaders[position].Count << 31) + position;
         }
 
         var ranked = room[..listed];
         ranked.Sort();
-        foreach (ref var place in ranked)
-            place &= int.MaxValue;
+        foreach (ref var position in ranked)
+            position &= int.MaxValue;
         return ranked;
     }
 
@@ -108,21 +108,21 @@ public readonly ref struct TopKView
     internal int Find(ReadOnlySpan<byte> item, uint fingerprint)
     {
         var leaders = Leaders;
-        for (var place = 0; place < leaders.Length; place++)
+        for (var position = 0; position < leaders.Length; position++)
         {
-            if (leaders[place].Fingerprint == fingerprint && ItemAt(place).SequenceEqual(item))
-                return place;
+            if (leaders[position].Fingerprint == fingerprint && ItemAt(position).SequenceEqual(item))
+                return position;
         }
 
         return -1;
     }
 
     /// <summary>Stores an item at a heap index, without restoring heap order. The text buffer must have room for it.</summary>
-    internal void Put(int place, ReadOnlySpan<byte> item, uint fingerprint, uint count)
+    internal void Put(int position, ReadOnlySpan<byte> item, uint fingerprint, uint count)
     {
         item.CopyTo(Text[Head.TextEnd..]);
-        Head.ItemBytes += item.Length - Leaders[place].Length;
-        Leaders[place] = new TopKLeader(fingerprint, count, Head.TextEnd, item.Length);
+        Head.ItemBytes += item.Length - Leaders[position].Length;
+        Leaders[position] = new TopKLeader(fingerprint, count, Head.TextEnd, item.Length);
         Head.TextEnd += item.Length;
     }
 }

@@ -4,12 +4,12 @@ namespace AkkaKv.Keyspace.Values.Types;
 internal interface ICollectionOperations
 {
     /// <summary>Adds a new key with an empty value.</summary>
-    ValuePlace CreateEmpty(Database database, ReadOnlySpan<byte> key);
+    ValueLocation CreateEmpty(Database database, ReadOnlySpan<byte> key);
 
     /// <summary>Prepares an empty value for the elements that will come.</summary>
-    /// <param name="place">The value.</param>
+    /// <param name="location">The value.</param>
     /// <param name="count">How many the file announces.</param>
     /// <param name="room">For how many of them memory may be taken now.</param>
     /// <param name="limits">The limits of the compact encodings.</param>
-    void Reserve(ValuePlace place, long count, long room, EncodingLimits limits);
+    void Reserve(ValueLocation location, long count, long room, EncodingLimits limits);
 }

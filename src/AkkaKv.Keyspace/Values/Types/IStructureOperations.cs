@@ -24,6 +24,6 @@ internal unsafe interface IStructureOperations
     /// <summary>The hash table of the structure's elements; null if it has none.</summary>
     TableRoot* TableOf(EntryBlock entry);
 
-    /// <summary>The table of the elements that <see cref="Compaction"/> may move to defragment memory; null if the blocks must stay where they are.</summary>
+    /// <summary>The table of the elements that <see cref="MemoryCompaction"/> may move to defragment memory; null if the blocks must stay where they are.</summary>
     TableRoot* MovableElementsOf(EntryBlock entry);
 }

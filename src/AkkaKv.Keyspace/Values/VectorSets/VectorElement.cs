@@ -17,7 +17,7 @@ public readonly unsafe ref struct VectorElement
     public ReadOnlySpan<byte> Name => new EntryBlock(Node->Owner).Key;
 
     /// <summary>The attributes; empty if there are none.</summary>
-    public ReadOnlySpan<byte> Attributes => ElementParts.Of(Node)->Attributes;
+    public ReadOnlySpan<byte> Attributes => VectorSetElementData.Of(Node)->Attributes;
 
     /// <summary>The normalized and quantized vector, as VEMB RAW answers it.</summary>
     public ReadOnlySpan<byte> Stored => _graph->VectorOf(Node);
@@ -68,8 +68,8 @@ public readonly unsafe ref struct VectorMatches
     public bool HasUsedUpEffort { get; internal init; }
 
     /// <summary>The element of a match.</summary>
-    public VectorElement this[int index] => new(_graph, _graph->Nodes[Candidate.IdOf(_candidates[index])]);
+    public VectorElement this[int index] => new(_graph, _graph->Nodes[GraphCandidate.IdOf(_candidates[index])]);
 
     /// <summary>The distance of a match, from 0 to 2. Redis's score is <c>1.0 - distance / 2.0</c>.</summary>
-    public float DistanceAt(int index) => Candidate.DistanceOf(_candidates[index]);
+    public float DistanceAt(int index) => GraphCandidate.DistanceOf(_candidates[index]);
 }

@@ -13,7 +13,7 @@ public static unsafe class VectorSetAccess
     }
 
     /// <summary>Changes the set of an entry of the database.</summary>
-    public static VectorSetEditor EditVectorSet(this Database database, Entry entry) => new(database.PlaceOf(entry));
+    public static VectorSetEditor EditVectorSet(this Database database, Entry entry) => new(database.LocationOf(entry));
 
     /// <summary>Adds a new key with an empty set of a valid shape. The caller fills or removes it.</summary>
     public static VectorSetEditor CreateVectorSet(this Database database, ReadOnlySpan<byte> key, VectorSetShape shape)
@@ -35,7 +35,7 @@ public static unsafe class VectorSetAccess
     public static bool TryLoadVector(
         this Database database, ReadOnlySpan<byte> key, Entry entry, ReadOnlySpan<byte> name, ReadOnlySpan<byte> attributes, ReadOnlySpan<byte> record)
     {
-        var element = new ElementRecord(record);
+        var element = new VectorSetElementRecord(record);
         if (!element.Shape.IsValid)
             return false;
         var empty = VectorSetRoot.Empty(element.Shape);

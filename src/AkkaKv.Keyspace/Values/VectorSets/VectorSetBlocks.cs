@@ -26,13 +26,13 @@ internal readonly unsafe struct VectorSetBlocks(VectorSetRoot* root, NativeHeap 
     }
 
     /// <summary>Replaces the attributes of an element; empty ones remove them.</summary>
-    public void SetAttributes(ElementParts* parts, ReadOnlySpan<byte> attributes)
+    public void SetAttributes(VectorSetElementData* parts, ReadOnlySpan<byte> attributes)
     {
         var old = *parts;
         byte sizeClass = 0;
         var start = attributes.IsEmpty ? null : heap.Allocate(attributes.Length, out sizeClass);
         attributes.CopyTo(new Span<byte>(start, attributes.Length));
-        *parts = new ElementParts { Node = old.Node, AttributesStart = start, AttributesLength = attributes.Length, AttributesSizeClass = sizeClass };
+        *parts = new VectorSetElementData { Node = old.Node, AttributesStart = start, AttributesLength = attributes.Length, AttributesSizeClass = sizeClass };
         root->AttributeCount += (start != null ? 1 : 0) - (old.AttributesStart != null ? 1 : 0);
         if (old.AttributesStart != null)
             heap.Free(old.AttributesStart, old.AttributesSizeClass);
@@ -55,10 +55,10 @@ internal readonly unsafe struct VectorSetBlocks(VectorSetRoot* root, NativeHeap 
         try
         {
             Graph.CopyFrom(&source->Graph);
-            for (var place = new CountedTree(&source->Names, heap).At(0); place.Exists; place.MoveNext())
+            for (var cursor = new CountedTree(&source->Names, heap).At(0); cursor.Exists; cursor.MoveNext())
             {
-                var parts = ElementParts.Of(place.Element);
-                AddElement(root->Graph.Nodes[parts->Node->Id], place.Element.Key, parts->Attributes, isLast: true);
+                var parts = VectorSetElementData.Of(cursor.Element);
+                AddElement(root->Graph.Nodes[parts->Node->Id], cursor.Element.Key, parts->Attributes, isLast: true);
             }
         }
         catch (OutOfMemoryException)
@@ -97,11 +97,11 @@ internal readonly unsafe struct VectorSetBlocks(VectorSetRoot* root, NativeHeap 
 
     private void AddElement(GraphNode* node, ReadOnlySpan<byte> name, ReadOnlySpan<byte> attributes, bool isLast)
     {
-        var element = EntryBlock.Create(heap, name, sizeof(ElementParts), sizeof(ElementParts), expirySpace: false);
-        *ElementParts.Of(element) = new ElementParts { Node = node };
+        var element = EntryBlock.Create(heap, name, sizeof(VectorSetElementData), sizeof(VectorSetElementData), expirySpace: false);
+        *VectorSetElementData.Of(element) = new VectorSetElementData { Node = node };
         try
         {
-            SetAttributes(ElementParts.Of(element), attributes);
+            SetAttributes(VectorSetElementData.Of(element), attributes);
             if (isLast)
                 Names.Append(0, element);
             else
@@ -118,7 +118,7 @@ internal readonly unsafe struct VectorSetBlocks(VectorSetRoot* root, NativeHeap 
 
     private void FreeElement(EntryBlock element)
     {
-        SetAttributes(ElementParts.Of(element), default);
+        SetAttributes(VectorSetElementData.Of(element), default);
         element.FreeBlocks(heap);
     }
 }

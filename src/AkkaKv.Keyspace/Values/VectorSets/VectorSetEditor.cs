@@ -5,20 +5,20 @@ namespace AkkaKv.Keyspace.Values.VectorSets;
 /// <summary>Changes a vector set. Valid as long as its entry. The caller removes the key of a set that has become empty.</summary>
 public readonly unsafe struct VectorSetEditor
 {
-    private readonly ValuePlace _place;
+    private readonly ValueLocation _location;
 
-    internal VectorSetEditor(ValuePlace place) => _place = place;
+    internal VectorSetEditor(ValueLocation location) => _location = location;
 
     /// <summary>The set as it is now.</summary>
     public VectorSetView View => new(Root);
 
-    private VectorSetRoot* Root => (VectorSetRoot*)_place.Address;
+    private VectorSetRoot* Root => (VectorSetRoot*)_location.Address;
 
-    private VectorSetBlocks Blocks => new(Root, _place.Heap);
+    private VectorSetBlocks Blocks => new(Root, _location.Heap);
 
     /// <summary>Adds an element, or replaces the vector of an existing one. Returns whether it was added.</summary>
     /// <param name="name">The element's name.</param>
-    /// <param name="vector"><see cref="VectorSetShape.Dimensions"/> components: the caller applies the <see cref="Projection"/>.</param>
+    /// <param name="vector"><see cref="VectorSetShape.Dimensions"/> components: the caller applies the <see cref="VectorProjection"/>.</param>
     /// <param name="ef">Among how many near elements its neighbours are chosen.</param>
     /// <param name="attributes">Its attributes. If empty, an element that is there keeps those it has.</param>
     public bool Add(ReadOnlySpan<byte> name, ReadOnlySpan<float> vector, int ef, ReadOnlySpan<byte> attributes = default)
@@ -26,7 +26,7 @@ public readonly unsafe struct VectorSetEditor
         var graph = &Root->Graph;
         var encoded = GraphSearch.Current.QueryOf(graph->Format, vector);
         var exists = View.TryFind(name, out var old);
-        using var change = new Change(_place);
+        using var change = new EditScope(_location);
         var node = Blocks.Graph.Allocate(GraphEditor.LevelOf(MurmurHash.Of64(name, seed: 1)));
         node->Scale = encoded->Scale;
         graph->VectorOf(encoded).CopyTo(graph->VectorOf(node));
@@ -44,8 +44,8 @@ public readonly unsafe struct VectorSetEditor
     {
         if (!View.TryFind(name, out var element))
             return false;
-        using var change = new Change(_place);
-        Blocks.SetAttributes(ElementParts.Of(element.Node), attributes);
+        using var change = new EditScope(_location);
+        Blocks.SetAttributes(VectorSetElementData.Of(element.Node), attributes);
         return true;
     }
 
@@ -54,15 +54,15 @@ public readonly unsafe struct VectorSetEditor
     {
         if (!View.TryFind(name, out var element))
             return false;
-        using var change = new Change(_place);
+        using var change = new EditScope(_location);
         Blocks.Remove(element.Node);
         return true;
     }
 
-    /// <summary>Adds a new element with the links it had, from a record that <see cref="ElementRecord.Fits"/> the set.</summary>
-    internal void Append(ReadOnlySpan<byte> name, ReadOnlySpan<byte> attributes, ElementRecord record)
+    /// <summary>Adds a new element with the links it had, from a record that <see cref="VectorSetElementRecord.Fits"/> the set.</summary>
+    internal void Append(ReadOnlySpan<byte> name, ReadOnlySpan<byte> attributes, VectorSetElementRecord record)
     {
-        using var change = new Change(_place);
+        using var change = new EditScope(_location);
         var node = record.Allocate(&Root->Graph, Blocks.Graph);
         Blocks.AddName(node, name, attributes);
         Blocks.Graph.Append(node);
@@ -72,7 +72,7 @@ public readonly unsafe struct VectorSetEditor
 
     private void Replace(GraphNode* old, GraphNode* node, ReadOnlySpan<byte> attributes)
     {
-        var parts = ElementParts.Of(old);
+        var parts = VectorSetElementData.Of(old);
         try
         {
             if (!attributes.IsEmpty)
@@ -90,18 +90,18 @@ public readonly unsafe struct VectorSetEditor
     }
 
     /// <summary>Saves the set for running snapshots, and accounts for the memory that the change uses, even if it fails.</summary>
-    private readonly ref struct Change
+    private readonly ref struct EditScope
     {
-        private readonly ValuePlace _place;
+        private readonly ValueLocation _location;
         private readonly long _usedBefore;
 
-        public Change(ValuePlace place)
+        public EditScope(ValueLocation location)
         {
-            place.BeginChange();
-            _place = place;
-            _usedBefore = place.Heap.UsedBytes;
+            location.BeginChange();
+            _location = location;
+            _usedBefore = location.Heap.UsedBytes;
         }
 
-        public void Dispose() => VectorSetRoot.Of(_place.Block)->Bytes += _place.Heap.UsedBytes - _usedBefore;
+        public void Dispose() => VectorSetRoot.Of(_location.Block)->Bytes += _location.Heap.UsedBytes - _usedBefore;
     }
 }

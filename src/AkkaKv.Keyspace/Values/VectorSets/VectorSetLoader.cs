@@ -23,8 +23,8 @@ internal sealed unsafe class VectorSetLoader(VectorSetRoot* set, VectorSetBlocks
         var dimensions = TakeAtMost(fields, VectorSetShape.DimensionsMax);
         var count = TakeAtMost(fields, int.MaxValue);
         var settings = TakeAtMost(fields, int.MaxValue);
-        var parts = (SavedParts)TakeAtMost(fields, (int)(SavedParts.Projection | SavedParts.Attributes));
-        var isProjected = parts.HasFlag(SavedParts.Projection);
+        var parts = (SavedVectorSetFields)TakeAtMost(fields, (int)(SavedVectorSetFields.Projection | SavedVectorSetFields.Attributes));
+        var isProjected = parts.HasFlag(SavedVectorSetFields.Projection);
 
         // The first releases saved no M.
         var m = settings >> VectorSetSaver.MShift;
@@ -43,7 +43,7 @@ internal sealed unsafe class VectorSetLoader(VectorSetRoot* set, VectorSetBlocks
         {
             var loader = new VectorSetLoader(&root, blocks, fields);
             for (var index = 0; index < count; index++)
-                loader.LoadElement(parts.HasFlag(SavedParts.Attributes));
+                loader.LoadElement(parts.HasFlag(SavedVectorSetFields.Attributes));
             loader.Link();
             root.Bytes = heap.UsedBytes - before;
             database.Create(key, DataType.VectorSet, ValueLayout.Structured, new ReadOnlySpan<byte>(&root, sizeof(VectorSetRoot)));
@@ -58,8 +58,8 @@ internal sealed unsafe class VectorSetLoader(VectorSetRoot* set, VectorSetBlocks
     private static void CheckMatrix(VectorSetShape shape, ReadOnlySpan<byte> saved)
     {
         Expect(saved.Length == shape.ProjectedFrom * shape.Dimensions * sizeof(float), "its projection matrix has the wrong size");
-        using var matrix = new Borrowed<float>(shape.ProjectedFrom * shape.Dimensions);
-        Projection.WriteMatrix(shape.ProjectedFrom, matrix.Span);
+        using var matrix = new PooledBuffer<float>(shape.ProjectedFrom * shape.Dimensions);
+        VectorProjection.WriteMatrix(shape.ProjectedFrom, matrix.Span);
         Expect(saved.SequenceEqual(MemoryMarshal.AsBytes(matrix.Span)), "its projection matrix is not the one that REDUCE uses");
     }
 

@@ -69,14 +69,14 @@ internal sealed unsafe class VectorSetOperations() : ModuleOperations("vectorset
 
         var commands = output.Commands;
         Begin(commands, 2, "DEL"u8, entry);
-        var record = new byte[ElementRecord.BytesMax(root->Graph.Format)];
+        var record = new byte[VectorSetElementRecord.BytesMax(root->Graph.Format)];
         for (var id = 0; id < root->Graph.Count; id++)
         {
             var element = new VectorElement(&root->Graph, root->Graph.Nodes[id]);
             Begin(commands, 5, "VLOAD"u8, entry);
             commands.Argument(element.Name);
             commands.Argument(element.Attributes);
-            commands.Argument(record.AsSpan(0, ElementRecord.Write(root, element.Node, record)));
+            commands.Argument(record.AsSpan(0, VectorSetElementRecord.Write(root, element.Node, record)));
         }
 
         if (entry.ExpireAtMs == Database.NoExpiry)

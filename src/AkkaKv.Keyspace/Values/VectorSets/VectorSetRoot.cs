@@ -11,7 +11,7 @@ internal unsafe struct VectorSetRoot
     /// <summary>The vectors. The owner of a node is the block of its element.</summary>
     public GraphRoot Graph;
 
-    /// <summary>The elements by name, all with the score 0: blocks whose key is the name and whose value is an <see cref="ElementParts"/>.</summary>
+    /// <summary>The elements by name, all with the score 0: blocks whose key is the name and whose value is an <see cref="VectorSetElementData"/>.</summary>
     public TreeRoot Names;
 
     /// <summary>Bytes of native memory that the set takes beside the root.</summary>
@@ -42,7 +42,7 @@ internal unsafe struct VectorSetRoot
 
 /// <summary>The data stored under an element's name.</summary>
 [StructLayout(LayoutKind.Sequential, Pack = 1)]
-internal unsafe struct ElementParts
+internal unsafe struct VectorSetElementData
 {
     public GraphNode* Node;
 
@@ -55,7 +55,7 @@ internal unsafe struct ElementParts
 
     public readonly ReadOnlySpan<byte> Attributes => new(AttributesStart, AttributesLength);
 
-    public static ElementParts* Of(EntryBlock element) => (ElementParts*)element.ValueAddress;
+    public static VectorSetElementData* Of(EntryBlock element) => (VectorSetElementData*)element.ValueAddress;
 
-    public static ElementParts* Of(GraphNode* node) => Of(new EntryBlock(node->Owner));
+    public static VectorSetElementData* Of(GraphNode* node) => Of(new EntryBlock(node->Owner));
 }

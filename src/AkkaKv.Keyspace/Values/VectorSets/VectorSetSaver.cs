@@ -7,7 +7,7 @@ namespace AkkaKv.Keyspace.Values.VectorSets;
 
 /// <summary>Which optional fields a saved vector set has.</summary>
 [Flags]
-internal enum SavedParts : ulong
+internal enum SavedVectorSetFields : ulong
 {
     None = 0,
     Projection = 1,
@@ -15,7 +15,7 @@ internal enum SavedParts : ulong
 }
 
 /// <summary>
-/// Writes a vector set as Redis does: dimensions, count, quantization with M, <see cref="SavedParts"/>, the projection, and the elements. An element is its name,
+/// Writes a vector set as Redis does: dimensions, count, quantization with M, <see cref="SavedVectorSetFields"/>, the projection, and the elements. An element is its name,
 /// attributes, vector and counted numbers: its id, its level, for each layer the count of links, the room for them, their ids and the longest of them, and its scale.
 /// </summary>
 internal static unsafe class VectorSetSaver
@@ -35,11 +35,11 @@ internal static unsafe class VectorSetSaver
         fields.Number((ulong)shape.Dimensions);
         fields.Number((ulong)graph->Count);
         fields.Number((ulong)shape.Quantization | ((ulong)shape.M << MShift));
-        fields.Number((ulong)((shape.ProjectedFrom > 0 ? SavedParts.Projection : SavedParts.None) | (set->AttributeCount > 0 ? SavedParts.Attributes : SavedParts.None)));
+        fields.Number((ulong)((shape.ProjectedFrom > 0 ? SavedVectorSetFields.Projection : SavedVectorSetFields.None) | (set->AttributeCount > 0 ? SavedVectorSetFields.Attributes : SavedVectorSetFields.None)));
         if (shape.ProjectedFrom > 0)
         {
-            using var matrix = new Borrowed<float>(shape.ProjectedFrom * shape.Dimensions);
-            Projection.WriteMatrix(shape.ProjectedFrom, matrix.Span);
+            using var matrix = new PooledBuffer<float>(shape.ProjectedFrom * shape.Dimensions);
+            VectorProjection.WriteMatrix(shape.ProjectedFrom, matrix.Span);
             fields.Number((ulong)shape.ProjectedFrom);
             fields.String(MemoryMarshal.AsBytes(matrix.Span));
         }

@@ -50,9 +50,9 @@ public readonly unsafe ref struct VectorSetView
     /// <summary>Finds an element in O(log n).</summary>
     public bool TryFind(ReadOnlySpan<byte> name, out VectorElement element)
     {
-        var place = Names.At(CountBefore(name, inclusive: false));
-        var isFound = place.Exists && place.Element.Key.SequenceEqual(name);
-        element = isFound ? ElementOf(place) : default;
+        var cursor = Names.At(CountBefore(name, inclusive: false));
+        var isFound = cursor.Exists && cursor.Element.Key.SequenceEqual(name);
+        element = isFound ? ElementOf(cursor) : default;
         return isFound;
     }
 
@@ -63,7 +63,7 @@ public readonly unsafe ref struct VectorSetView
     public VectorElement ElementAt(int rank) => (uint)rank < (uint)Count ? ElementOf(Names.At(rank)) : throw new ArgumentOutOfRangeException(nameof(rank));
 
     /// <summary>About the <paramref name="ef"/> nearest elements, by the graph.</summary>
-    /// <param name="query">A vector of <see cref="VectorSetShape.Dimensions"/> components: the caller applies the <see cref="Projection"/>.</param>
+    /// <param name="query">A vector of <see cref="VectorSetShape.Dimensions"/> components: the caller applies the <see cref="VectorProjection"/>.</param>
     /// <param name="ef">How many to find, at least 1. More take longer and make the first ones more certain.</param>
     /// <param name="filter">Which elements may be returned; null: all.</param>
     /// <param name="effort">FILTER-EF: the most elements whose links a search with a filter follows; 0: no limit.</param>
@@ -89,11 +89,11 @@ public readonly unsafe ref struct VectorSetView
         return new VectorMatches(graph, filter is null ? search.Scan(graph, node, count, default(AnyNode)) : search.Scan(graph, node, count, new ByAttributes(filter)));
     }
 
-    private VectorElement ElementOf(TreePlace place) => new(&_root->Graph, ElementParts.Of(place.Element)->Node);
+    private VectorElement ElementOf(TreeCursor cursor) => new(&_root->Graph, VectorSetElementData.Of(cursor.Element)->Node);
 
     /// <summary>Lets the graph ask an <see cref="IAttributeFilter"/>.</summary>
     internal readonly struct ByAttributes(IAttributeFilter filter) : INodeFilter
     {
-        public bool Accepts(GraphNode* node) => ElementParts.Of(node)->Attributes is { IsEmpty: false } attributes && filter.Accepts(attributes);
+        public bool Accepts(GraphNode* node) => VectorSetElementData.Of(node)->Attributes is { IsEmpty: false } attributes && filter.Accepts(attributes);
     }
 }

@@ -47,7 +47,7 @@ internal sealed class AofFeed
 
     /// <summary>The replication offset that the file has reached, and its durability level according to <c>appendfsync</c>.</summary>
     /// <remarks>After a failed fsync the system may drop the pages that it could not write. Until the file is rewritten, only memory is certain to have every write.</remarks>
-    public (long Offset, KeptBy By) Kept => (_keptOffsets.Reached, Stream is { IsDoubtful: true } ? KeptBy.Memory : _keepsByFsync ? KeptBy.Disk : KeptBy.System);
+    public (long Offset, DurabilityLevel By) Kept => (_keptOffsets.Reached, Stream is { HasUnrepairedFsyncFailure: true } ? DurabilityLevel.Memory : _keepsByFsync ? DurabilityLevel.Disk : DurabilityLevel.System);
 
     /// <inheritdoc cref="AofMonitor.Delays"/>
     public long Delays => _monitor.Delays;
@@ -76,7 +76,7 @@ internal sealed class AofFeed
         Close();
         _progress.Reset();
         _atRoundEnd.Reset();
-        Stream = new AofStream(_context.Machine, file, _policy, _progress.Tell) { HasTimestamps = _hasTimestamps };
+        Stream = new AofStream(_context.Machine, file, _policy, _progress.Notify) { HasTimestamps = _hasTimestamps };
         _host.Engine.Propagation.ForgetSelectedDatabase();
         _monitor.Reset();
     }
@@ -94,7 +94,7 @@ internal sealed class AofFeed
     /// <summary>Ends the stream at a shutdown that does not wait for the disk. Replies that still wait for the file are never sent, because they would acknowledge writes that may be lost.</summary>
     public void Abandon()
     {
-        _commits.Look();
+        _commits.ReleaseReady();
         Stream?.End();
         Stream = null;
     }
@@ -118,9 +118,9 @@ internal sealed class AofFeed
     {
         if (Stream is not { } stream)
             return;
-        if (_host.GetPlace() is { } place)
+        if (_host.GetAofPosition() is { } position)
         {
-            stream.Note(place);
+            stream.AppendPosition(position);
             stream.Writer.TryWriteHere();
 
             // Bytes written before appendfsync became "always" may not be fsynced yet.
@@ -146,14 +146,14 @@ internal sealed class AofFeed
 
         // The writer reports an error only once, and it may have failed since the turn began.
         if (!_commits.IsEmpty && stream.Writer.Error is not null)
-            _commits.Look();
+            _commits.ReleaseReady();
     }
 
     /// <summary>With a quorum, appends the current replication position to the file's stream.</summary>
-    public void NotePlace()
+    public void AppendPosition()
     {
-        if (Stream is { } stream && _host.GetPlace() is { } place)
-            stream.Note(place);
+        if (Stream is { } stream && _host.GetAofPosition() is { } position)
+            stream.AppendPosition(position);
     }
 
     /// <summary>Blocks until the whole stream is fsynced. Returns the error, or null.</summary>
@@ -161,9 +161,9 @@ internal sealed class AofFeed
     {
         if (Stream is not { } stream)
             return null;
-        NotePlace();
+        AppendPosition();
         var error = stream.Writer.Flush(stream.EndOffset, FlushTimeMax);
-        _commits.Look();
+        _commits.ReleaseReady();
         return error;
     }
 
@@ -182,9 +182,9 @@ internal sealed class AofFeed
     {
         if (Stream is not { } stream)
             return;
-        if (_monitor.Observe(stream) && stream.IsDoubtful)
+        if (_monitor.Observe(stream) && stream.HasUnrepairedFsyncFailure)
             _needsRewrite();
-        _commits.Look();
+        _commits.ReleaseReady();
         _host.Engine.Events.FsyncProgressed(_context.UnixMs);
         if (_commits.IsEmpty && !_host.AwaitsFsync)
             stream.Writer.AwaitNothing();

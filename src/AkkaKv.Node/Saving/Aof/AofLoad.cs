@@ -21,7 +21,7 @@ namespace AkkaKv.Node.Saving.Aof;
 /// <param name="rdb">Loads the RDB file into the same store; null if there is none.</param>
 /// <param name="log">The log.</param>
 internal sealed class AofLoad(
-    Machine machine, AofDirectory directory, Store store, IKeyUse use, SettingValues settings, ServerSettings replaySettings, RdbFileLoad? rdb, ILog log) : IDataLoad
+    Machine machine, AofDirectory directory, Store store, IAccessClockConverter use, SettingValues settings, ServerSettings replaySettings, RdbFileLoad? rdb, ILog log) : IDataLoad
 {
     private readonly long _startedAtMs = machine.Clock.UnixMs();
     private readonly StoreLoader _loader = new(store, use: use);
@@ -87,7 +87,7 @@ internal sealed class AofLoad(
             if (!IsLive)
             {
                 directory.Load();
-                directory.RemoveUseless();
+                directory.RemoveObsoleteFiles();
             }
 
             if (directory.Manifest.IsEmpty)
@@ -109,8 +109,8 @@ internal sealed class AofLoad(
                     _filesLoaded++;
                 }
 
-                if (replay.Place is { } place && ReplicationId.TryParse(Encoding.ASCII.GetBytes(place.History), out var id))
-                    History = (id, place.Offset, place.Database);
+                if (replay.Position is { } position && ReplicationId.TryParse(Encoding.ASCII.GetBytes(position.History), out var id))
+                    History = (id, position.Offset, position.Database);
                 (_functions, Indexes) = (replay.FunctionLibraries, replay.Indexes);
                 if (replay.FailedCount > 0)
                     log.Warning("{0} commands of the append-only file returned errors and changed nothing", replay.FailedCount);
@@ -195,7 +195,7 @@ internal sealed class AofLoad(
             return;
         if (!isLast)
             throw new AofFormatException($"the file ends inside a command, or inside a transaction, at offset {end}, and is not the last one: the commands of the next files do not follow it");
-        if (IsSameBoot && AofEnd.IsZeroed(handle, end))
+        if (IsSameBoot && AofTailCheck.IsZeroed(handle, end))
             throw new AofFormatException($"zeros have replaced the data from offset {end} on, although the machine has not restarted: acknowledged writes may be missing");
         if (!settings.Get(Setting.AofLoadTruncated))
             throw new AofFormatException($"the file ends inside a command, a transaction or a checksummed block that begins at offset {end}; with aof-load-truncated = on it is cut off there");

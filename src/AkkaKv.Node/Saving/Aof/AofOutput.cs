@@ -49,7 +49,7 @@ internal sealed class AofOutput
     public bool HasUnsynced => _written > _fsynced;
 
     /// <summary>How often an fsync has failed for bytes that could not be written again. Only a rewrite makes those bytes durable.</summary>
-    public int Doubts => Volatile.Read(ref _doubts);
+    public int UnrepairedFsyncFailures => Volatile.Read(ref _doubts);
 
     /// <summary>Whether the last fsync failed.</summary>
     public bool IsFsyncFailing { get; private set; }
@@ -73,7 +73,7 @@ internal sealed class AofOutput
     }
 
     /// <summary>Fsyncs on this thread.</summary>
-    /// <exception cref="IOException">The disk is broken. <see cref="Written"/> has gone back, or <see cref="Doubts"/> has grown.</exception>
+    /// <exception cref="IOException">The disk is broken. <see cref="Written"/> has gone back, or <see cref="UnrepairedFsyncFailures"/> has grown.</exception>
     public void Fsync()
     {
         var start = _clock.Nanoseconds;

@@ -10,7 +10,7 @@ internal sealed class AofProgress(IMailbox keyspace, Action look) : IKeyspaceWor
     private int _isPosted;
 
     /// <summary>Posts the message, unless it is on its way already. Safe from any thread.</summary>
-    public void Tell()
+    public void Notify()
     {
         if (Interlocked.Exchange(ref _isPosted, 1) == 0)
             keyspace.Post(this);

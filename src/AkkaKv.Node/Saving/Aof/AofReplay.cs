@@ -22,7 +22,7 @@ internal sealed class AofReplay : IDisposable
     private readonly ReplayHost _host;
     private readonly RequestBatch _batch = new();
     private byte[] _buffer = new byte[ChunkSize];
-    private AofPlace? _place;
+    private AofPosition? _position;
     private bool _hasRest;
 
     /// <param name="clock">The time at which commands are executed.</param>
@@ -42,7 +42,7 @@ internal sealed class AofReplay : IDisposable
     public bool VerifiesChecksums { get; init; } = true;
 
     /// <summary>The replication position of the loaded data; null if none is recorded after the last command.</summary>
-    public AofPlace? Place => _hasRest ? null : _place;
+    public AofPosition? Position => _hasRest ? null : _position;
 
     /// <summary>The number of commands that returned an error. Redis ignores them too.</summary>
     public long FailedCount { get; private set; }
@@ -136,8 +136,8 @@ internal sealed class AofReplay : IDisposable
             if (isTorn)
                 break;
             Execute(session, start, position, bufferAt, ref wholeUntil);
-            if (session.Transaction is null && AofPlace.TryRead(bytes.Slice(position, (int)length), _place, out var place))
-                (_place, _hasRest) = (place, false);
+            if (session.Transaction is null && AofPosition.TryRead(bytes.Slice(position, (int)length), _position, out var place))
+                (_position, _hasRest) = (place, false);
             start = position += (int)length;
         }
 
@@ -191,7 +191,7 @@ internal sealed class AofReplay : IDisposable
             var request = _batch[index];
             if (session.Transaction is null)
                 wholeUntil = offset;
-            if (_engine.Table.FindForCall(request) is null && !StreamedSearch.IsCommand(request[0]))
+            if (_engine.Table.FindForCall(request) is null && !ReplicatedSearchCommands.IsCommand(request[0]))
                 throw At(offset, $"unknown command '{Encoding.Latin1.GetString(request[0][..Math.Min(64, request[0].Length)])}'");
             var errors = session.Reply.ErrorCount;
             if (_engine.Execute(session, request, now) != ExecutionResult.Continue)

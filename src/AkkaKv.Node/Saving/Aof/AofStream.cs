@@ -18,7 +18,7 @@ internal sealed class AofStream
     private long _wokenAt;
     private long _annotatedSecond;
     private bool _isInsideCommand;
-    private AofPlace? _place;
+    private AofPosition? _position;
     private long _notedAt;
     private int _doubtsAtSwitch;
     private int _doubtsSettled;
@@ -50,10 +50,10 @@ internal sealed class AofStream
     public long AnswerableOffset => IsAlways ? _writer.Fsynced : _writer.Written;
 
     /// <summary>Whether an fsync has failed for bytes that could not be written again. A later fsync does not make them durable; only a rewrite does.</summary>
-    public bool IsDoubtful => _writer.Doubts != _doubtsSettled;
+    public bool HasUnrepairedFsyncFailure => _writer.UnrepairedFsyncFailures != _doubtsSettled;
 
     /// <summary>Up to where the stream is known to survive a loss of power.</summary>
-    public long DurableOffset => _writer.Fsynced is var fsynced && !IsDoubtful ? fsynced : 0;
+    public long DurableOffset => _writer.Fsynced is var fsynced && !HasUnrepairedFsyncFailure ? fsynced : 0;
 
     /// <summary>Whether the time of commands is noted (<c>aof-timestamp-enabled</c>).</summary>
     public bool HasTimestamps { get; set; }
@@ -94,14 +94,14 @@ internal sealed class AofStream
     }
 
     /// <summary>Appends the replication position of the data so far. Later commands are not written before the next position, so that the file always ends with one.</summary>
-    public void Note(in AofPlace place)
+    public void AppendPosition(in AofPosition position)
     {
-        if (place == _place && _notedAt == _queue.EndOffset)
+        if (position == _position && _notedAt == _queue.EndOffset)
             return;
-        Span<byte> line = stackalloc byte[AofPlace.LineLengthMax];
-        var isShort = _place is { } before && before.History == place.History && before.Database == place.Database;
-        _queue.Append(line[..place.Write(line, isShort)]);
-        _place = place;
+        Span<byte> line = stackalloc byte[AofPosition.LineLengthMax];
+        var isShort = _position is { } before && before.History == position.History && before.Database == position.Database;
+        _queue.Append(line[..position.Write(line, isShort)]);
+        _position = position;
         _notedAt = _queue.EndOffset;
         _writer.Release(_notedAt);
     }
@@ -120,22 +120,22 @@ internal sealed class AofStream
     /// <param name="done">Called on the writer's thread with what went wrong, or null.</param>
     public void SwitchTo(Func<IAofFile> open, Action<string?> done)
     {
-        var last = _notedAt == EndOffset ? _place : null;
+        var last = _notedAt == EndOffset ? _position : null;
         _annotatedSecond = 0;
-        _place = null;
-        _doubtsAtSwitch = _writer.Doubts;
+        _position = null;
+        _doubtsAtSwitch = _writer.UnrepairedFsyncFailures;
         string? problem = null;
-        _writer.Add(new AofOrder.Switch(EndOffset, open, error => problem = error));
-        if (last is { } place)
-            Note(place);
-        _writer.Add(new AofOrder.Report(EndOffset, () => done(problem)));
+        _writer.Add(new AofWriterAction.Switch(EndOffset, open, error => problem = error));
+        if (last is { } position)
+            AppendPosition(position);
+        _writer.Add(new AofWriterAction.Report(EndOffset, () => done(problem)));
     }
 
     /// <summary>A new base has replaced the files before the last <see cref="SwitchTo"/>.</summary>
     public void Rewritten() => _doubtsSettled = _doubtsAtSwitch;
 
     /// <summary>Ends the stream. The writer closes the file once it is fsynced.</summary>
-    public void End() => _writer.Add(new AofOrder.End(EndOffset));
+    public void End() => _writer.Add(new AofWriterAction.End(EndOffset));
 
     private void Annotate(long second)
     {

@@ -33,8 +33,8 @@ internal sealed class AofWriter
     private readonly Lock _work = new();
     private readonly AofOutput _output;
     private readonly BackgroundFsync _background;
-    private readonly AofPacing _pacing = new();
-    private readonly AofOrders _orders = new();
+    private readonly AofWriteSchedule _pacing = new();
+    private readonly AofWriterActionQueue _orders = new();
     private readonly Action _changed;
     private long _released;
     private long _urgentUntil;
@@ -69,8 +69,8 @@ internal sealed class AofWriter
     /// <inheritdoc cref="AofOutput.Fsynced"/>
     public long Fsynced => _output.Fsynced;
 
-    /// <inheritdoc cref="AofOutput.Doubts"/>
-    public int Doubts => _output.Doubts;
+    /// <inheritdoc cref="AofOutput.UnrepairedFsyncFailures"/>
+    public int UnrepairedFsyncFailures => _output.UnrepairedFsyncFailures;
 
     /// <summary>The length of the file.</summary>
     public long FileLength => _output.File.Length;
@@ -194,7 +194,7 @@ internal sealed class AofWriter
     public void AwaitNothing() => Volatile.Write(ref _isAwaited, 0);
 
     /// <summary>Performs an order when the disk has the stream up to the order's offset.</summary>
-    public void Add(AofOrder order)
+    public void Add(AofWriterAction order)
     {
         _orders.Add(order);
         _worker.Wake();
@@ -216,7 +216,7 @@ internal sealed class AofWriter
 
     private long CountReleased() => Math.Max(0, Volatile.Read(ref _released) - _output.Written);
 
-    private NextStep Step()
+    private WorkerNextStep Step()
     {
         lock (_work)
         {
@@ -237,40 +237,40 @@ internal sealed class AofWriter
             {
                 case AofStep.Fsync when !isUrgent && !FsyncsAtOnce:
                     _background.Begin(_output.File, Written, _clock.Nanoseconds);
-                    return NextStep.Now;
+                    return WorkerNextStep.Now;
                 case AofStep.Write or AofStep.Fsync:
                     Try(step, waiting);
-                    return NextStep.Now;
+                    return WorkerNextStep.Now;
                 default:
                     return order is null || waiting > 0 || _output.HasUnsynced ? Sleep(waiting, awaitsBytes: order is null, waitMs) : Perform(order);
             }
         }
     }
 
-    private NextStep Sleep(long waiting, bool awaitsBytes, long waitMs)
+    private WorkerNextStep Sleep(long waiting, bool awaitsBytes, long waitMs)
     {
         // While the worker batches bytes, only a client that begins to wait wakes it early. When it is idle, the next bytes wake it.
         Interlocked.Exchange(ref _state, waiting > 0 ? Gathering : Idle);
         var hasNews = waiting > 0 ? !_pacing.IsAwaited && Volatile.Read(ref _isAwaited) == 1 : awaitsBytes && CountReleased() > 0;
         if (hasNews)
-            return NextStep.Now;
+            return WorkerNextStep.Now;
         _workerHasFile = false;
-        return waitMs < 0 ? NextStep.WhenWoken : new NextStep((int)Math.Max(1, waitMs));
+        return waitMs < 0 ? WorkerNextStep.WhenWoken : new WorkerNextStep((int)Math.Max(1, waitMs));
     }
 
-    private NextStep Perform(AofOrder order)
+    private WorkerNextStep Perform(AofWriterAction order)
     {
         _orders.RemoveFirst();
         if (order.Perform(_output.File) is not { } next)
         {
             _background.End();
             _output.Close();
-            return NextStep.Never;
+            return WorkerNextStep.Never;
         }
 
         if (next != _output.File)
             _output.SwitchTo(next);
-        return NextStep.Now;
+        return WorkerNextStep.Now;
     }
 
     private void EndBackgroundFsync()
@@ -285,7 +285,7 @@ internal sealed class AofWriter
         }
 
         _pacing.Fsynced(_clock.MonotonicMs);
-        Tell(isNews: Interlocked.Exchange(ref _error, null) is not null, isProgress: true);
+        Notify(isNews: Interlocked.Exchange(ref _error, null) is not null, isProgress: true);
     }
 
     private void Try(AofStep step, long waiting)
@@ -306,7 +306,7 @@ internal sealed class AofWriter
 
             // A successful write does not clear an fsync error: the system accepts writes into its cache even while the disk fails.
             var hadError = !_output.IsFsyncFailing && Interlocked.Exchange(ref _error, null) is not null;
-            Tell(isNews: hadError, isProgress: step == AofStep.Fsync || !FsyncsAtOnce);
+            Notify(isNews: hadError, isProgress: step == AofStep.Fsync || !FsyncsAtOnce);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -323,10 +323,10 @@ internal sealed class AofWriter
         _pacing.Failed(_clock.MonotonicMs);
         var isNew = Interlocked.Exchange(ref _error, DurableFiles.Reason(e)) is null;
         Interlocked.Increment(ref _failures);
-        Tell(isNew, isProgress: false);
+        Notify(isNew, isProgress: false);
     }
 
-    private void Tell(bool isNews, bool isProgress)
+    private void Notify(bool isNews, bool isProgress)
     {
         Interlocked.MemoryBarrier();
         if (isNews || (isProgress && Volatile.Read(ref _isAwaited) == 1))

@@ -56,11 +56,11 @@ internal sealed class BackgroundFsync(IWorkers workers, Action ended)
         _worker?.Wake();
     }
 
-    private NextStep Step()
+    private WorkerNextStep Step()
     {
         var state = Volatile.Read(ref _state);
         if (state != Running)
-            return state == Stopped ? NextStep.Never : NextStep.WhenWoken;
+            return state == Stopped ? WorkerNextStep.Never : WorkerNextStep.WhenWoken;
         try
         {
             _file!.Fsync();
@@ -72,7 +72,7 @@ internal sealed class BackgroundFsync(IWorkers workers, Action ended)
 
         Volatile.Write(ref _state, Answered);
         ended();
-        return NextStep.WhenWoken;
+        return WorkerNextStep.WhenWoken;
     }
 
     /// <summary>The outcome of an fsync.</summary>

@@ -10,15 +10,15 @@ internal sealed class CommitGate(IClock clock, IReplyQuorum? quorum)
     /// <summary>The error for a command that was executed but may not survive a failover. No client library retries a command on this error.</summary>
     public const string UnknownOutcome = "UNKNOWNOUTCOME The command was executed, and it is not known whether a majority of the data nodes has it";
 
-    private readonly Queue<Held> _held = new();
+    private readonly Queue<HeldReply> _held = new();
 
     /// <summary>Replies that need no majority wait in a queue of their own: the handshake of the replica that would complete the majority may be among them.</summary>
-    private readonly Queue<Held> _heldForFile = new();
+    private readonly Queue<HeldReply> _heldForFile = new();
 
     /// <summary>The stream to the append-only file; null while there is none, or while replies do not depend on it.</summary>
     public AofStream? Stream { get; private set; }
 
-    /// <summary>The checkpoint holds, which also delay replies. Call <see cref="Look"/> after one ends.</summary>
+    /// <summary>The checkpoint holds, which also delay replies. Call <see cref="ReleaseReady"/> after one ends.</summary>
     public CheckpointHolds Checkpoints { get; } = new();
 
     /// <summary>The quorum of the shard.</summary>
@@ -28,7 +28,7 @@ internal sealed class CommitGate(IClock clock, IReplyQuorum? quorum)
     public bool AreWritesRefused { get; set; }
 
     /// <summary>The stream offset after which a client's next writes in this turn would go; for <see cref="HasWrittenSince"/>.</summary>
-    public long Place => AreWritesRefused ? long.MaxValue : Stream?.EndOffset ?? 0;
+    public long WriteOffset => AreWritesRefused ? long.MaxValue : Stream?.EndOffset ?? 0;
 
     /// <summary>Whether no reply is held.</summary>
     public bool IsEmpty => _held.Count == 0 && _heldForFile.Count == 0;
@@ -41,11 +41,11 @@ internal sealed class CommitGate(IClock clock, IReplyQuorum? quorum)
         StopWaitingForFile(_held);
         StopWaitingForFile(_heldForFile);
         Stream = stream;
-        Look();
+        ReleaseReady();
     }
 
     /// <summary>Whether a client has written since the stream ended at this offset.</summary>
-    public bool HasWrittenSince(long place) => Stream is { } stream && stream.EndOffset > place;
+    public bool HasWrittenSince(long position) => Stream is { } stream && stream.EndOffset > position;
 
     /// <summary>Whether a connection's output must wait; it is then released by this gate.</summary>
     /// <param name="connection">The connection, which is not held already.</param>
@@ -59,7 +59,7 @@ internal sealed class CommitGate(IClock clock, IReplyQuorum? quorum)
         var checkpoint = isAboutData ? Checkpoints.Newest : 0;
         if (!waitsForFile && !waitsForOthers && checkpoint == 0)
             return false;
-        (waitsForOthers ? _held : _heldForFile).Enqueue(new Held(
+        (waitsForOthers ? _held : _heldForFile).Enqueue(new HeldReply(
             connection,
             waitsForFile ? Stream!.EndOffset : 0,
             waitsForOthers ? Quorum!.Offset : 0,
@@ -69,13 +69,13 @@ internal sealed class CommitGate(IClock clock, IReplyQuorum? quorum)
     }
 
     /// <summary>Holds output that a replaced master produced before a majority had the writes behind it. Those writes can no longer be confirmed, so the output fails as soon as it reaches the head of the queue.</summary>
-    public void HoldInDoubt(IHeldConnection connection) => _held.Enqueue(new Held(connection, 0, 0, long.MaxValue, IsInDoubt: true));
+    public void HoldInDoubt(IHeldConnection connection) => _held.Enqueue(new HeldReply(connection, 0, 0, long.MaxValue, IsInDoubt: true));
 
     /// <summary>Releases the replies that are ready, and returns whether any is still held. It ends all checkpoint holds first, because a failover does not wait for them.</summary>
     public bool OwesAnswers()
     {
         Checkpoints.EndAll();
-        Look();
+        ReleaseReady();
         return !IsEmpty;
     }
 
@@ -83,11 +83,11 @@ internal sealed class CommitGate(IClock clock, IReplyQuorum? quorum)
     public void EndCheckpoints()
     {
         if (Checkpoints.EndAll())
-            Look();
+            ReleaseReady();
     }
 
     /// <summary>Releases or fails the held replies that are due. Call it when the file or the quorum has made progress, the file has failed, or time has passed.</summary>
-    public void Look()
+    public void ReleaseReady()
     {
         if (_heldForFile.Count > 0)
             Release(_heldForFile, elsewhere: long.MaxValue);
@@ -101,7 +101,7 @@ internal sealed class CommitGate(IClock clock, IReplyQuorum? quorum)
         Checkpoints.EndAll();
 
         // First release the replies whose writes a majority already has.
-        Look();
+        ReleaseReady();
 
         // A connection that is released may hold its later replies at once. Those must fail too: a replica would send them as they are.
         while (_held.TryDequeue(out var held))
@@ -111,13 +111,13 @@ internal sealed class CommitGate(IClock clock, IReplyQuorum? quorum)
         }
     }
 
-    private static void StopWaitingForFile(Queue<Held> queue)
+    private static void StopWaitingForFile(Queue<HeldReply> queue)
     {
         for (var count = queue.Count; count > 0; count--)
             queue.Enqueue(queue.Dequeue() with { InFile = 0 });
     }
 
-    private void Release(Queue<Held> queue, long elsewhere)
+    private void Release(Queue<HeldReply> queue, long elsewhere)
     {
         var error = Stream?.Writer.Error;
         var inFile = Stream?.AnswerableOffset ?? long.MaxValue;
@@ -169,5 +169,5 @@ internal sealed class CommitGate(IClock clock, IReplyQuorum? quorum)
     /// <param name="Until">The deadline after which the reply fails with an unknown outcome.</param>
     /// <param name="Checkpoint">The newest hold that must have ended; 0: none.</param>
     /// <param name="IsInDoubt">See <see cref="HoldInDoubt"/>.</param>
-    private readonly record struct Held(IHeldConnection Connection, long InFile, long Elsewhere, long Until, long Checkpoint = 0, bool IsInDoubt = false);
+    private readonly record struct HeldReply(IHeldConnection Connection, long InFile, long Elsewhere, long Until, long Checkpoint = 0, bool IsInDoubt = false);
 }

@@ -60,7 +60,7 @@ internal sealed class NodeAof
     public long FsyncedReplicationOffset => _feed.FsyncedReplicationOffset;
 
     /// <summary>The replication offset that the file has reached, and its durability level according to <c>appendfsync</c>. The offset is null if there is no file to rely on.</summary>
-    public (long? Offset, KeptBy By) Kept => !IsComplete || _context.Host.GetPlace() is null ? (null, KeptBy.Memory) : _feed.Kept;
+    public (long? Offset, DurabilityLevel By) Kept => !IsComplete || _context.Host.GetAofPosition() is null ? (null, DurabilityLevel.Memory) : _feed.Kept;
 
     /// <summary>Continues appending to the last increment after the data were loaded from the files.</summary>
     public void Continue(IAofFile increment)
@@ -145,7 +145,7 @@ internal sealed class NodeAof
         // This error may abort the shutdown, so the rewrite of the base must not be cancelled.
         if (_state == AofState.AwaitsBase)
             return "the append-only file is not written yet";
-        if (Stream is { IsDoubtful: true })
+        if (Stream is { HasUnrepairedFsyncFailure: true })
             return "an fsync of the append-only file has failed, and the file is not rewritten yet";
         _rewrite.Cancel();
         if (Stream is not null)
@@ -251,7 +251,7 @@ internal sealed class NodeAof
 
         // The old increment must also end with a replication position.
         if (kind == RewriteKind.Continued)
-            _feed.NotePlace();
+            _feed.AppendPosition();
         if (!_rewrite.TryBegin(kind, Stream))
         {
             fresh?.Dispose();

@@ -51,7 +51,7 @@ internal static class RedisFieldReader
     public static byte[] TakeText(this ModuleFields fields) => fields.TakeString() is [.. var text, 0] ? text.ToArray() : throw new InvalidDataException("a string does not end");
 
     /// <exception cref="InvalidDataException">The fields are not those of a schema.</exception>
-    public static void Read(ModuleFields fields, RequestWords words)
+    public static void Read(ModuleFields fields, RequestArgumentList words)
     {
         var name = fields.TakeText();
         if (fields.Version >= PathVersion && fields.TakeNumber() == 1)
@@ -69,7 +69,7 @@ internal static class RedisFieldReader
         bool Has(ulong option) => (options & option) != 0;
     }
 
-    private static void ReadKind(ModuleFields fields, Kind kind, RequestWords words)
+    private static void ReadKind(ModuleFields fields, Kind kind, RequestArgumentList words)
     {
         switch (kind)
         {
@@ -98,7 +98,7 @@ internal static class RedisFieldReader
         }
     }
 
-    private static void ReadVector(ModuleFields fields, RequestWords words)
+    private static void ReadVector(ModuleFields fields, RequestArgumentList words)
     {
         var version = fields.Version;
         Skip(fields, version >= VectorSizeVersion ? 1 : 0);
@@ -111,7 +111,7 @@ internal static class RedisFieldReader
             Skip(fields, 1);
         }
 
-        var attributes = new RequestWords().Add("TYPE").Add(TakeName(fields, VectorTypes)).Add("DIM").Add(fields.TakeNumber()).Add("DISTANCE_METRIC").Add(TakeName(fields, Metrics));
+        var attributes = new RequestArgumentList().Add("TYPE").Add(TakeName(fields, VectorTypes)).Add("DIM").Add(fields.TakeNumber()).Add("DISTANCE_METRIC").Add(TakeName(fields, Metrics));
 
         // Whether a path may have several vectors follows from the path. The older encodings also have sizes of allocations.
         Skip(fields, version >= MultiVectorVersion ? 1 : 0);

@@ -23,7 +23,7 @@ internal sealed class RedisIndexReader(ModuleFields fields)
 
     private byte[] _name = [];
 
-    public string QuotedName => NewerKey.Quote(_name);
+    public string QuotedName => IncompatibleKey.Quote(_name);
 
     /// <summary>FT.CREATE, and FT.ALIASADD for each alias; none if no request can describe the index.</summary>
     public List<byte[][]> Requests { get; } = [];
@@ -38,11 +38,11 @@ internal sealed class RedisIndexReader(ModuleFields fields)
         if (fields.Version < OldestVersion)
             throw new InvalidDataException("the encoding is too old");
         var flags = fields.TakeNumber();
-        var schema = new RequestWords();
+        var schema = new RequestArgumentList();
         for (var left = fields.TakeNumber(); left > 0; left--)
             RedisFieldReader.Read(fields, schema);
 
-        var create = new RequestWords().Add("FT.CREATE").Add(_name);
+        var create = new RequestArgumentList().Add("FT.CREATE").Add(_name);
         var isEnglish = ReadRule(create);
         create.AddIf((flags & KeepsOffsets) == 0, "NOOFFSETS").AddIf((flags & KeepsFields) == 0, "NOFIELDS").AddIf((flags & KeepsFrequencies) == 0, "NOFREQS")
             .AddIf((flags & (KeepsOffsets | KeepsHighlights)) == KeepsOffsets, "NOHL").AddIf((flags & HasManyTextFields) != 0, "MAXTEXTFIELDS");
@@ -69,7 +69,7 @@ internal sealed class RedisIndexReader(ModuleFields fields)
     }
 
     /// <summary>Reads which keys the index covers. Returns whether their language is English.</summary>
-    private bool ReadRule(RequestWords create)
+    private bool ReadRule(RequestArgumentList create)
     {
         create.Add("ON").Add(fields.TakeText());
         if (TakeList(fields.TakeText) is { Count: > 0 } prefixes)

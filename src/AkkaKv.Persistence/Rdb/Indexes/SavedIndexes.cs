@@ -61,7 +61,7 @@ public sealed class SavedIndexes
     internal void SkipSuggestions(ReadOnlySpan<byte> key)
     {
         if (++_suggestionKeys <= NamedKeysMax)
-            _losses.Add($"The key {NewerKey.Quote(key)} is left out, because the suggestions of FT.SUGADD are not served");
+            _losses.Add($"The key {IncompatibleKey.Quote(key)} is left out, because the suggestions of FT.SUGADD are not served");
     }
 
     private void ReadIndexes(ModuleFields fields, ulong count)

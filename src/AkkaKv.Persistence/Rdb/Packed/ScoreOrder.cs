@@ -7,7 +7,7 @@ namespace AkkaKv.Persistence.Rdb.Packed;
 internal static class ScoreOrder
 {
     /// <summary>Whether a validated listpack of members and scores is in the store's order: ascending by score, then by the member's bytes.</summary>
-    public static bool IsKept(ReadOnlySpan<byte> pack)
+    public static bool IsSorted(ReadOnlySpan<byte> pack)
     {
         Span<byte> scratch = stackalloc byte[Element.ScratchSize];
         Span<byte> previousScratch = stackalloc byte[Element.ScratchSize];

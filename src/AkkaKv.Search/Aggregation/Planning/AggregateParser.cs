@@ -21,7 +21,7 @@ internal sealed class AggregateParser(int defaultDialect)
 
     public QueryOptionsReader Options { get; } = new(defaultDialect);
 
-    public List<Clause> Clauses { get; } = [];
+    public List<PipelineClause> Clauses { get; } = [];
 
     /// <summary>ADDSCORES.</summary>
     public bool AddsScores { get; private set; }

@@ -18,13 +18,13 @@ internal sealed class PipelineBuilder(IndexDefinition definition, IReadOnlyDicti
     private const int SortedRowsDefault = 10;
     private const int ColumnsMax = 4096;
 
-    private readonly List<Stage> _stages = [];
+    private readonly List<PipelineStage> _stages = [];
     private readonly List<RowStep> _steps = [];
     private readonly OrderedDictionary<string, int> _columns = [];
-    private readonly SortedDictionary<int, Load> _unplacedLoads = [];
+    private readonly SortedDictionary<int, LoadStep> _unplacedLoads = [];
     private readonly HashSet<int> _used = [];
-    private readonly Dictionary<int, LoadField> _implicitLoads = [];
-    private LoadAll? _all;
+    private readonly Dictionary<int, LoadFieldStep> _implicitLoads = [];
+    private LoadAllStep? _all;
     private int _allPosition;
     private int _width = Pipeline.FirstColumn;
     private int _stagesBeforeGroups;
@@ -32,7 +32,7 @@ internal sealed class PipelineBuilder(IndexDefinition definition, IReadOnlyDicti
 
     private bool HasWholeHash => _all is not null && definition.On == DocumentType.Hash;
 
-    public Pipeline Build(Query query, bool addsScores, IEnumerable<Clause> clauses)
+    public Pipeline Build(Query query, bool addsScores, IEnumerable<PipelineClause> clauses)
     {
         IReadOnlyList<string> distances = QueryMatcher.DistanceNamesOf(query);
         foreach (string name in addsScores ? [.. distances, ScoreName] : distances)
@@ -42,26 +42,26 @@ internal sealed class PipelineBuilder(IndexDefinition definition, IReadOnlyDicti
 
         if (query.Nearest is { } nearest)
         {
-            EndStage(new Sorting([], 0, nearest.Count, IsNearest: true));
+            EndStage(new SortStageEnd([], 0, nearest.Count, IsNearest: true));
         }
 
-        foreach (Clause clause in clauses)
+        foreach (PipelineClause clause in clauses)
         {
             Add(clause);
         }
 
-        if (_steps.Count > 0 || _stages is not [.., { End: Sorting }])
+        if (_steps.Count > 0 || _stages is not [.., { End: SortStageEnd }])
         {
-            EndStage(new Sorting([], 0, null));
+            EndStage(new SortStageEnd([], 0, null));
         }
 
         SettleWidth();
-        Output[] outputs = GetOutputs();
-        Load[] late = [.. _unplacedLoads.Values.Where(load => _used.Contains(load.Column))];
+        PipelineOutput[] outputs = GetOutputs();
+        LoadStep[] late = [.. _unplacedLoads.Values.Where(load => _used.Contains(load.Column))];
         return new Pipeline([.. _stages], late, outputs, distances.Count, addsScores);
     }
 
-    private void Add(Clause clause)
+    private void Add(PipelineClause clause)
     {
         switch (clause)
         {
@@ -72,20 +72,20 @@ internal sealed class PipelineBuilder(IndexDefinition definition, IReadOnlyDicti
                 break;
             case LoadAllClause when _all is null:
                 _allPosition = _columns.Count;
-                _all = new LoadAll(_width++, []);
+                _all = new LoadAllStep(_width++, []);
                 _unplacedLoads.Add(_all.Column, _all);
                 break;
             case ApplyClause apply:
                 Expression expression = Parse(apply.Expression);
-                _steps.Add(new Apply(Define(apply.Name), expression));
+                _steps.Add(new ApplyStep(Define(apply.Name), expression));
                 break;
             case FilterClause filter:
-                _steps.Add(new Filter(Parse(filter.Expression)));
+                _steps.Add(new FilterStep(Parse(filter.Expression)));
                 break;
             case SortClause sort:
                 SortColumn[] keys = [.. (sort.Keys ?? []).Select(key =>
                     new SortColumn(Use(key.Property, $"Property `{key.Property}` not loaded nor in schema"), key.IsDescending))];
-                EndStage(new Sorting(keys, sort.Offset, sort.Count ?? SortedRowsDefault));
+                EndStage(new SortStageEnd(keys, sort.Offset, sort.Count ?? SortedRowsDefault));
                 break;
             case GroupClause group:
                 AddGroups(group);
@@ -96,7 +96,7 @@ internal sealed class PipelineBuilder(IndexDefinition definition, IReadOnlyDicti
     private void AddGroups(GroupClause group)
     {
         int[] columns = [.. group.Properties.Select(name => Use(name, $"No such property `{name}`"))];
-        EndStage(new Grouping(columns, [.. group.Reducers.Select(reducer => ReducerParser.Parse(reducer.Function, reducer.Arguments, Use))]));
+        EndStage(new GroupStageEnd(columns, [.. group.Reducers.Select(reducer => ReducerParser.Parse(reducer.Function, reducer.Arguments, Use))]));
         SettleWidth();
         _columns.Clear();
         (_isGrouped, _all, _width) = (true, null, Pipeline.FirstColumn);
@@ -124,7 +124,7 @@ internal sealed class PipelineBuilder(IndexDefinition definition, IReadOnlyDicti
                 : throw new SearchException(error ?? $"Property `{name}` not loaded nor in pipeline");
         }
 
-        if (_stages.Count == 0 && _unplacedLoads.Remove(column, out Load? load))
+        if (_stages.Count == 0 && _unplacedLoads.Remove(column, out LoadStep? load))
         {
             _steps.Add(load);
         }
@@ -147,7 +147,7 @@ internal sealed class PipelineBuilder(IndexDefinition definition, IReadOnlyDicti
             return _columns[name] = Pipeline.KeyColumn;
         }
 
-        var load = new LoadField(Define(name), source, isImplicit && !HasWholeHash && source.Field is { IsSortable: true });
+        var load = new LoadFieldStep(Define(name), source, isImplicit && !HasWholeHash && source.Field is { IsSortable: true });
         _unplacedLoads.Add(load.Column, load);
         if (isImplicit)
         {
@@ -159,7 +159,7 @@ internal sealed class PipelineBuilder(IndexDefinition definition, IReadOnlyDicti
 
     private void EndStage(StageEnd end)
     {
-        _stages.Add(new Stage([.. _steps], end, Width: 0));
+        _stages.Add(new PipelineStage([.. _steps], end, Width: 0));
         _steps.Clear();
     }
 
@@ -172,16 +172,16 @@ internal sealed class PipelineBuilder(IndexDefinition definition, IReadOnlyDicti
         }
     }
 
-    private Output[] GetOutputs()
+    private PipelineOutput[] GetOutputs()
     {
-        List<Output> outputs = [];
+        List<PipelineOutput> outputs = [];
         int beforeAll = 0;
         foreach ((int position, (string name, int column)) in _columns.Index())
         {
             // A hash that is loaded whole already includes this field in its stored form.
             if (!HasWholeHash || _implicitLoads.GetValueOrDefault(column) is not { } load || (load.Source.Field?.Identifier ?? name) != name)
             {
-                outputs.Add(new Output(Encoding.Latin1.GetBytes(name), column));
+                outputs.Add(new PipelineOutput(Encoding.Latin1.GetBytes(name), column));
                 _all?.Excluded.Add(name);
                 beforeAll += position < _allPosition ? 1 : 0;
             }
@@ -189,7 +189,7 @@ internal sealed class PipelineBuilder(IndexDefinition definition, IReadOnlyDicti
 
         if (_all is not null)
         {
-            outputs.Insert(beforeAll, new Output(null, _all.Column));
+            outputs.Insert(beforeAll, new PipelineOutput(null, _all.Column));
         }
 
         if (!_isGrouped)

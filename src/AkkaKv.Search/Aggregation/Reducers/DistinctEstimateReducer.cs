@@ -19,7 +19,7 @@ internal sealed class DistinctEstimateReducer(int column, QueryBudget budget) : 
     {
         if (!value.IsNullOrMissing)
         {
-            Import(new State(group, HashOf(value)));
+            Import(new ReducerState(group, HashOf(value)));
         }
     }
 }

@@ -10,7 +10,7 @@ namespace AkkaKv.Search.Aggregation.Reducers;
 internal class DistinctReducer(int column, QueryBudget budget) : Reducer(column)
 {
     // The pairs of a group and a value are in one table for all groups, since most groups are small.
-    private readonly KeyNumbers _pairs = new(budget);
+    private readonly DistinctKeyTable _pairs = new(budget);
     private readonly ChunkList<double> _occurrences = new(budget);
     private readonly ChunkList<int> _distinct = new(budget);
     private readonly ValueWriter _pair = new();
@@ -19,9 +19,9 @@ internal class DistinctReducer(int column, QueryBudget budget) : Reducer(column)
 
     public override void AddGroup() => _distinct.Add(0);
 
-    public override IEnumerable<State> Export() => Enumerable.Range(0, _pairs.Count).Select(StateOf);
+    public override IEnumerable<ReducerState> Export() => Enumerable.Range(0, _pairs.Count).Select(StateOf);
 
-    public override void Import(in State state)
+    public override void Import(in ReducerState state)
     {
         _pair.Reset();
         _pair.Encode([Value.Of(state.Group), state.First]);
@@ -41,18 +41,18 @@ internal class DistinctReducer(int column, QueryBudget budget) : Reducer(column)
     {
         if (!value.IsNullOrMissing)
         {
-            Import(new State(group, value, Value.Of(1)));
+            Import(new ReducerState(group, value, Value.Of(1)));
         }
     }
 
-    protected State StateOf(int pair)
+    protected ReducerState StateOf(int pair)
     {
         ValueReader reader = _pairs[pair].Items;
-        return new State((int)reader.Read().Number, reader.Read(), Value.Of(_occurrences[pair]));
+        return new ReducerState((int)reader.Read().Number, reader.Read(), Value.Of(_occurrences[pair]));
     }
 
     /// <summary>Gives all states to <paramref name="visit"/>: group after group, and the values of each in ascending order.</summary>
-    protected IEnumerable<Step> VisitInOrder(Action<State> visit)
+    protected IEnumerable<WorkStep> VisitInOrder(Action<ReducerState> visit)
     {
         budget.Take(2L * Unsafe.SizeOf<Sorted>() * _pairs.Count);
         var order = new List<Sorted>(_pairs.Count);
@@ -65,7 +65,7 @@ internal class DistinctReducer(int column, QueryBudget budget) : Reducer(column)
             }
         }
 
-        foreach (Step step in SlicedSort.Sort(order, Compare, budget.Meter))
+        foreach (WorkStep step in SlicedSort.Sort(order, Compare, budget.Meter))
         {
             yield return step;
         }
@@ -98,7 +98,7 @@ internal class DistinctReducer(int column, QueryBudget budget) : Reducer(column)
     /// <summary>A pair with what decides most comparisons, so that they need not fetch it: its number, or the first bytes of its text.</summary>
     private readonly record struct Sorted(int Pair, int Group, ValueKind Kind, double Lead)
     {
-        public static Sorted Of(int pair, in State state)
+        public static Sorted Of(int pair, in ReducerState state)
         {
             const int ExactBytes = 6;
             Value value = state.First;

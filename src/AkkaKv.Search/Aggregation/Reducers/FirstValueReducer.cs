@@ -14,9 +14,9 @@ internal sealed class FirstValueReducer(int column, SortColumn? by, QueryBudget 
 
     public override void AddGroup() => _firsts.Add(null);
 
-    public override IEnumerable<State> Export() => Enumerable.Range(0, _firsts.Count).Select(StateOf);
+    public override IEnumerable<ReducerState> Export() => Enumerable.Range(0, _firsts.Count).Select(StateOf);
 
-    public override void Import(in State state)
+    public override void Import(in ReducerState state)
     {
         // A group without a candidate has no rank.
         if (state.Second.Kind == ValueKind.Missing || (_firsts[state.Group] is not null && Compare(state, StateOf(state.Group)) >= 0))
@@ -42,23 +42,23 @@ internal sealed class FirstValueReducer(int column, SortColumn? by, QueryBudget 
     {
         if (by is null || value.Kind != ValueKind.Missing)
         {
-            Import(new State(group, by is { } key ? row[key.Column] : default, row[Pipeline.RankColumn], row[Pipeline.KeyColumn], value));
+            Import(new ReducerState(group, by is { } key ? row[key.Column] : default, row[Pipeline.RankColumn], row[Pipeline.KeyColumn], value));
         }
     }
 
-    private State StateOf(int group)
+    private ReducerState StateOf(int group)
     {
         if (_firsts[group] is not { } first)
         {
-            return new State(group, default);
+            return new ReducerState(group, default);
         }
 
         var reader = new ValueReader(first);
-        return new State(group, reader.Read(), reader.Read(), reader.Read(), reader.Read());
+        return new ReducerState(group, reader.Read(), reader.Read(), reader.Read(), reader.Read());
     }
 
     /// <summary>A row without a value to sort by comes last in both directions.</summary>
-    private int Compare(in State left, in State right)
+    private int Compare(in ReducerState left, in ReducerState right)
     {
         int order = left.First.IsNullOrMissing || right.First.IsNullOrMissing
             ? left.First.IsNullOrMissing.CompareTo(right.First.IsNullOrMissing)

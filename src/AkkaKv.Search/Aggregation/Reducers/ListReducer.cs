@@ -18,7 +18,7 @@ internal sealed class ListReducer(int column, QueryBudget budget) : DistinctRedu
         _lists.Add(Value.Of([]).AsList(0));
     }
 
-    public override IEnumerable<Step> Finish()
+    public override IEnumerable<WorkStep> Finish()
     {
         int count = 0;
         return VisitInOrder(state =>

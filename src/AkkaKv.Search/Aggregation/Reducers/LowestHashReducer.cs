@@ -25,10 +25,10 @@ internal abstract class LowestHashReducer(int column, int size, QueryBudget budg
     }
 
     // An empty sample has a state too, so that a long run of them is exported in steps.
-    public override IEnumerable<State> Export() => Enumerable.Range(0, _samples.Count).SelectMany(group =>
-        _samples[group].Select(entry => new State(group, Value.Of(entry.Hash), entry.Item)).DefaultIfEmpty(new State(group, default)));
+    public override IEnumerable<ReducerState> Export() => Enumerable.Range(0, _samples.Count).SelectMany(group =>
+        _samples[group].Select(entry => new ReducerState(group, Value.Of(entry.Hash), entry.Item)).DefaultIfEmpty(new ReducerState(group, default)));
 
-    public override void Import(in State state)
+    public override void Import(in ReducerState state)
     {
         List<(double Hash, Value Item)> sample = _samples[state.Group];
         if (state.First.Kind != ValueKind.Number || (sample.Count == size && (size == 0 || state.First.Number >= sample[^1].Hash)))

@@ -4,7 +4,7 @@ using AkkaKv.Search.Expressions;
 namespace AkkaKv.Search.Aggregation.Reducers;
 
 /// <summary>The reducers whose state is a few numbers.</summary>
-internal enum Statistic
+internal enum NumericStatistic
 {
     Count,
     Sum,
@@ -15,37 +15,37 @@ internal enum Statistic
 }
 
 /// <summary>COUNT, SUM, AVG, MIN, MAX and STDDEV. A value is merged as the state of one row; what is not a number is passed over.</summary>
-internal sealed class NumberReducer(Statistic statistic, int column, QueryBudget budget) : Reducer(column)
+internal sealed class NumberReducer(NumericStatistic statistic, int column, QueryBudget budget) : Reducer(column)
 {
     // Level is the sum, the extreme or the mean. Squares is the sum of squared differences from the mean.
     private readonly ChunkList<(double Count, double Level, double Squares)> _states = new(budget);
 
-    protected override bool TakesItems => statistic == Statistic.StandardDeviation;
+    protected override bool TakesItems => statistic == NumericStatistic.StandardDeviation;
 
     public override void AddGroup() => _states.Add(
-        (0, statistic switch { Statistic.Minimum => double.PositiveInfinity, Statistic.Maximum => double.NegativeInfinity, _ => 0 }, 0));
+        (0, statistic switch { NumericStatistic.Minimum => double.PositiveInfinity, NumericStatistic.Maximum => double.NegativeInfinity, _ => 0 }, 0));
 
-    public override IEnumerable<State> Export() => Enumerable.Range(0, _states.Count).Select(group =>
-        new State(group, Value.Of(_states[group].Count), Value.Of(_states[group].Level), Value.Of(_states[group].Squares)));
+    public override IEnumerable<ReducerState> Export() => Enumerable.Range(0, _states.Count).Select(group =>
+        new ReducerState(group, Value.Of(_states[group].Count), Value.Of(_states[group].Level), Value.Of(_states[group].Squares)));
 
-    public override void Import(in State state) => Merge(state.Group, state.First.Number, state.Second.Number, state.Third.Number);
+    public override void Import(in ReducerState state) => Merge(state.Group, state.First.Number, state.Second.Number, state.Third.Number);
 
     public override Value ResultOf(int group)
     {
         (double count, double level, double squares) = _states[group];
         return Value.Of(statistic switch
         {
-            Statistic.Count => count,
-            Statistic.Sum or Statistic.Average when count == 0 => double.NaN,
-            Statistic.Average => level / count,
-            Statistic.StandardDeviation => count > 1 ? Math.Sqrt(squares / (count - 1)) : 0,
+            NumericStatistic.Count => count,
+            NumericStatistic.Sum or NumericStatistic.Average when count == 0 => double.NaN,
+            NumericStatistic.Average => level / count,
+            NumericStatistic.StandardDeviation => count > 1 ? Math.Sqrt(squares / (count - 1)) : 0,
             _ => level,
         });
     }
 
     protected override void Add(int group, in Value value, Value[] row)
     {
-        if (statistic == Statistic.Count)
+        if (statistic == NumericStatistic.Count)
         {
             _states[group].Count++;
         }
@@ -65,13 +65,13 @@ internal sealed class NumberReducer(Statistic statistic, int column, QueryBudget
         ref (double Count, double Level, double Squares) state = ref _states[group];
         switch (statistic)
         {
-            case Statistic.Minimum:
+            case NumericStatistic.Minimum:
                 state.Level = double.MinNumber(state.Level, level);
                 break;
-            case Statistic.Maximum:
+            case NumericStatistic.Maximum:
                 state.Level = double.MaxNumber(state.Level, level);
                 break;
-            case Statistic.StandardDeviation:
+            case NumericStatistic.StandardDeviation:
                 // Chan's formula, which does not lose the digits that a sum of squares would.
                 double difference = level - state.Level, share = count / (state.Count + count);
                 state.Squares += squares + (state.Count * share * difference * difference);

@@ -17,13 +17,13 @@ internal sealed class QuantileReducer(int column, double share, QueryBudget budg
         _groups.Add((0, 0, double.NaN));
     }
 
-    public override void Import(in State state)
+    public override void Import(in ReducerState state)
     {
         base.Import(state);
         _groups[state.Group].Count += state.Second.Number;
     }
 
-    public override IEnumerable<Step> Finish() => VisitInOrder(state =>
+    public override IEnumerable<WorkStep> Finish() => VisitInOrder(state =>
     {
         ref (double Count, double Passed, double Result) group = ref _groups[state.Group];
         if (group.Passed == 0 || group.Passed / group.Count < share)

@@ -4,7 +4,7 @@ using AkkaKv.Search.Expressions;
 namespace AkkaKv.Search.Aggregation.Reducers;
 
 /// <summary>Part of a reducer's state for a group, as sent by one shard. Each reducer defines the meaning of the values.</summary>
-internal readonly record struct State(int Group, Value First, Value Second = default, Value Third = default, Value Fourth = default);
+internal readonly record struct ReducerState(int Group, Value First, Value Second = default, Value Third = default, Value Fourth = default);
 
 /// <summary>
 /// One REDUCE, for all groups. Its result does not depend on the order of the rows or on how they are split among shards, apart from the rounding of sums.
@@ -21,7 +21,7 @@ internal abstract class Reducer(int column)
     /// <summary>Makes room for the group with the next number.</summary>
     public abstract void AddGroup();
 
-    public void Add(int group, Evaluation evaluation)
+    public void Add(int group, RowEvaluation evaluation)
     {
         Value value = evaluation.Row[column];
         if (value.Kind != ValueKind.List || !TakesItems)
@@ -36,13 +36,13 @@ internal abstract class Reducer(int column)
         }
     }
 
-    public abstract IEnumerable<State> Export();
+    public abstract IEnumerable<ReducerState> Export();
 
     /// <summary>Adds a state from <see cref="Export"/>. Its values may be anything, and stay valid only during the call.</summary>
-    public abstract void Import(in State state);
+    public abstract void Import(in ReducerState state);
 
     /// <summary>Long work after the last row.</summary>
-    public virtual IEnumerable<Step> Finish() => [];
+    public virtual IEnumerable<WorkStep> Finish() => [];
 
     public abstract Value ResultOf(int group);
 
@@ -51,7 +51,7 @@ internal abstract class Reducer(int column)
 
     protected abstract void Add(int group, in Value value, Value[] row);
 
-    private void TryAdd(int group, in Value value, Evaluation evaluation)
+    private void TryAdd(int group, in Value value, RowEvaluation evaluation)
     {
         if (evaluation.TrySpend((long)ValueBytes + value.Length + BytesBeside(evaluation.Row)))
         {

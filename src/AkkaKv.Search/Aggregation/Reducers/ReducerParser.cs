@@ -24,13 +24,13 @@ internal sealed class ReducerParser(string function, string[] arguments, Func<st
     private Func<QueryBudget, Reducer> Read() => function.ToUpperInvariant() switch
     {
         "COUNT" => arguments.Length == 0
-            ? budget => new NumberReducer(Statistic.Count, Pipeline.RankColumn, budget)
+            ? budget => new NumberReducer(NumericStatistic.Count, Pipeline.RankColumn, budget)
             : throw new SearchException("Count accepts 0 values only"),
-        "SUM" => ReadStatistic(Statistic.Sum),
-        "AVG" => ReadStatistic(Statistic.Average),
-        "MIN" => ReadStatistic(Statistic.Minimum),
-        "MAX" => ReadStatistic(Statistic.Maximum),
-        "STDDEV" => ReadStatistic(Statistic.StandardDeviation),
+        "SUM" => ReadStatistic(NumericStatistic.Sum),
+        "AVG" => ReadStatistic(NumericStatistic.Average),
+        "MIN" => ReadStatistic(NumericStatistic.Minimum),
+        "MAX" => ReadStatistic(NumericStatistic.Maximum),
+        "STDDEV" => ReadStatistic(NumericStatistic.StandardDeviation),
         "COUNT_DISTINCT" => With(ReadColumn(), (column, budget) => new DistinctReducer(column, budget)),
         "COUNT_DISTINCTISH" => With(ReadColumn(), (column, budget) => new DistinctEstimateReducer(column, budget)),
         "TOLIST" => With(ReadColumn(), (column, budget) => new ListReducer(column, budget)),
@@ -41,7 +41,7 @@ internal sealed class ReducerParser(string function, string[] arguments, Func<st
         _ => throw new SearchException($"No such reducer: {function}"),
     };
 
-    private Func<QueryBudget, Reducer> ReadStatistic(Statistic statistic) =>
+    private Func<QueryBudget, Reducer> ReadStatistic(NumericStatistic statistic) =>
         With(ReadColumn(), (column, budget) => new NumberReducer(statistic, column, budget));
 
     private Func<QueryBudget, Reducer> ReadQuantile()

@@ -31,7 +31,7 @@ internal sealed class SampleReducer(int column, int size, QueryBudget budget) : 
     {
         if (value.Kind != ValueKind.Missing)
         {
-            Import(new State(group, HashOf(row[Pipeline.KeyColumn], value), value));
+            Import(new ReducerState(group, HashOf(row[Pipeline.KeyColumn], value), value));
         }
     }
 }

@@ -18,11 +18,11 @@ internal sealed class DocumentLoader(Pipeline pipeline, SearchIndex index, long 
     private bool? _isOpen;
 
     /// <summary>Switches to a match, and sets the columns that it has by itself.</summary>
-    public void Begin(in Match match, Evaluation evaluation)
+    public void Begin(in Match match, RowEvaluation evaluation)
     {
         (_document, _isOpen) = (match.Document, null);
         Value[] row = evaluation.Row;
-        row[Pipeline.RankColumn] = Value.Of(pipeline.Stages[0].End is Sorting { IsNearest: true } ? match.Distances[0] : 0);
+        row[Pipeline.RankColumn] = Value.Of(pipeline.Stages[0].End is SortStageEnd { IsNearest: true } ? match.Distances[0] : 0);
         row[Pipeline.KeyColumn] = evaluation.Texts.Copy(index.Documents.KeyOf(match.Document));
         meter.AddBytes(row[Pipeline.KeyColumn].Length);
         for (int i = 0; i < pipeline.Distances; i++)
@@ -37,10 +37,10 @@ internal sealed class DocumentLoader(Pipeline pipeline, SearchIndex index, long 
     }
 
     /// <summary>False if the key is gone.</summary>
-    public bool TryLoad(Load load, Evaluation evaluation)
+    public bool TryLoad(LoadStep load, RowEvaluation evaluation)
     {
         ref Value target = ref evaluation.Row[load.Column];
-        if (load is LoadField { Source.Field: NumericField field } numeric && (_isHash || numeric.IsSortValue))
+        if (load is LoadFieldStep { Source.Field: NumericField field } numeric && (_isHash || numeric.IsSortValue))
         {
             target = index.Documents.TryGetNumber(_document, field, nowMs, out double number) ? Value.Of(number) : default;
             return true;
@@ -49,13 +49,13 @@ internal sealed class DocumentLoader(Pipeline pipeline, SearchIndex index, long 
         _isOpen ??= _reader.TryOpen(evaluation.Row[Pipeline.KeyColumn].Bytes);
         if (_isOpen.Value)
         {
-            target = load is LoadField one ? Read(one) : ReadAll(((LoadAll)load).Excluded, evaluation.Texts);
+            target = load is LoadFieldStep one ? Read(one) : ReadAll(((LoadAllStep)load).Excluded, evaluation.Texts);
         }
 
         return _isOpen.Value;
     }
 
-    private Value Read(LoadField load)
+    private Value Read(LoadFieldStep load)
     {
         FieldValue value = _reader.Read(load.Source);
         bool isFolded = load.IsSortValue && _isHash

@@ -6,12 +6,12 @@ using AkkaKv.Search.Expressions;
 namespace AkkaKv.Search.Aggregation.Running;
 
 /// <summary>GROUPBY. Groups are numbered, and each reducer keeps its states by those numbers. A part has the groups' keys first, and then the states.</summary>
-internal sealed class Grouper(Grouping grouping, QueryBudget budget) : RowCollector
+internal sealed class Grouper(GroupStageEnd grouping, QueryBudget budget) : RowCollector
 {
     // The fixed cost of a group lookup, in addition to its key's bytes.
     private const int LookupBytes = 256;
 
-    private readonly KeyNumbers _groups = new(budget);
+    private readonly DistinctKeyTable _groups = new(budget);
     private readonly Reducer[] _reducers = [.. grouping.Reducers.Select(create => create(budget))];
     private readonly ValueWriter _key = new();
     private readonly Value[] _values = new Value[grouping.Columns.Length];
@@ -26,7 +26,7 @@ internal sealed class Grouper(Grouping grouping, QueryBudget budget) : RowCollec
     public override int Count => _groups.Count;
 
     /// <summary>A row with lists joins a group for each combination of their items.</summary>
-    public override void Add(Evaluation evaluation)
+    public override void Add(RowEvaluation evaluation)
     {
         for (int i = 0; i < _values.Length; i++)
         {
@@ -38,10 +38,10 @@ internal sealed class Grouper(Grouping grouping, QueryBudget budget) : RowCollec
             long bytes = LookupBytes;
             foreach (Value value in _values)
             {
-                bytes += Evaluation.OperationBytes + value.Length;
+                bytes += RowEvaluation.OperationBytes + value.Length;
             }
 
-            if (!evaluation.TrySpend(bytes + (_reducers.Length * Evaluation.OperationBytes)))
+            if (!evaluation.TrySpend(bytes + (_reducers.Length * RowEvaluation.OperationBytes)))
             {
                 return;
             }
@@ -55,7 +55,7 @@ internal sealed class Grouper(Grouping grouping, QueryBudget budget) : RowCollec
         while (TryAdvance(evaluation.Row));
     }
 
-    public override IEnumerable<Step> Export(RecordWriter part)
+    public override IEnumerable<WorkStep> Export(RecordWriter part)
     {
         for (int group = 0; group < _groups.Count; group++)
         {
@@ -69,7 +69,7 @@ internal sealed class Grouper(Grouping grouping, QueryBudget budget) : RowCollec
 
         for (int i = 0; i < _reducers.Length; i++)
         {
-            foreach (State state in _reducers[i].Export())
+            foreach (ReducerState state in _reducers[i].Export())
             {
                 part.Record.Encode([Value.Of(i), Value.Of(state.Group), state.First, state.Second, state.Third, state.Fourth]);
                 if (part.EndRecord())
@@ -88,7 +88,7 @@ internal sealed class Grouper(Grouping grouping, QueryBudget budget) : RowCollec
         {
             Reducer reducer = _reducers[PositionOf(head, _reducers.Length)];
             int group = _groupsOfPart[PositionOf(record.Read(), _groupsOfPartCount)];
-            reducer.Import(new State(group, record.Read(), record.Read(), record.Read(), record.Read()));
+            reducer.Import(new ReducerState(group, record.Read(), record.Read(), record.Read(), record.Read()));
             return;
         }
 
@@ -101,7 +101,7 @@ internal sealed class Grouper(Grouping grouping, QueryBudget budget) : RowCollec
         _groupsOfPart[_groupsOfPartCount++] = FindGroup();
     }
 
-    public override IEnumerable<Step> Finish() => _reducers.SelectMany(reducer => reducer.Finish().Append(default));
+    public override IEnumerable<WorkStep> Finish() => _reducers.SelectMany(reducer => reducer.Finish().Append(default));
 
     public override void Read(int position, Value[] row)
     {

@@ -19,7 +19,7 @@ internal sealed class PipelineRun
 
     private readonly Pipeline _pipeline;
     private readonly QueryBudget _budget;
-    private readonly Evaluation _evaluation = new();
+    private readonly RowEvaluation _evaluation = new();
     private RowCollector _collector;
 
     public PipelineRun(Pipeline pipeline, QueryBudget budget)
@@ -37,16 +37,16 @@ internal sealed class PipelineRun
     /// <summary>Tells the parts of different pipelines apart.</summary>
     public static ulong ShapeOf(Pipeline pipeline) =>
         (PartVersion << 48) | ((ulong)pipeline.Stages[0].Width << 32)
-        | (pipeline.Stages[0].End is Grouping grouping ? ((ulong)grouping.Columns.Length << 16) | ((ulong)grouping.Reducers.Length + 1) : 0);
+        | (pipeline.Stages[0].End is GroupStageEnd grouping ? ((ulong)grouping.Columns.Length << 16) | ((ulong)grouping.Reducers.Length + 1) : 0);
 
     /// <summary>Runs the first stage on the matches of an index. Each document is read when it matches, so its row has the content that matched.</summary>
-    public IEnumerable<Step> Collect(SearchIndex index, Query query, QueryScope scope, Scorer scorer)
+    public IEnumerable<WorkStep> Collect(SearchIndex index, Query query, QueryScope scope, Scorer scorer)
     {
-        Stage stage = _pipeline.Stages[0];
+        PipelineStage stage = _pipeline.Stages[0];
         var row = new Value[stage.Width];
         var loader = new DocumentLoader(_pipeline, index, scope.NowMs, _budget.Meter);
         using var matcher = new QueryMatcher(index, query, scope, scorer);
-        foreach (Step step in matcher.Run(Accept))
+        foreach (WorkStep step in matcher.Run(Accept))
         {
             yield return step;
         }
@@ -66,10 +66,10 @@ internal sealed class PipelineRun
         }
     }
 
-    public IEnumerable<Step> Export(IBufferWriter<byte> output)
+    public IEnumerable<WorkStep> Export(IBufferWriter<byte> output)
     {
         var part = new RecordWriter(output, ShapeOf(_pipeline), _budget.Meter);
-        foreach (Step step in _collector.Export(part))
+        foreach (WorkStep step in _collector.Export(part))
         {
             yield return step;
         }
@@ -77,16 +77,16 @@ internal sealed class PipelineRun
         part.End();
     }
 
-    public IEnumerable<Step> Import(ReadOnlyMemory<byte> part) =>
+    public IEnumerable<WorkStep> Import(ReadOnlyMemory<byte> part) =>
         RecordImport.Read(part, ShapeOf(_pipeline), _collector, _pipeline.Stages[0].Width, _budget.Meter);
 
     /// <summary>Runs the stages after the first.</summary>
-    public IEnumerable<Step> Finish()
+    public IEnumerable<WorkStep> Finish()
     {
         for (int next = 1; ; next++)
         {
             RowCollector source = _collector;
-            foreach (Step step in source.Finish())
+            foreach (WorkStep step in source.Finish())
             {
                 yield return step;
             }
@@ -97,7 +97,7 @@ internal sealed class PipelineRun
                 yield break;
             }
 
-            Stage stage = _pipeline.Stages[next];
+            PipelineStage stage = _pipeline.Stages[next];
             long sourceBytes = _budget.Bytes;
             var row = new Value[stage.Width];
             _collector = CollectorOf(stage);
@@ -117,11 +117,11 @@ internal sealed class PipelineRun
         }
     }
 
-    private RowCollector CollectorOf(Stage stage) =>
-        stage.End is Grouping grouping ? new Grouper(grouping, _budget) : new RowSorter((Sorting)stage.End, stage.Width, _budget);
+    private RowCollector CollectorOf(PipelineStage stage) =>
+        stage.End is GroupStageEnd grouping ? new Grouper(grouping, _budget) : new RowSorter((SortStageEnd)stage.End, stage.Width, _budget);
 
     /// <summary>False if a step has dropped the row.</summary>
-    private bool Process(Stage stage, DocumentLoader? loader)
+    private bool Process(PipelineStage stage, DocumentLoader? loader)
     {
         bool passes = Run(stage.Steps, loader);
         if (passes && _collector.Offer(_evaluation.Row) && (loader is null || Run(_pipeline.LateLoads, loader)))
@@ -137,18 +137,18 @@ internal sealed class PipelineRun
     {
         foreach (RowStep step in steps)
         {
-            if (step is Apply apply)
+            if (step is ApplyStep apply)
             {
                 _evaluation.Row[apply.Column] = apply.Expression.Evaluate(_evaluation);
             }
 
             bool passes = step switch
             {
-                Filter filter => filter.Expression.Evaluate(_evaluation).IsTrue,
-                Load load => loader!.TryLoad(load, _evaluation),
+                FilterStep filter => filter.Expression.Evaluate(_evaluation).IsTrue,
+                LoadStep load => loader!.TryLoad(load, _evaluation),
                 _ => true,
             };
-            if (!passes || !_evaluation.TrySpend(Evaluation.OperationBytes))
+            if (!passes || !_evaluation.TrySpend(RowEvaluation.OperationBytes))
             {
                 return false;
             }

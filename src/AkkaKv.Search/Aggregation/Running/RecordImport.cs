@@ -14,7 +14,7 @@ internal static class RecordImport
 {
     private const int BlockBytesMax = 2 * AggregateLimits.RowBytesMax;
 
-    public static IEnumerable<Step> Read(ReadOnlyMemory<byte> part, ulong shape, RowCollector collector, int width, StepMeter meter)
+    public static IEnumerable<WorkStep> Read(ReadOnlyMemory<byte> part, ulong shape, RowCollector collector, int width, StepMeter meter)
     {
         ulong checksum = shape;
         bool isFirst = true;

@@ -16,15 +16,15 @@ internal abstract class RowCollector
     public virtual bool Offer(Value[] row) => true;
 
     /// <summary>Takes the current row. Its bytes are overwritten afterwards.</summary>
-    public abstract void Add(Evaluation evaluation);
+    public abstract void Add(RowEvaluation evaluation);
 
     /// <summary>Writes all that it has collected, as records.</summary>
-    public abstract IEnumerable<Step> Export(RecordWriter part);
+    public abstract IEnumerable<WorkStep> Export(RecordWriter part);
 
     /// <summary>Reads one record of a part.</summary>
     public abstract void Import(ref ValueReader record, bool isFirstOfPart);
 
-    public abstract IEnumerable<Step> Finish();
+    public abstract IEnumerable<WorkStep> Finish();
 
     /// <summary>Puts one of its rows into the first columns of <paramref name="row"/>.</summary>
     public abstract void Read(int position, Value[] row);

@@ -10,7 +10,7 @@ internal sealed class RowSorter : RowCollector
 {
     private const double ExactMax = 1L << 53;
 
-    private readonly Sorting _sorting;
+    private readonly SortStageEnd _sorting;
     private readonly QueryBudget _budget;
     private readonly long _keptMax;
     private readonly ValueWriter _encoded = new();
@@ -22,7 +22,7 @@ internal sealed class RowSorter : RowCollector
     private long _offered;
     private bool _isSorted = true;
 
-    public RowSorter(Sorting sorting, int width, QueryBudget budget)
+    public RowSorter(SortStageEnd sorting, int width, QueryBudget budget)
     {
         (_sorting, _budget, _scratch) = (sorting, budget, new Value[width]);
         _keptMax = (long)sorting.Offset + sorting.Count ?? long.MaxValue;
@@ -42,9 +42,9 @@ internal sealed class RowSorter : RowCollector
         return IsWanted(row);
     }
 
-    public override void Add(Evaluation evaluation) => Keep(evaluation.Row);
+    public override void Add(RowEvaluation evaluation) => Keep(evaluation.Row);
 
-    public override IEnumerable<Step> Export(RecordWriter part)
+    public override IEnumerable<WorkStep> Export(RecordWriter part)
     {
         part.Record.Encode(Value.Of(_offered));
         part.EndRecord();
@@ -75,7 +75,7 @@ internal sealed class RowSorter : RowCollector
         }
     }
 
-    public override IEnumerable<Step> Finish()
+    public override IEnumerable<WorkStep> Finish()
     {
         foreach (byte[] row in _best?.UnorderedItems.Select(item => item.Element) ?? [])
         {
@@ -91,7 +91,7 @@ internal sealed class RowSorter : RowCollector
         Array.Clear(_scratch);
         _best?.Clear();
         _best?.TrimExcess();
-        foreach (Step step in _isSorted ? [] : SlicedSort.Sort(_rows, Compare, _budget.Meter))
+        foreach (WorkStep step in _isSorted ? [] : SlicedSort.Sort(_rows, Compare, _budget.Meter))
         {
             yield return step;
         }

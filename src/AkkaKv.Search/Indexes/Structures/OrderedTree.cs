@@ -144,13 +144,13 @@ internal sealed unsafe class OrderedTree<TEntry>(NativeHeap heap)
     {
         if (node->IsLeaf)
         {
-            int place = EntryIndex(node, probe);
-            if (place < node->Count && probe.CompareTo(Entries(node)[place]) == 0)
+            int position = EntryIndex(node, probe);
+            if (position < node->Count && probe.CompareTo(Entries(node)[position]) == 0)
             {
                 return false;
             }
 
-            TreeNode.Insert(node, place, entry);
+            TreeNode.Insert(node, position, entry);
             return true;
         }
 
@@ -195,13 +195,13 @@ internal sealed unsafe class OrderedTree<TEntry>(NativeHeap heap)
     {
         if (node->IsLeaf)
         {
-            int place = EntryIndex(node, probe);
-            if (place == node->Count || probe.CompareTo(Entries(node)[place]) != 0)
+            int position = EntryIndex(node, probe);
+            if (position == node->Count || probe.CompareTo(Entries(node)[position]) != 0)
             {
                 return false;
             }
 
-            TreeNode.RemoveAt(node, place);
+            TreeNode.RemoveAt(node, position);
             return true;
         }
 

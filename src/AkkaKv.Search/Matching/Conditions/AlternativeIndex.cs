@@ -50,10 +50,10 @@ internal sealed class AlternativeIndex
 
         _possible.Clear();
         _possible.AddRange(_withoutTerms);
-        for (; !rest.IsEmpty; rest = rest[Occurrence.OfFirstTerm(rest).Length..])
+        for (; !rest.IsEmpty; rest = rest[TermOccurrence.OfFirstTerm(rest).Length..])
         {
             context.Spend(UnitsPerTerm);
-            _chains.TryGetValue(context.Terms.NameOf(Occurrence.TermOf(rest[0])), out int link);
+            _chains.TryGetValue(context.Terms.NameOf(TermOccurrence.TermOf(rest[0])), out int link);
             for (; link > 0; link = _links[link - 1].Previous)
             {
                 _possible.Add(_links[link - 1].Alternative);

@@ -5,7 +5,7 @@ using AkkaKv.Search.Queries;
 namespace AkkaKv.Search.Matching.Conditions;
 
 /// <summary>How costly it is to test a condition or to find its candidates. A conjunction starts with the cheapest.</summary>
-internal enum Effort
+internal enum ConditionCost
 {
     Lookup,
     Pattern,
@@ -18,7 +18,7 @@ internal abstract class Condition(MatchContext context, double weight)
     /// <summary>Set by <see cref="Plan"/>; null if all documents must be tested, or more than the limit.</summary>
     public CandidateSource? Candidates { get; protected set; }
 
-    public virtual Effort Effort => Effort.Lookup;
+    public virtual ConditionCost Effort => ConditionCost.Lookup;
 
     /// <summary>The names of a few terms of which every match has one; null if there are none such.</summary>
     public virtual IReadOnlyList<byte[]>? NeededTerms => null;
@@ -48,7 +48,7 @@ internal abstract class Condition(MatchContext context, double weight)
     public abstract bool Test();
 
     /// <summary>Sets <see cref="Candidates"/>. It may give up if they are more than <paramref name="limit"/>, because there is a better source then.</summary>
-    public virtual IEnumerable<Step> Plan(long limit) => [];
+    public virtual IEnumerable<WorkStep> Plan(long limit) => [];
 
     public virtual double Score() => 0;
 
@@ -66,7 +66,7 @@ internal abstract class Condition(MatchContext context, double weight)
     }
 
     /// <summary>Shows the ids of the terms whose rarity can count in a score.</summary>
-    public virtual IEnumerable<Step> VisitScoredTerms(Action<int> visit) => [];
+    public virtual IEnumerable<WorkStep> VisitScoredTerms(Action<int> visit) => [];
 
     /// <summary>A word with a stem is found as itself, in words that have this stem, and as the stem.</summary>
     private static Condition OfWord(WordNode node, MatchContext context)

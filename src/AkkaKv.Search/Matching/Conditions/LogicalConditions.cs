@@ -16,7 +16,7 @@ internal sealed class AllCondition(MatchContext context, double weight) : Condit
 
 internal sealed class NotCondition(MatchContext context, Condition child) : Condition(context, weight: 0)
 {
-    public override Effort Effort { get; } = child.Effort;
+    public override ConditionCost Effort { get; } = child.Effort;
 
     public override bool Test() => !child.Test();
 }
@@ -24,7 +24,7 @@ internal sealed class NotCondition(MatchContext context, Condition child) : Cond
 /// <summary>Has the scores, words and distances of those children that match.</summary>
 internal abstract class ParentCondition(MatchContext context, double weight, Condition[] children) : Condition(context, weight)
 {
-    public override Effort Effort { get; } = children.Length == 0 ? Effort.Lookup : children.Max(child => child.Effort);
+    public override ConditionCost Effort { get; } = children.Length == 0 ? ConditionCost.Lookup : children.Max(child => child.Effort);
 
     protected Condition[] Children => children;
 
@@ -62,7 +62,7 @@ internal abstract class ParentCondition(MatchContext context, double weight, Con
         }
     }
 
-    public override IEnumerable<Step> VisitScoredTerms(Action<int> visit) => children.SelectMany(child => child.VisitScoredTerms(visit));
+    public override IEnumerable<WorkStep> VisitScoredTerms(Action<int> visit) => children.SelectMany(child => child.VisitScoredTerms(visit));
 
     protected virtual double Add(double sum, double score) => sum + score;
 }
@@ -88,12 +88,12 @@ internal sealed class AndCondition(MatchContext context, AndNode node, Condition
     public override IReadOnlyList<byte[]>? NeededTerms { get; } = children.Select(child => child.NeededTerms).FirstOrDefault(terms => terms is not null);
 
     /// <summary>Only the child with the fewest candidates is read. The others are tested on those.</summary>
-    public override IEnumerable<Step> Plan(long limit)
+    public override IEnumerable<WorkStep> Plan(long limit)
     {
         Candidates = null;
         foreach (Condition child in _cheapestFirst)
         {
-            foreach (Step step in child.Plan(Math.Min(limit, Candidates?.Count ?? limit)))
+            foreach (WorkStep step in child.Plan(Math.Min(limit, Candidates?.Count ?? limit)))
             {
                 yield return step;
             }
@@ -133,13 +133,13 @@ internal sealed class OrCondition(MatchContext context, double weight, Condition
     public override IReadOnlyList<byte[]>? NeededTerms { get; } =
         children.Sum(child => child.NeededTerms?.Count ?? NeededTermsMax + 1) <= NeededTermsMax ? [.. children.SelectMany(child => child.NeededTerms!)] : null;
 
-    public override IEnumerable<Step> Plan(long limit)
+    public override IEnumerable<WorkStep> Plan(long limit)
     {
         Candidates = null;
         List<CandidateSource> sources = [];
         foreach (Condition child in Children)
         {
-            foreach (Step step in child.Plan(limit))
+            foreach (WorkStep step in child.Plan(limit))
             {
                 yield return step;
             }

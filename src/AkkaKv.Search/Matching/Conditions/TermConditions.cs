@@ -28,17 +28,17 @@ internal abstract class TermCondition(MatchContext context, double weight, byte[
         }
     }
 
-    protected ReadOnlySpan<ulong> Occurrences => Occurrence.Find(Context.Record.Occurrences, Term);
+    protected ReadOnlySpan<ulong> Occurrences => TermOccurrence.Find(Context.Record.Occurrences, Term);
 
     protected double Rarity => _rarity ??= Context.Scoring.RarityOf(Term);
 
-    public override IEnumerable<Step> Plan(long limit)
+    public override IEnumerable<WorkStep> Plan(long limit)
     {
         Candidates = Term < 0 ? CandidateSource.Nothing : CandidateSource.OfTerms(Context.Terms, [Term], Context.Terms.DocumentsOf(Term), Context.Meter);
         return [];
     }
 
-    public override IEnumerable<Step> VisitScoredTerms(Action<int> visit)
+    public override IEnumerable<WorkStep> VisitScoredTerms(Action<int> visit)
     {
         if (Term >= 0)
         {
@@ -77,7 +77,7 @@ internal sealed class TagCondition(MatchContext context, TagField field, byte[] 
 internal sealed class MissingCondition(MatchContext context, MissingNode node)
     : TermCondition(context, node.Weight, TermName.Of(TermKind.Missing, node.Field.Number, default))
 {
-    public override IEnumerable<Step> VisitScoredTerms(Action<int> visit) => [];
+    public override IEnumerable<WorkStep> VisitScoredTerms(Action<int> visit) => [];
 
     public override bool Test()
     {
@@ -98,11 +98,11 @@ internal abstract class PatternCondition(MatchContext context, double weight, Te
     // Testing a candidate costs about as much as looking at this many terms.
     private const int TermsPerCandidate = 8;
 
-    public override Effort Effort => Effort.Pattern;
+    public override ConditionCost Effort => ConditionCost.Pattern;
 
     protected TermExpansion Expansion => expansion;
 
-    public override IEnumerable<Step> Plan(long limit)
+    public override IEnumerable<WorkStep> Plan(long limit)
     {
         List<int> terms = [];
         long documents = 0, visited = 0;
@@ -119,7 +119,7 @@ internal abstract class PatternCondition(MatchContext context, double weight, Te
             return IsWorthIt();
         }
 
-        foreach (Step step in expansion.Run(Context.Terms, Context.Meter, Visit))
+        foreach (WorkStep step in expansion.Run(Context.Terms, Context.Meter, Visit))
         {
             yield return step;
         }
@@ -132,9 +132,9 @@ internal abstract class PatternCondition(MatchContext context, double weight, Te
     {
         while (!rest.IsEmpty)
         {
-            ReadOnlySpan<ulong> occurrences = Occurrence.OfFirstTerm(rest);
+            ReadOnlySpan<ulong> occurrences = TermOccurrence.OfFirstTerm(rest);
             rest = rest[occurrences.Length..];
-            ReadOnlySpan<byte> name = Occurrence.IsInText(occurrences[0]) == isInText ? Context.Terms.NameOf(Occurrence.TermOf(occurrences[0])) : default;
+            ReadOnlySpan<byte> name = TermOccurrence.IsInText(occurrences[0]) == isInText ? Context.Terms.NameOf(TermOccurrence.TermOf(occurrences[0])) : default;
             Context.Spend(name.IsEmpty ? 1 : expansion.UnitsOf(name));
             if (expansion.Selects(name))
             {
@@ -159,7 +159,7 @@ internal sealed class WordPatternCondition(MatchContext context, WordNode node)
         foreach (Range word in _words)
         {
             ReadOnlySpan<ulong> occurrences = Context.Record.Occurrences[word];
-            _scores.Add(Context.ScoreOfWord(1, Context.Scoring.RarityOf(Occurrence.TermOf(occurrences[0])), occurrences));
+            _scores.Add(Context.ScoreOfWord(1, Context.Scoring.RarityOf(TermOccurrence.TermOf(occurrences[0])), occurrences));
         }
 
         // The order of terms differs between servers, and would show in the last digit of the sum.
@@ -182,7 +182,7 @@ internal sealed class WordPatternCondition(MatchContext context, WordNode node)
         }
     }
 
-    public override IEnumerable<Step> VisitScoredTerms(Action<int> visit) => Expansion.Run(Context.Terms, Context.Meter, (term, isSelected) =>
+    public override IEnumerable<WorkStep> VisitScoredTerms(Action<int> visit) => Expansion.Run(Context.Terms, Context.Meter, (term, isSelected) =>
     {
         if (isSelected)
         {

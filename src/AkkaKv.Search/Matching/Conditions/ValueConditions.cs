@@ -35,7 +35,7 @@ internal abstract class NumberCondition(MatchContext context, double weight, Fie
 
 internal sealed class RangeCondition(MatchContext context, RangeNode node) : NumberCondition(context, node.Weight, node.Field, unitsPerNumber: 1)
 {
-    public override IEnumerable<Step> Plan(long limit)
+    public override IEnumerable<WorkStep> Plan(long limit)
     {
         Candidates = Between(node.ExcludesMin ? Math.BitIncrement(node.Min) : node.Min, node.ExcludesMax ? Math.BitDecrement(node.Max) : node.Max);
         return [];
@@ -50,7 +50,7 @@ internal sealed class CircleCondition(MatchContext context, CircleNode node) : N
 {
     private readonly GeoPoint _center = new(node.Longitude, node.Latitude);
 
-    public override IEnumerable<Step> Plan(long limit)
+    public override IEnumerable<WorkStep> Plan(long limit)
     {
         Candidates = CandidateSource.Union(GeoCover.Around(_center, node.RadiusMeters).ConvertAll(cell => Between(cell.FirstScore, cell.EndScore - 1)));
         return [];
@@ -70,12 +70,12 @@ internal sealed class VectorRangeCondition(MatchContext context, VectorRangeNode
     private readonly double _radius = node.Field.Type == VectorType.Float64 ? node.Radius : (float)node.Radius;
     private double _distance;
 
-    public override Effort Effort => Effort.Vector;
+    public override ConditionCost Effort => ConditionCost.Vector;
 
     /// <summary>The cost of computing one distance, in step units.</summary>
     public static int UnitsOf(VectorField field) => 2 + (field.VectorBytes / 256);
 
-    public override IEnumerable<Step> Plan(long limit)
+    public override IEnumerable<WorkStep> Plan(long limit)
     {
         int count = _query.Index.Count;
         long estimate = _query.Index.GraphCount > count / 2 ? (count + GraphShare - 1) / GraphShare : count;
@@ -109,7 +109,7 @@ internal sealed class KeysCondition(MatchContext context, KeysNode node) : Condi
 {
     private DocumentSet _documents = new();
 
-    public override IEnumerable<Step> Plan(long limit)
+    public override IEnumerable<WorkStep> Plan(long limit)
     {
         _documents = new DocumentSet();
         List<int> documents = [];

@@ -6,7 +6,7 @@ using AkkaKv.Slots;
 namespace AkkaKv.EndToEnd.Tests.Differential.Sessions;
 
 /// <summary>How a generated request is treated.</summary>
-internal enum Treatment
+internal enum RequestTreatment
 {
     Compared,
 
@@ -49,7 +49,7 @@ internal sealed class DocumentedDifferences(SessionOptions options)
     public bool IsRedirectTarget { get; set; }
 
     /// <summary>Whether a request ever got NOAUTH.</summary>
-    public bool WasToldToLogIn { get; private set; }
+    public bool HasReceivedNoAuth { get; private set; }
 
     /// <summary>Whether WATCH was ever sent.</summary>
     public bool HasWatched { get; private set; }
@@ -71,7 +71,7 @@ internal sealed class DocumentedDifferences(SessionOptions options)
     public static CommandRow? RowOf(Request request) =>
         CommandTable.Default.FindForCall(new OwnedArguments(request.Arguments).View) is { Handler: not null } row && row.AcceptsCount(request.Arguments.Length) ? row : null;
 
-    public static List<int> KeyPlaces(Request request)
+    public static List<int> KeyPositions(Request request)
     {
         List<(int Position, KeySpec Spec)> keys = [];
         return RowOf(request) is { } row && KeyExtraction.TryFind(row, new OwnedArguments(request.Arguments).View, keys, withChannels: true)
@@ -79,16 +79,16 @@ internal sealed class DocumentedDifferences(SessionOptions options)
             : [];
     }
 
-    public Treatment Judge(Request request)
+    public RequestTreatment Judge(Request request)
     {
         if (RowOf(request) is not { } row)
         {
-            return Treatment.Compared;
+            return RequestTreatment.Compared;
         }
 
         if (IsIncomparable(request, row))
         {
-            return Treatment.LeftOut;
+            return RequestTreatment.LeftOut;
         }
 
         int[] slots = SlotsOf(request);
@@ -96,10 +96,10 @@ internal sealed class DocumentedDifferences(SessionOptions options)
         bool crosses = slots.Length > 1 ? isBoundToSlot || !Split.Contains(request.Name) : isBoundToSlot && slots.Any(slot => slot != (_slot ?? slot));
         if (options.HasShards && (crosses || ForOneServer.Contains(request.Name)))
         {
-            return IsInTransaction && request.Name == "WATCH" ? Treatment.LeftOut : Treatment.Refused;
+            return IsInTransaction && request.Name == "WATCH" ? RequestTreatment.LeftOut : RequestTreatment.Refused;
         }
 
-        return IsInTransaction ? JudgeQueued(request, row, hasKeys: slots.Length > 0) : Treatment.Compared;
+        return IsInTransaction ? JudgeQueued(request, row, hasKeys: slots.Length > 0) : RequestTreatment.Compared;
     }
 
     /// <summary>Notes a request that the single server got, and the first thing that it answered.</summary>
@@ -112,7 +112,7 @@ internal sealed class DocumentedDifferences(SessionOptions options)
         _hasTracked |= isAccepted && Has(request, "TRACKING");
         EndsWithMaster |= _hasTracked && (!_isResp3 || Has(request, "REDIRECT"));
         EndsWithMaster |= _hasSubscribed && isAccepted && Has(request, "AUTH");
-        WasToldToLogIn |= reply?.Text.StartsWith("-NOAUTH", StringComparison.Ordinal) == true;
+        HasReceivedNoAuth |= reply?.Text.StartsWith("-NOAUTH", StringComparison.Ordinal) == true;
         HasWatched |= request.Name == "WATCH";
         if ((request.Name == "WATCH" ? isAccepted : IsInTransaction) && SlotsOf(request) is [var slot])
         {
@@ -128,7 +128,7 @@ internal sealed class DocumentedDifferences(SessionOptions options)
         IsInTransaction |= isAccepted && request.Name == "MULTI";
     }
 
-    private static int[] SlotsOf(Request request) => [.. KeyPlaces(request).Select(place => (int)KeySlot.Of(request.Arguments[place])).Distinct()];
+    private static int[] SlotsOf(Request request) => [.. KeyPositions(request).Select(position => (int)KeySlot.Of(request.Arguments[position])).Distinct()];
 
     private bool IsIncomparable(Request request, CommandRow row) => row switch
     {
@@ -147,17 +147,17 @@ internal sealed class DocumentedDifferences(SessionOptions options)
         _ => options.Disturbance != Disturbance.None && AboutStorage.Contains(request.Name),
     };
 
-    private Treatment JudgeQueued(Request request, CommandRow row, bool hasKeys)
+    private RequestTreatment JudgeQueued(Request request, CommandRow row, bool hasKeys)
     {
         bool isSubscription = request.Name.EndsWith("SUBSCRIBE", StringComparison.Ordinal);
         if ((options.HasRouter && isSubscription && request.Arguments.Length != 2) || (options.HasShards && ForAllShards.Contains(request.Name)))
         {
-            return Treatment.Refused;
+            return RequestTreatment.Refused;
         }
 
         // The elements of EXEC's reply are compared byte for byte.
         bool isExact = !ReplyComparison.IsApproximate(request) && request.Name is not ("DUMP" or "MEMORY");
         bool isKnown = hasKeys || QueuedWithoutKeys.Contains(row.FullName) || (!options.HasShards && request.Name == "DBSIZE");
-        return isExact && isKnown ? Treatment.Compared : Treatment.LeftOut;
+        return isExact && isKnown ? RequestTreatment.Compared : RequestTreatment.LeftOut;
     }
 }

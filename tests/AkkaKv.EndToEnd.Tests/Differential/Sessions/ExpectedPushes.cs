@@ -69,7 +69,7 @@ internal sealed class ExpectedPushes(SessionOptions options)
 
     private static string[]? InvalidatedKeys(RespValue push) =>
         push[0].Text == "tracking-redir-broken" ? [BrokenRedirection]
-        : push[0].Text != "invalidate" && push[1].Text != PushStories.InvalidationChannel ? null
+        : push[0].Text != "invalidate" && push[1].Text != PushScenarios.InvalidationChannel ? null
         : push.Items[^1].IsNull ? [AllKeys]
         : [.. push.Items[^1].Items.Select(key => Request.Quote(key.Bytes))];
 
@@ -77,7 +77,7 @@ internal sealed class ExpectedPushes(SessionOptions options)
     private string SequenceOf(Frame message)
     {
         IReadOnlyList<RespValue> parts = message.Value.Items;
-        bool isOrdered = !options.HasShards || parts[^1].Text.StartsWith(PushStories.Ordered, StringComparison.Ordinal) || parts[^2].Text.StartsWith("__key", StringComparison.Ordinal);
+        bool isOrdered = !options.HasShards || parts[^1].Text.StartsWith(PushScenarios.Ordered, StringComparison.Ordinal) || parts[^2].Text.StartsWith("__key", StringComparison.Ordinal);
         return string.Join(' ', isOrdered ? parts.SkipLast(1) : parts);
     }
 }

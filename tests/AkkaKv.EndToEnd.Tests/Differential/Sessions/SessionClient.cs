@@ -9,7 +9,7 @@ internal sealed record SessionDifference(string Kind, string Text, bool IsDocume
 /// <summary>One client with its two connections: it notes what the single server sends, and expects the same from the router.</summary>
 internal sealed class SessionClient(int number, SessionSide single, SessionSide router, SessionOptions options) : IDisposable
 {
-    private readonly Queue<(Request? Request, Treatment Treatment, Frame Reply)> _replies = [];
+    private readonly Queue<(Request? Request, RequestTreatment Treatment, Frame Reply)> _replies = [];
 
     public SessionConnection AtSingle { get; } = new(single.Server);
 
@@ -32,7 +32,7 @@ internal sealed class SessionClient(int number, SessionSide single, SessionSide 
     /// <summary>Reads from the single server, and returns the first reply.</summary>
     /// <param name="request">The request of this client that is being answered, if any.</param>
     /// <param name="treatment">How the router treats that request.</param>
-    public Frame? ReadSingle(Request? request = null, Treatment treatment = Treatment.Compared)
+    public Frame? ReadSingle(Request? request = null, RequestTreatment treatment = RequestTreatment.Compared)
     {
         Frame? first = null;
         foreach (Frame frame in AtSingle.Take())
@@ -97,9 +97,9 @@ internal sealed class SessionClient(int number, SessionSide single, SessionSide 
             return Difference("extra reply", "no request", "nothing", actual) with { IsDocumented = IsDocumented(null, actual) };
         }
 
-        (Request? request, Treatment treatment, Frame expected) = next;
+        (Request? request, RequestTreatment treatment, Frame expected) = next;
         router.Ids.Note(number, request, actual);
-        if (treatment == Treatment.Refused || (options.HasShards && request is not null && DocumentedDifferences.IsOtherError(request, expected, actual)))
+        if (treatment == RequestTreatment.Refused || (options.HasShards && request is not null && DocumentedDifferences.IsOtherError(request, expected, actual)))
         {
             return actual.Value.IsError ? null : Difference($"{request?.Name} is not refused", $"{request}", "(the router should refuse it)", actual);
         }
@@ -113,7 +113,7 @@ internal sealed class SessionClient(int number, SessionSide single, SessionSide 
 
     private bool IsDocumented(Request? request, Frame reply) =>
         (options.Disturbance != Disturbance.None && request?.Name == "EXEC" && Rules.HasWatched && reply.Value.IsNull)
-        || (options.HasRouter && Rules.WasToldToLogIn && single.HasLostPassword && (reply.Text.StartsWith("-NOAUTH", StringComparison.Ordinal) || reply.Text.Contains("unauthenticated", StringComparison.Ordinal)))
+        || (options.HasRouter && Rules.HasReceivedNoAuth && single.HasLostPassword && (reply.Text.StartsWith("-NOAUTH", StringComparison.Ordinal) || reply.Text.Contains("unauthenticated", StringComparison.Ordinal)))
         || (options.Disturbance == Disturbance.Handovers && request?.Name == "WAIT" && reply.Text.StartsWith("-UNKNOWNOUTCOME", StringComparison.Ordinal))
         || (options.Disturbance == Disturbance.Crashes && reply.Value.IsError && reply.Value.Text.Split(' ')[0] is "UNKNOWNOUTCOME" or "TRYAGAIN");
 

@@ -52,17 +52,17 @@ internal sealed class SessionConnection(ISessionServer server) : IDisposable
 
     public void SendAtOnce(IEnumerable<Request> requests) => _socket.Send(Encode(requests));
 
-    public void End(Ending ending)
+    public void End(ConnectionEnding ending)
     {
         switch (ending)
         {
-            case Ending.HalfClose:
+            case ConnectionEnding.HalfClose:
                 _socket.ShutDownSending();
                 break;
-            case Ending.Close:
+            case ConnectionEnding.Close:
                 Dispose();
                 break;
-            case Ending.ProtocolError:
+            case ConnectionEnding.ProtocolError:
                 _socket.Send("*1\r\n$x\r\n"u8);
                 break;
         }

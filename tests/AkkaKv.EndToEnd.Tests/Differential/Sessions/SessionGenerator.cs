@@ -16,10 +16,10 @@ internal static class SessionGenerator
     public static List<SessionStep> Draw(int seed, SessionOptions options)
     {
         ArgumentPool pool = new(new Random(seed));
-        DataStories data = new(pool, options);
-        LoginStories logins = new(pool, options);
-        PushStories pushes = new(pool);
-        ServerStories server = new(pool, options);
+        DataScenarios data = new(pool, options);
+        LoginScenarios logins = new(pool, options);
+        PushScenarios pushes = new(pool);
+        ServerScenarios server = new(pool, options);
         Func<int, IEnumerable<SessionStep>>[] optional =
         [
             _ => data.Transaction(), _ => data.Script(), _ => data.SeveralSlots(), data.Blocking, _ => data.Silent(),
@@ -48,7 +48,7 @@ internal static class SessionGenerator
 
                 SessionStep step = planned[client].Dequeue();
                 steps.Add(step with { Turn = turn, Client = client });
-                if (step.IsAlone || step.Ending != Ending.None || step.Requests.Any(DocumentedDifferences.MayBlock))
+                if (step.IsAlone || step.Ending != ConnectionEnding.None || step.Requests.Any(DocumentedDifferences.MayBlock))
                 {
                     break;
                 }

@@ -27,7 +27,7 @@ internal static class SessionReplies
 
         return (char)reply.Bytes[0] + line switch
         {
-            _ when ServerStories.Reports.Contains(line) || request.Name == "DUMP" || line == "MODULE LIST" => value.IsNull ? "null" : "",
+            _ when ServerScenarios.Reports.Contains(line) || request.Name == "DUMP" || line == "MODULE LIST" => value.IsNull ? "null" : "",
             "CLIENT ID" or "CLIENT GETREDIR" => ids.NameOf(value.Integer),
             "CLIENT TRACKINGINFO" => $"{value[1]} {ids.NameOf(value[3].Integer)} {Sorted(value[5])}",
             "UNSUBSCRIBE" or "PUNSUBSCRIBE" or "SUNSUBSCRIBE" when value.Items.Count == 3 => $"{value[0]} {value[1].IsNull} {value[2]}",

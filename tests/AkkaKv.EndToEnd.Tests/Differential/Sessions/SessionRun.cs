@@ -27,14 +27,14 @@ internal sealed class SessionRun(ISessionServer singleServer, ISessionServer rou
             return OfObserver("preparation", "OK", failure);
         }
 
-        SessionDifference? difference = AwaitSameStanding();
+        SessionDifference? difference = AwaitSameObservedState();
         foreach (IGrouping<int, SessionStep> turn in steps.GroupBy(step => step.Turn).TakeWhile(_ => difference is null))
         {
             Played.AddRange(turn);
             difference = PlayTurn(turn.Key, turn.First().Client, [.. turn.SelectMany(step => step.Requests)], turn.Last().Ending);
         }
 
-        return difference ?? AwaitSameStanding() ?? CompareData() ?? AwaitRouter();
+        return difference ?? AwaitSameObservedState() ?? CompareData() ?? AwaitRouter();
     }
 
     public void Dispose()
@@ -48,7 +48,7 @@ internal sealed class SessionRun(ISessionServer singleServer, ISessionServer rou
         _router.Dispose();
     }
 
-    private SessionDifference? PlayTurn(int turn, int number, List<Request> drawn, Ending ending)
+    private SessionDifference? PlayTurn(int turn, int number, List<Request> drawn, ConnectionEnding ending)
     {
         if (!_clients.TryGetValue(number, out SessionClient? client))
         {
@@ -61,26 +61,26 @@ internal sealed class SessionRun(ISessionServer singleServer, ISessionServer rou
         if (client.IsBlocked)
         {
             // Further requests would race with those of the client that ends the wait.
-            (drawn, ending) = ([], ending == Ending.ProtocolError ? Ending.None : ending);
+            (drawn, ending) = ([], ending == ConnectionEnding.ProtocolError ? ConnectionEnding.None : ending);
         }
 
         bool wasBlocked = client.IsBlocked;
         List<Request> sent = PlayAtSingle(client, drawn);
-        ending = client.AtSingle.IsClosed && ending != Ending.Close ? Ending.None : ending;
+        ending = client.AtSingle.IsClosed && ending != ConnectionEnding.Close ? ConnectionEnding.None : ending;
         EndAtSingle(client, ending);
         Requests += sent.Count;
         _hasBroadcasts |= sent.Exists(request => DocumentedDifferences.Has(request, "BCAST"));
         foreach (SessionClient each in _clients.Values)
         {
-            each.Pushes.EndTurn(_hasBroadcasts && (ending != Ending.None || sent.Exists(request => ChangeDelivery.Contains(request.Name))));
+            each.Pushes.EndTurn(_hasBroadcasts && (ending != ConnectionEnding.None || sent.Exists(request => ChangeDelivery.Contains(request.Name))));
         }
 
-        if (ending == Ending.Close)
+        if (ending == ConnectionEnding.Close)
         {
             client.AtRouter.SendAtOnce(sent.Select(_router.Ids.Fill));
             client.Abandon();
         }
-        else if (client.AtSingle.IsClosed && ending == Ending.None && options.Disturbance != Disturbance.None)
+        else if (client.AtSingle.IsClosed && ending == ConnectionEnding.None && options.Disturbance != Disturbance.None)
         {
             client.AtRouter.SendAtOnce(sent.Select(_router.Ids.Fill));
         }
@@ -97,7 +97,7 @@ internal sealed class SessionRun(ISessionServer singleServer, ISessionServer rou
 
         int[] closed = [.. _clients.Where(pair => pair.Value.AtSingle.IsClosed).Select(pair => pair.Key)];
         Array.ForEach(closed, gone => _clients.Remove(gone));
-        return closed.Length > 0 || (client.IsBlocked && !wasBlocked) ? AwaitSameStanding() : null;
+        return closed.Length > 0 || (client.IsBlocked && !wasBlocked) ? AwaitSameObservedState() : null;
     }
 
     /// <summary>Returns the requests that the router is to get.</summary>
@@ -108,10 +108,10 @@ internal sealed class SessionRun(ISessionServer singleServer, ISessionServer rou
         // An id returned in this turn is not yet known when the router's pipeline is written.
         foreach ((Request request, Request filled) in drawn.Select(request => (request, _single.Ids.Fill(request))).ToList())
         {
-            Treatment treatment = client.Rules.Judge(request);
+            RequestTreatment treatment = client.Rules.Judge(request);
 
             // Bytes for a closed connection bring a reset, which can overtake the last replies in the simulated network.
-            if (treatment == Treatment.LeftOut || (client.AtSingle.IsClosed && options.Disturbance != Disturbance.None))
+            if (treatment == RequestTreatment.LeftOut || (client.AtSingle.IsClosed && options.Disturbance != Disturbance.None))
             {
                 continue;
             }
@@ -122,13 +122,13 @@ internal sealed class SessionRun(ISessionServer singleServer, ISessionServer rou
                 continue;
             }
 
-            client.AtSingle.Send(treatment == Treatment.Refused ? Unknown : filled);
+            client.AtSingle.Send(treatment == RequestTreatment.Refused ? Unknown : filled);
             _single.CatchUp();
             Frame? reply = client.ReadSingle(request, treatment);
             if (reply is null && DocumentedDifferences.MayBlock(request))
             {
                 client.IsBlocked = true;
-                if (DocumentedDifferences.Has(request, DataStories.ShortTimeout))
+                if (DocumentedDifferences.Has(request, DataScenarios.ShortTimeout))
                 {
                     singleServer.Await(() => client.ReadSingle(request) is not null);
                 }
@@ -151,7 +151,7 @@ internal sealed class SessionRun(ISessionServer singleServer, ISessionServer rou
         return sent;
     }
 
-    private void EndAtSingle(SessionClient client, Ending ending)
+    private void EndAtSingle(SessionClient client, ConnectionEnding ending)
     {
         client.AtSingle.End(ending);
         _single.CatchUp();
@@ -172,11 +172,11 @@ internal sealed class SessionRun(ISessionServer singleServer, ISessionServer rou
         return difference ?? _clients.Values.Select(client => client.Missing).FirstOrDefault(missing => missing is not null);
     }
 
-    private SessionDifference? AwaitSameStanding()
+    private SessionDifference? AwaitSameObservedState()
     {
         _single.CatchUp();
-        (string expected, string actual) = (_single.Standing(), "");
-        return routerServer.Await(() => (actual = _router.Standing()) == expected)
+        (string expected, string actual) = (_single.ObservedState(), "");
+        return routerServer.Await(() => (actual = _router.ObservedState()) == expected)
             ? null
             : AwaitRouter() ?? OfObserver("waiting clients, subscriptions and last writes", expected, actual);
     }

@@ -29,7 +29,7 @@ internal sealed class SessionSide(ISessionServer server, SessionOptions options)
     /// <summary>Undoes what earlier sessions did. Returns the reply that tells of a failure, if any.</summary>
     public string? Clear()
     {
-        Ask([.. (options.Password is { } password ? [password] : LoginStories.DefaultPasswords).Select(known => $"AUTH {known}")]);
+        Ask([.. (options.Password is { } password ? [password] : LoginScenarios.DefaultPasswords).Select(known => $"AUTH {known}")]);
         string[] orders =
         [
             "CONFIG SET notify-keyspace-events  maxmemory-samples 5", "ACL DELUSER alice bob", "FLUSHALL", "SCRIPT FLUSH", "FUNCTION FLUSH",
@@ -48,12 +48,12 @@ internal sealed class SessionSide(ISessionServer server, SessionOptions options)
     }
 
     /// <summary>The server state that shows that it has noticed a closed connection or a blocked client, neither of which has a reply.</summary>
-    public string Standing()
+    public string ObservedState()
     {
         List<Frame> replies = Ask(
             "INFO clients", $"CLIENT LIST ID {string.Join(' ', Ids.All.Append(int.MaxValue).Select(id => id.ToString(CultureInfo.InvariantCulture)))}",
-            $"PUBSUB NUMSUB {string.Join(' ', PushStories.Channels)}", $"PUBSUB SHARDNUMSUB {string.Join(' ', PushStories.ShardChannels)}", "PUBSUB NUMPAT", "DBSIZE",
-            $"MGET {string.Join(' ', LoginStories.LastWords)}");
+            $"PUBSUB NUMSUB {string.Join(' ', PushScenarios.Channels)}", $"PUBSUB SHARDNUMSUB {string.Join(' ', PushScenarios.ShardChannels)}", "PUBSUB NUMPAT", "DBSIZE",
+            $"MGET {string.Join(' ', LoginScenarios.LastWords)}");
         return replies is [var info, var clients, .. var others]
             ? $"{info.Text.Split("\r\n").FirstOrDefault(line => line.StartsWith("blocked_clients:", StringComparison.Ordinal))}, "
                 + $"{clients.Value.Text.Count(character => character == '\n')} known clients, {string.Join(", ", others)}"

@@ -1,7 +1,7 @@
 namespace AkkaKv.EndToEnd.Tests.Differential.Sessions;
 
 /// <summary>What a client does with its connection after the requests of a step.</summary>
-internal enum Ending
+internal enum ConnectionEnding
 {
     None,
 
@@ -18,7 +18,7 @@ internal enum Ending
 /// <summary>Requests that stay together when a session is shortened.</summary>
 /// <param name="Requests">In a CLIENT command, <c>@2</c> stands for the latest id of client 2.</param>
 /// <param name="Ending">What follows them.</param>
-internal sealed record SessionStep(IReadOnlyList<Request> Requests, Ending Ending = Ending.None)
+internal sealed record SessionStep(IReadOnlyList<Request> Requests, ConnectionEnding Ending = ConnectionEnding.None)
 {
     /// <summary>Steps with the same number are one pipeline. The next turn begins when this one has had all its effects.</summary>
     public int Turn { get; init; }
@@ -40,5 +40,5 @@ internal sealed record SessionStep(IReadOnlyList<Request> Requests, Ending Endin
 
     /// <summary>One line for each turn: the client, and its pipeline as it can be typed into redis-cli.</summary>
     public static string Print(IEnumerable<SessionStep> steps) => string.Join('\n', steps.GroupBy(step => step.Turn).Select(turn =>
-        $"  {turn.First().Client}: {string.Join(" | ", turn.SelectMany(step => step.Requests))}{(turn.Last().Ending == Ending.None ? "" : $" [{turn.Last().Ending}]")}"));
+        $"  {turn.First().Client}: {string.Join(" | ", turn.SelectMany(step => step.Requests))}{(turn.Last().Ending == ConnectionEnding.None ? "" : $" [{turn.Last().Ending}]")}"));
 }

@@ -35,7 +35,7 @@ internal sealed unsafe class BranchMap
     public void Clear() => new Span<byte>(_taken, Size).Clear();
 
     /// <summary>Whether the input took a branch that none did before, or one more often.</summary>
-    public bool TakeNews()
+    public bool TakeNewCoverage()
     {
         var isNew = false;
         var words = new ReadOnlySpan<ulong>(_taken, Size / sizeof(ulong));

@@ -103,10 +103,10 @@ internal sealed class AggregateTarget : IFuzzTarget
 
     private static Arguments ArgumentsOf(string[] words) => new OwnedArguments([.. words.Select(Encoding.Latin1.GetBytes)]).View;
 
-    private static IEnumerable<Step> Lazily(Func<IEnumerable<Step>> start) => new[] { start }.SelectMany(steps => steps());
+    private static IEnumerable<WorkStep> Lazily(Func<IEnumerable<WorkStep>> start) => new[] { start }.SelectMany(steps => steps());
 
     /// <summary>Null if the request is refused.</summary>
-    private static byte[]? ReplyOf(Func<QueryScope, IEnumerable<Step>> start)
+    private static byte[]? ReplyOf(Func<QueryScope, IEnumerable<WorkStep>> start)
     {
         var output = new OutputBuffer();
         try

@@ -82,9 +82,9 @@ internal sealed class FilterTarget : IFuzzTarget
         for (int number = 0; number < Items; number++)
         {
             byte[] item = BitConverter.GetBytes(number);
-            if (filter.Add(item) == Insertion.NeedsLayer && filter.NextLayerBytes is > 0 and <= BytesMax)
+            if (filter.Add(item) == FilterInsertResult.NeedsLayer && filter.NextLayerBytes is > 0 and <= BytesMax)
                 filter.Grow();
-            Expect(filter.Add(item) is Insertion.Full or Insertion.NeedsLayer || filter.View.Contains(item));
+            Expect(filter.Add(item) is FilterInsertResult.Full or FilterInsertResult.NeedsLayer || filter.View.Contains(item));
         }
     }
 
@@ -94,10 +94,10 @@ internal sealed class FilterTarget : IFuzzTarget
         for (int number = 0; number < Items; number++)
         {
             byte[] item = BitConverter.GetBytes(number);
-            Insertion outcome = filter.Add(item, onlyIfAbsent: false);
-            if (outcome == Insertion.Added)
+            FilterInsertResult outcome = filter.Add(item, onlyIfAbsent: false);
+            if (outcome == FilterInsertResult.Added)
                 added.Add(item);
-            else if (outcome == Insertion.NeedsLayer && filter.NextLayerBytes is > 0 and <= BytesMax)
+            else if (outcome == FilterInsertResult.NeedsLayer && filter.NextLayerBytes is > 0 and <= BytesMax)
                 filter.Grow();
         }
 

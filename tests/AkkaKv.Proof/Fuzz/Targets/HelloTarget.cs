@@ -63,9 +63,9 @@ internal sealed class HelloTarget : IFuzzTarget
 
     private static void Greet(string payload)
     {
-        if (SentinelGreeting.Parse(payload) is not { } greeting)
+        if (RedisSentinelHello.Parse(payload) is not { } greeting)
             return;
-        if (SentinelGreeting.Parse(greeting.ToString()) != greeting)
+        if (RedisSentinelHello.Parse(greeting.ToString()) != greeting)
             throw new FuzzFindingException($"'{payload}' was read as '{greeting}', which is read as something else");
     }
 

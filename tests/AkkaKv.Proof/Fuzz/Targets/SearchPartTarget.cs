@@ -37,7 +37,7 @@ internal sealed class SearchPartTarget : IFuzzTarget
         var input = new ArrayBufferWriter<byte>();
         input.Write(Encoding.Latin1.GetBytes($"{Queries[random.Next(Queries.Length)]} {string.Join(' ', random.GetItems(Options, 1 + random.Next(3)))}\n"));
         List<ResultRow> rows = [.. Enumerable.Range(0, random.Next(4)).Select(_ => RandomRow(random))];
-        Finish(SearchParts.Write(input, rows.Count + random.Next(3), rows));
+        Finish(SearchShardParts.Write(input, rows.Count + random.Next(3), rows));
         return input.WrittenSpan.ToArray();
     }
 
@@ -69,7 +69,7 @@ internal sealed class SearchPartTarget : IFuzzTarget
 
     private static Arguments ArgumentsOf(string line) => new OwnedArguments([.. line.Split(' ').Select(Encoding.Latin1.GetBytes)]).View;
 
-    private static void Finish(IEnumerable<Step> steps) => _ = steps.Count();
+    private static void Finish(IEnumerable<WorkStep> steps) => _ = steps.Count();
 
     private static ResultRow RandomRow(Random random) => new()
     {

@@ -109,8 +109,8 @@ internal sealed class SketchTarget : IFuzzTarget
         {
             var list = new TopKView(entry);
             list.Estimate(item);
-            foreach (long place in list.Rank(new long[list.K]))
-                list.Contains(list.ItemAt((int)place));
+            foreach (long position in list.Rank(new long[list.K]))
+                list.Contains(list.ItemAt((int)position));
             new TopKEditor(Database, entry).Add(item[..(number % 4)], 1 + (number * 300u), out _);
         }
         else

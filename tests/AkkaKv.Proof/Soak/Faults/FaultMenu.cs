@@ -148,9 +148,9 @@ internal sealed class FaultMenu(ProofTopology topology, Random random, IReadOnly
 
     private void Hurt(string from, string to, bool both, LinkState state)
     {
-        topology.Links.Hurt(from, to, state);
+        topology.Links.InjectFault(from, to, state);
         if (both)
-            topology.Links.Hurt(to, from, state);
+            topology.Links.InjectFault(to, from, state);
     }
 
     private TimeSpan Seconds(double from, double to) => TimeSpan.FromSeconds(from + (random.NextDouble() * (to - from)));

@@ -71,12 +71,12 @@ internal sealed class LinkConnection(LinkRules rules, Socket near, Socket far, i
     /// <summary>Waits until the link lets pass what is sent in this direction.</summary>
     private async Task PassAsync(bool isOutward)
     {
-        if (_isBroken || !rules.IsAnyHurt)
+        if (_isBroken || !rules.HasAnyFault)
             return;
         int delay = State(isOutward).DelayMs;
         if (delay > 0)
             await Task.Delay(delay);
-        while (rules.IsAnyHurt && State(isOutward).IsHeld && !_isBroken)
+        while (rules.HasAnyFault && State(isOutward).IsHeld && !_isBroken)
             await Task.Delay(LookAgain);
     }
 

@@ -17,7 +17,7 @@ internal sealed class LinkRules(SocketOwners owners)
     private readonly ConcurrentDictionary<LinkConnection, byte> _connections = new();
 
     /// <summary>Whether any link has a fault.</summary>
-    public bool IsAnyHurt => !_states.IsEmpty;
+    public bool HasAnyFault => !_states.IsEmpty;
 
     /// <summary>The process that opened the connection from this port; see <see cref="SocketOwners.Find"/>.</summary>
     public string Owner(int port, long sinceTimestamp) => owners.Find(port, sinceTimestamp);
@@ -26,7 +26,7 @@ internal sealed class LinkRules(SocketOwners owners)
     public LinkState this[string from, string to] => _states.GetValueOrDefault((from, to));
 
     /// <summary>Makes the link hold or delay what is sent in this direction.</summary>
-    public void Hurt(string from, string to, LinkState state) => _states[(from, to)] = state;
+    public void InjectFault(string from, string to, LinkState state) => _states[(from, to)] = state;
 
     /// <summary>Heals all links, and delivers the held bytes.</summary>
     public void HealAll() => _states.Clear();

@@ -54,7 +54,7 @@ internal static class MarkdownReport
         int Count(Outcome outcome) => result.Operations.Count(operation => operation.Outcome == outcome);
     }
 
-    private static IEnumerable<(string Name, string Value)> Examined(Examination? examination, bool isAsynchronous)
+    private static IEnumerable<(string Name, string Value)> Examined(HistoryCheckResult? examination, bool isAsynchronous)
     {
         if (examination is null)
             yield break;

@@ -27,7 +27,7 @@ internal static class ScalingRun
         var clock = new RunClock();
         var timeline = new Timeline(clock, output);
         var history = new History(clock);
-        using var standstills = new StandstillWatch(clock);
+        using var standstills = new MachineStallWatch(clock);
         using var topology = new ScalingTopology(directory, DataNodes);
         var events = new ScalingEvents(topology, timeline, clock, new Random(seed));
         foreach (NodeProcess node in topology.Nodes.Except(topology.DataNodes.Skip(ScalingEvents.Few)))
@@ -54,17 +54,17 @@ internal static class ScalingRun
         await ServesAsync(clients[0], clock);
         foreach ((OwnCountersWorkload counter, WorkloadClient client) in counters.Zip(clients))
             await counter.LookAsync(client);
-        Examination examination = Examination.Of(history.Operations(), await FinalState.ReadAsync(topology.Router), []);
+        HistoryCheckResult examination = HistoryCheckResult.Of(history.Operations(), await FinalState.ReadAsync(topology.Router), []);
         Violation[] violations =
         [
             .. events.Violations, .. history.Violations, .. examination.Violations,
             .. history.Errors.Where(error => OfSlots.Any(kind => error.Key.Contains($" {kind} ", StringComparison.Ordinal))).Select(error => new Violation("clients of the router know nothing of slots", "", $"{error.Key} {error.Value} times")),
-            .. Promises.All.Where(promise => !history.Kept.ContainsKey(promise)).Select(promise => new Violation("every promise is tried", "", $"never: {promise}")),
+            .. SessionGuarantees.All.Where(promise => !history.Kept.ContainsKey(promise)).Select(promise => new Violation("every promise is tried", "", $"never: {promise}")),
         ];
         foreach (WorkloadClient client in clients)
             client.Dispose();
 
-        IReadOnlyList<Gap> gaps = Gaps.Longest(history.AcknowledgedWrites(WorkloadPlan.RouterRoute), endUs, standstills.Found, GapsShown);
+        IReadOnlyList<WriteGap> gaps = WriteGaps.Longest(history.AcknowledgedWrites(WorkloadPlan.RouterRoute), endUs, standstills.Found, GapsShown);
         await output.WriteLineAsync($"\n# Scaling: {(violations.Length == 0 ? "passed" : "FAILED")}\n");
         await output.WriteLineAsync(string.Create(CultureInfo.InvariantCulture, $"- {endUs / 60_000_000.0:0.0} minutes, seed {seed}: {string.Join(", ", events.Counts.Select(count => $"{count.Key} {count.Value}"))}"));
         await output.WriteLineAsync($"- operations: {history.Operations().Count}; acknowledged additions {examination.Acknowledged}, counters that went on by one {history.Kept.GetValueOrDefault(OwnCountersWorkload.CountersGoOn)}");

@@ -100,8 +100,8 @@ internal sealed class ProofTopology : IDisposable
     {
         foreach (NodeProcess other in Nodes.Where(node => node != victim))
         {
-            Links.Hurt(victim.Name, other.Name, new LinkState(IsHeld: true, 0));
-            Links.Hurt(other.Name, victim.Name, new LinkState(IsHeld: true, 0));
+            Links.InjectFault(victim.Name, other.Name, new LinkState(IsHeld: true, 0));
+            Links.InjectFault(other.Name, victim.Name, new LinkState(IsHeld: true, 0));
         }
     }
 

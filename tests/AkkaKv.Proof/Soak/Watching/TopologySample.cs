@@ -8,9 +8,9 @@ namespace AkkaKv.Proof.Soak.Watching;
 /// <param name="ReplicationId">The history that it is on.</param>
 /// <param name="RunId">The start of the process.</param>
 /// <param name="Offset">How much of the history it has.</param>
-internal sealed record NodeFacts(string Name, bool IsMaster, bool IsLinkUp, int MasterPort, string ReplicationId, string RunId, long Offset);
+internal sealed record NodeInfoSample(string Name, bool IsMaster, bool IsLinkUp, int MasterPort, string ReplicationId, string RunId, long Offset);
 
 /// <summary>All data nodes that answered, at about one moment.</summary>
 /// <param name="AtUs">Before the first was asked.</param>
 /// <param name="Nodes">Those that answered.</param>
-internal sealed record TopologySample(long AtUs, IReadOnlyList<NodeFacts> Nodes);
+internal sealed record TopologySample(long AtUs, IReadOnlyList<NodeInfoSample> Nodes);

@@ -10,7 +10,7 @@ internal sealed class TopologyWatch(ProofTopology topology, RunClock clock, Time
     private static readonly TimeSpan Period = TimeSpan.FromMilliseconds(250);
 
     private readonly Lock _gate = new();
-    private readonly ReignLog _log = new(topology.DataNodes.Count());
+    private readonly ObservedTermLog _log = new(topology.DataNodes.Count());
     private long _calmAtUs = -1;
     private string _shown = "";
 
@@ -20,7 +20,7 @@ internal sealed class TopologyWatch(ProofTopology topology, RunClock clock, Time
         get
         {
             lock (_gate)
-                return _log.Reigns.Count == 0 ? topology.DataNodes.First() : topology.DataNodes.First(node => node.Name == _log.Reigns[^1].Master);
+                return _log.Terms.Count == 0 ? topology.DataNodes.First() : topology.DataNodes.First(node => node.Name == _log.Terms[^1].Master);
         }
     }
 
@@ -28,14 +28,14 @@ internal sealed class TopologyWatch(ProofTopology topology, RunClock clock, Time
     public long CalmAtUs => Interlocked.Read(ref _calmAtUs);
 
     /// <summary>All master terms so far.</summary>
-    public IReadOnlyList<Reign> Reigns()
+    public IReadOnlyList<ObservedTerm> Terms()
     {
         lock (_gate)
-            return [.. _log.Reigns];
+            return [.. _log.Terms];
     }
 
     /// <summary>All replacements of the master so far.</summary>
-    public IReadOnlyList<Disturbance> Disturbances()
+    public IReadOnlyList<FailoverWindow> Disturbances()
     {
         lock (_gate)
             return _log.Disturbances();
@@ -47,8 +47,8 @@ internal sealed class TopologyWatch(ProofTopology topology, RunClock clock, Time
         while (!stop.IsCancellationRequested)
         {
             long atUs = clock.NowUs;
-            NodeFacts?[] answers = await Task.WhenAll(topology.DataNodes.Select(AskAsync));
-            var sample = new TopologySample(atUs, [.. answers.OfType<NodeFacts>()]);
+            NodeInfoSample?[] answers = await Task.WhenAll(topology.DataNodes.Select(AskAsync));
+            var sample = new TopologySample(atUs, [.. answers.OfType<NodeInfoSample>()]);
             bool isCalm;
             lock (_gate)
                 isCalm = _log.Add(sample);
@@ -71,11 +71,11 @@ internal sealed class TopologyWatch(ProofTopology topology, RunClock clock, Time
         timeline.Note(text);
     }
 
-    private static async Task<NodeFacts?> AskAsync(NodeProcess node)
+    private static async Task<NodeInfoSample?> AskAsync(NodeProcess node)
     {
         if (node.Id == 0 || await InfoFields.AskAsync(node.Port) is not { } fields)
             return null;
-        return new NodeFacts(
+        return new NodeInfoSample(
             node.Name,
             fields.GetValueOrDefault("role") == "master",
             fields.GetValueOrDefault("master_link_status") == "up",

@@ -35,7 +35,7 @@ internal sealed class ScanWorkload(string[] scan, Func<string, string[]> add, in
         if (_cursor != "0")
             return;
         client.Check(
-            Promises.ScansAreWhole, _seen.Count == Elements,
+            SessionGuarantees.ScansAreWhole, _seen.Count == Elements,
             string.Create(CultureInfo.InvariantCulture, $"{string.Join(' ', scan)} returned {_seen.Count} of {Elements} elements"));
         _seen.Clear();
     }
@@ -52,7 +52,7 @@ internal sealed class ScanWorkload(string[] scan, Func<string, string[]> add, in
 }
 
 /// <summary>Logs in as a restricted user, and tries to read a forbidden key.</summary>
-internal sealed class FewRightsWorkload : IWorkload
+internal sealed class RestrictedUserWorkload : IWorkload
 {
     private int _loggedIn;
 
@@ -67,7 +67,7 @@ internal sealed class FewRightsWorkload : IWorkload
             return;
         }
         if (await client.AskAsync("GET", WorkloadPlan.Counters[0]) is { } reply)
-            client.Check(Promises.RightsStay, reply.IsError, "a client that may not read a key has read it");
+            client.Check(SessionGuarantees.RightsStay, reply.IsError, "a client that may not read a key has read it");
     }
 }
 
@@ -86,7 +86,7 @@ internal sealed class WaitingWorkload(string queue) : IWorkload
         double waited = Stopwatch.GetElapsedTime(from).TotalSeconds;
         // Their clocks may differ a little.
         if (reply is { IsError: false })
-            client.Check(Promises.WaitersStay, !reply.IsNull || waited > 0.9 * Seconds, string.Create(CultureInfo.InvariantCulture, $"BLPOP for {Seconds} s ended without an element after {waited:0.00} s"));
+            client.Check(SessionGuarantees.WaitersStay, !reply.IsNull || waited > 0.9 * Seconds, string.Create(CultureInfo.InvariantCulture, $"BLPOP for {Seconds} s ended without an element after {waited:0.00} s"));
     }
 }
 
@@ -110,6 +110,6 @@ internal sealed class ScriptWorkload : IWorkload
         }
         int connection = client.Connection;
         if (await client.AskAsync("EVALSHA", _digest, "1", "script:calls") is { } reply && connection == client.Connection)
-            client.Check(Promises.ScriptsStay, Answers.ErrorKind(reply) != "NOSCRIPT", reply.Text);
+            client.Check(SessionGuarantees.ScriptsStay, ReplyOutcomes.ErrorKind(reply) != "NOSCRIPT", reply.Text);
     }
 }

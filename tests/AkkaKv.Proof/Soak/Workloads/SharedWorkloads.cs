@@ -29,7 +29,7 @@ internal sealed class TransferWorkload(string counter) : IWorkload
                 if (await client.AskAsync(["MGET", .. Names]) is { IsError: false } balances)
                 {
                     long sum = balances.Items.Where(balance => !balance.IsNull).Sum(balance => long.Parse(balance.Text, CultureInfo.InvariantCulture));
-                    client.Check(Promises.TransfersAreWhole, sum == 0, string.Create(CultureInfo.InvariantCulture, $"the accounts sum up to {sum}"));
+                    client.Check(SessionGuarantees.TransfersAreWhole, sum == 0, string.Create(CultureInfo.InvariantCulture, $"the accounts sum up to {sum}"));
                 }
                 break;
             case 1:

@@ -54,7 +54,7 @@ internal sealed class WorkloadClient(IRoute route, IWorkload workload, History h
         {
             RespValue? reply = await AskAsync(requests[i]);
             replies[i] = reply ?? RespValue.Null;
-            outcome = reply is null ? Outcome.Unknown : Answers.OutcomeOf(reply);
+            outcome = reply is null ? Outcome.Unknown : ReplyOutcomes.OutcomeOf(reply);
             // That the second request was refused does not undo the first.
             if (i > 0 && outcome == Outcome.Refused)
                 outcome = Outcome.Unknown;
@@ -88,7 +88,7 @@ internal sealed class WorkloadClient(IRoute route, IWorkload workload, History h
         try
         {
             RespValue reply = await _client.CallAsync(deadline.Token, request);
-            string error = Answers.ErrorKind(reply);
+            string error = ReplyOutcomes.ErrorKind(reply);
             if (error.Length > 0)
                 history.Count($"{route.Name}: {error} to {request[0]}");
             if (error is "READONLY" or "LOADING" or "MASTERDOWN")

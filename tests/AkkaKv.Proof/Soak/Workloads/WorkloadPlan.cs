@@ -58,7 +58,7 @@ internal sealed class WorkloadPlan(ProofTopology topology, int replicas)
         new CounterWorkload($"counter:{route.Name}"),
         new ScanWorkload(["SCAN"], element => ["SET", element, route.Name], replicas),
         new ScanWorkload(["SSCAN", $"scanned-set:{route.Name}"], element => ["SADD", $"scanned-set:{route.Name}", element], replicas),
-        new FewRightsWorkload(),
+        new RestrictedUserWorkload(),
         new WaitingWorkload($"queue:{route.Name}"),
         new ScriptWorkload(),
         new TransferWorkload(TransferWorkload.Prefix + route.Name),

@@ -47,7 +47,7 @@ public sealed class ArchiveCrashTests(ITestOutputHelper output) : ArchiveTest(ou
         var (random, points) = (new Random(seed), new List<RestorePoint>());
         for (var run = 0; run < 10; run++)
         {
-            MadeUpSource? source = null;
+            SyntheticBackupSource? source = null;
             var process = Tool.Start(async (loop, stop) =>
             {
                 var store = StoreOf(loop);
@@ -83,7 +83,7 @@ public sealed class ArchiveCrashTests(ITestOutputHelper output) : ArchiveTest(ou
     [Fact]
     public void Slow_readers_see_no_damage_while_a_follower_replaces_and_prunes_files()
     {
-        MadeUpSource? source = null;
+        SyntheticBackupSource? source = null;
         Tool.Start(async (loop, stop) =>
         {
             source = await BeginAsync(loop, Following with { RetentionMs = 0 });
@@ -105,7 +105,7 @@ public sealed class ArchiveCrashTests(ITestOutputHelper output) : ArchiveTest(ou
             var reader = await ArchiveReader.OpenAsync(loop, store, stop);
             var (point, _) = await reader.FindPointsAsync(long.MaxValue, stop);
             await loop.DelayAsync(11_000, stop);
-            await MadeUpSource.CheckAsync(reader, point!);
+            await SyntheticBackupSource.CheckAsync(reader, point!);
         });
     }
 }

@@ -64,7 +64,7 @@ public sealed class ArchiveReadingTests(ITestOutputHelper output) : ArchiveTest(
 
         Assert.Contains("--at", Assert.Throws<BackupException>(() => Read()).Message);
         Assert.Single(List().Problems);
-        Assert.Equal(isContinuous, Record.Exception(() => Store(options)) is BackupException { Failure: Failure.Damaged });
+        Assert.Equal(isContinuous, Record.Exception(() => Store(options)) is BackupException { Failure: BackupFailureKind.Damaged });
         AssertRestorable(older);
     }
 
@@ -103,9 +103,9 @@ public sealed class ArchiveReadingTests(ITestOutputHelper output) : ArchiveTest(
         Tool.Hardware.DateErrorMs += 5_000;
         Store(Following, async source =>
         {
-            var other = source.Writer.BeginBase("shard-0", "next history", MadeUpSource.CommandBytes);
+            var other = source.Writer.BeginBase("shard-0", "next history", SyntheticBackupSource.CommandBytes);
             await other.CompleteAsync(default);
-            source.Writer.AppendLog(other.ChainId, [0], new("next history", MadeUpSource.CommandBytes + 1, 0), [new("FLUSHALL", MadeUpSource.CommandBytes, startMs + 25, "", [])]);
+            source.Writer.AppendLog(other.ChainId, [0], new("next history", SyntheticBackupSource.CommandBytes + 1, 0), [new("FLUSHALL", SyntheticBackupSource.CommandBytes, startMs + 25, "", [])]);
             source.WriteEvent(0, "FLUSHALL", startMs + 20);
             source.WriteEvent(1, "FLUSHALL", startMs + 10);
             source.WriteEvent(0, "FLUSHALL", startMs + 30);

@@ -21,17 +21,17 @@ public abstract class ArchiveTest : BackupTest
 
     private protected List<string> Files => [.. Tool.Disk.Files.Select(file => file.Path)];
 
-    private protected static UnreliableStore StoreOf(ToolLoop loop) => new(loop, new DirectoryStore(loop, Root));
+    private protected static UnreliableStore StoreOf(JobEventLoop loop) => new(loop, new DirectoryStore(loop, Root));
 
-    private protected static async Task<MadeUpSource> BeginAsync(ToolLoop loop, ArchiveOptions options, IArchiveStore? store = null)
+    private protected static async Task<SyntheticBackupSource> BeginAsync(JobEventLoop loop, ArchiveOptions options, IArchiveStore? store = null)
     {
-        var source = new MadeUpSource(loop, await ArchiveWriter.OpenAsync(loop, store ?? StoreOf(loop), options, default));
+        var source = new SyntheticBackupSource(loop, await ArchiveWriter.OpenAsync(loop, store ?? StoreOf(loop), options, default));
         await source.StartAsync();
         return source;
     }
 
     /// <summary>Runs an archive writer from start to end. Returns its last restore point.</summary>
-    private protected RestorePoint Store(ArchiveOptions options, Func<MadeUpSource, Task>? before = null) => Run(async (loop, stop) =>
+    private protected RestorePoint Store(ArchiveOptions options, Func<SyntheticBackupSource, Task>? before = null) => Run(async (loop, stop) =>
     {
         var source = await BeginAsync(loop, options);
         await (before?.Invoke(source) ?? Task.CompletedTask);
@@ -46,11 +46,11 @@ public abstract class ArchiveTest : BackupTest
         var reader = await ArchiveReader.OpenAsync(loop, StoreOf(loop), stop);
         var (point, _) = await reader.FindPointsAsync(timeMs, stop);
         if (point is not null)
-            await MadeUpSource.CheckAsync(reader, point);
+            await SyntheticBackupSource.CheckAsync(reader, point);
         return point;
     });
 
-    private protected void AssertRestorable(RestorePoint point) => Assert.Equal(MadeUpSource.Describe(point), MadeUpSource.Describe(Read(point.TimeMs)));
+    private protected void AssertRestorable(RestorePoint point) => Assert.Equal(SyntheticBackupSource.Describe(point), SyntheticBackupSource.Describe(Read(point.TimeMs)));
 
     private protected VerifyReport Verify() => Run((loop, stop) => ArchiveVerifier.RunAsync(loop, StoreOf(loop), new JobProgress(), stop));
 

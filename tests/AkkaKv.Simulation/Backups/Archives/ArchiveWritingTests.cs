@@ -12,7 +12,7 @@ public sealed class ArchiveWritingTests(ITestOutputHelper output) : ArchiveTest(
     [InlineData(20)]
     public void A_frozen_follower_is_fenced_by_its_successor(int stepsOfSuccessor)
     {
-        MadeUpSource? first = null;
+        SyntheticBackupSource? first = null;
         var frozen = Tool.Start(async (loop, stop) =>
         {
             for (first = await BeginAsync(loop, Following); !stop.IsCancellationRequested;)
@@ -32,7 +32,7 @@ public sealed class ArchiveWritingTests(ITestOutputHelper output) : ArchiveTest(
 
         frozen.Resume();
 
-        Assert.Equal(Failure.InUse, Assert.Throws<BackupException>(() => AwaitEnd(frozen)).Failure);
+        Assert.Equal(BackupFailureKind.InUse, Assert.Throws<BackupException>(() => AwaitEnd(frozen)).Failure);
         Assert.Same(stored, first.Writer.LastStored);
         Assert.Equal(newest.TimeMs, Read()!.TimeMs);
         Store(Following);
@@ -47,7 +47,7 @@ public sealed class ArchiveWritingTests(ITestOutputHelper output) : ArchiveTest(
         var files = Files;
 
         foreach (var options in new[] { Following, new(), Following with { ClusterId = "two" }, new() { ClusterId = "two" } })
-            Assert.Equal(Failure.InUse, Assert.Throws<BackupException>(() => Store(options)).Failure);
+            Assert.Equal(BackupFailureKind.InUse, Assert.Throws<BackupException>(() => Store(options)).Failure);
 
         Assert.Equal(files, Files);
         Assert.All(files, file => Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, Tool.Disk.Mount().GetStatus(file)!.Value.Permissions));
@@ -132,7 +132,7 @@ public sealed class ArchiveWritingTests(ITestOutputHelper output) : ArchiveTest(
             store.FailureRate = 0.02;
             var reader = await ArchiveReader.OpenAsync(loop, store, stop);
             foreach (var pieces in new[] { reader.ReadBaseAsync(chain, stop), reader.ReadLogAsync(chain, 0, bytes.Length, stop) })
-                Assert.True((await MadeUpSource.CollectAsync(pieces)).AsSpan().SequenceEqual(bytes));
+                Assert.True((await SyntheticBackupSource.CollectAsync(pieces)).AsSpan().SequenceEqual(bytes));
         });
     }
 

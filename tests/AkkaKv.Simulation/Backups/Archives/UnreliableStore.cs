@@ -5,7 +5,7 @@ using AkkaKv.Platform;
 namespace AkkaKv.Simulation.Backups.Archives;
 
 /// <summary>A store whose calls take time, and fail before or after they have had their effect.</summary>
-internal sealed class UnreliableStore(ToolLoop loop, IArchiveStore store) : IArchiveStore
+internal sealed class UnreliableStore(JobEventLoop loop, IArchiveStore store) : IArchiveStore
 {
     public double FailureRate { get; set; }
 
@@ -45,7 +45,7 @@ internal sealed class UnreliableStore(ToolLoop loop, IArchiveStore store) : IArc
         if (LatencyMs > 0)
             await loop.DelayAsync(LatencyMs, CancellationToken.None);
         if (loop.Machine.Random.NextDouble() < FailureRate)
-            throw new BackupException(Failure.Unreachable, "The store does not answer.");
+            throw new BackupException(BackupFailureKind.Unreachable, "The store does not answer.");
     }
 
     private sealed class Download(UnreliableStore store, IDownload download) : IDownload

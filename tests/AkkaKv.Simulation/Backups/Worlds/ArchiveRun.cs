@@ -9,7 +9,7 @@ using AkkaKv.Simulation.Failures;
 namespace AkkaKv.Simulation.Backups.Worlds;
 
 /// <summary>A simulation run with a backup archive. The archive is verified whenever its writer ends, and finally restored to several points in time.</summary>
-internal abstract class ArchiveRun(ClusterWorld source, BackupPlan plan, LossBudget budget) : ToolRun(source, plan, budget)
+internal abstract class ArchiveRun(ClusterWorld source, BackupPlan plan, LossBudget budget) : BackupToolRun(source, plan, budget)
 {
     /// <summary>A point may have writes that were sent this long after its time.</summary>
     private const long LateWriteMaxMs = 2_500;
@@ -37,7 +37,7 @@ internal abstract class ArchiveRun(ClusterWorld source, BackupPlan plan, LossBud
             Restore(target, atMs, hasFaults: atMs == times[0]);
     }
 
-    protected static DirectoryStore StoreOf(ToolLoop loop) => new(loop, "/backups/archive");
+    protected static DirectoryStore StoreOf(JobEventLoop loop) => new(loop, "/backups/archive");
 
     /// <summary>Runs until the archive has the source's present data.</summary>
     protected abstract void StoreFinalData();
@@ -61,7 +61,7 @@ internal abstract class ArchiveRun(ClusterWorld source, BackupPlan plan, LossBud
         };
     }
 
-    private async Task<string?> FindProblemAsync(ToolLoop loop, CancellationToken stop)
+    private async Task<string?> FindProblemAsync(JobEventLoop loop, CancellationToken stop)
     {
         var promisedMs = StoredUntilMs;
         if (await ArchiveVerifier.RunAsync(loop, StoreOf(loop), new JobProgress(), stop) is { Problems: [var problem, ..] })
@@ -98,7 +98,7 @@ internal abstract class ArchiveRun(ClusterWorld source, BackupPlan plan, LossBud
         if (hasFaults && target.World.Workload.MayHaveLostSince(startedAtMs))
             Restore(target, atMs, hasFaults: false);
         else
-            Check(what, atMs, report!, Ledger.Read(target.World));
+            Check(what, atMs, report!, LedgerWorkload.Read(target.World));
     }
 
     private void Check(string what, long? atMs, RestoreReport report, List<int> numbers)

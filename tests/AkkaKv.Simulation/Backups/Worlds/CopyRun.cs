@@ -7,7 +7,7 @@ using AkkaKv.Simulation.Failures;
 namespace AkkaKv.Simulation.Backups.Worlds;
 
 /// <summary><c>copy</c> runs as a service while both clusters have faults, and cuts over at the end while clients write.</summary>
-internal sealed class CopyRun(ClusterWorld source, BackupPlan plan, LossBudget budget) : ToolRun(source, plan, budget)
+internal sealed class CopyRun(ClusterWorld source, BackupPlan plan, LossBudget budget) : BackupToolRun(source, plan, budget)
 {
     private const long PauseMs = 600_000;
 
@@ -27,7 +27,7 @@ internal sealed class CopyRun(ClusterWorld source, BackupPlan plan, LossBudget b
         _target = new TargetCluster(Source, Plan.Target, Random.Fork());
         Supervise(() => Tool.Start(CopyAsync, "copy"), ended =>
         {
-            _replaces |= ended.Thrown is BackupException { Failure: Failure.InUse or Failure.Different };
+            _replaces |= ended.Thrown is BackupException { Failure: BackupFailureKind.InUse or BackupFailureKind.Different };
             _isCutOver = ended.HasSucceeded && ended.GetResult().IsCutOver;
             return _isCutOver || _isPromoting;
         });
@@ -67,7 +67,7 @@ internal sealed class CopyRun(ClusterWorld source, BackupPlan plan, LossBudget b
     protected override bool IsExpected(BackupException failure, long startedAtMs)
     {
         return failure.IsTransient
-            || (_isPromoting && failure.Failure == Failure.InUse)
+            || (_isPromoting && failure.Failure == BackupFailureKind.InUse)
             || (Says("work directory") && Faults.WereOnSince(startedAtMs))
             || (Says("--replace") && (_wantsCutover || Source.Workload.MayHaveLostSince(0) || Target.World.Workload.MayHaveLostSince(0)));
 
@@ -114,7 +114,7 @@ internal sealed class CopyRun(ClusterWorld source, BackupPlan plan, LossBudget b
         bool? isPromoted = null;
         Supervise(
             () => Tool.Start((loop, stop) => CopyJob.PromoteAsync(loop, DrawAccess(Target.World), stop), "promote"),
-            ended => (isPromoted = ended.HasSucceeded ? true : ended.Thrown is BackupException { Failure: Failure.InUse } ? false : null) is not null);
+            ended => (isPromoted = ended.HasSucceeded ? true : ended.Thrown is BackupException { Failure: BackupFailureKind.InUse } ? false : null) is not null);
         Source.RunUntil(() => isPromoted is not null, Random.Between(2_000, 8_000));
         Heal();
         Target.Recover();
@@ -123,11 +123,11 @@ internal sealed class CopyRun(ClusterWorld source, BackupPlan plan, LossBudget b
         if (isPromoted == false || Target.World.Workload.MayHaveLostSince(startedAtMs))
             return;
         Await("end of the copy", () => !Tool.Running.Any());
-        Ledger.Check("the promoted target", Ledger.Read(Target.World), TrueMsOf(reportedMs) - 1, long.MaxValue, isOrdered: false);
+        Ledger.Check("the promoted target", LedgerWorkload.Read(Target.World), TrueMsOf(reportedMs) - 1, long.MaxValue, isOrdered: false);
         Target.ExpectRelease("the promotion");
     }
 
-    private Task<CopyReport> CopyAsync(ToolLoop loop, CancellationToken stop)
+    private Task<CopyReport> CopyAsync(JobEventLoop loop, CancellationToken stop)
     {
         _progress = new JobProgress();
         _job = new CopyJob(loop, DrawAccess(Source), DrawAccess(Target.World), new CopyOptions { WorkDirectory = "/copy", Replaces = _replaces, Forces = _replaces, PauseMs = PauseMs }, _progress);

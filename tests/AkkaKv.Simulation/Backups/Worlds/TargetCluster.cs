@@ -19,7 +19,7 @@ internal sealed class TargetCluster
     ];
 
     private readonly FaultSchedule _faults;
-    private readonly Recovery _recovery;
+    private readonly RecoveryCheck _recovery;
     private int _aimedStrikesLeft;
 
     /// <summary>Starts the cluster, and runs until it is healthy.</summary>
@@ -28,7 +28,7 @@ internal sealed class TargetCluster
         World = source.AddSite(options, random);
         World.MoveChecker.ExpectsFlushes = true;
         _faults = new FaultSchedule(World, random.Fork(), [.. UsualFaults, .. OtherFaults.Where(_ => random.Chance(0.15))]);
-        _recovery = new Recovery(World, _faults.Budget);
+        _recovery = new RecoveryCheck(World, _faults.Budget);
         World.Fabric.Sent += OnSent;
         World.Start();
         _recovery.Await();

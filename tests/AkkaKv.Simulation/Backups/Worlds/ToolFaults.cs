@@ -4,7 +4,7 @@ using AkkaKv.Simulation.Failures;
 namespace AkkaKv.Simulation.Backups.Worlds;
 
 /// <summary>Faults that hit a tool's process, its connections and the disk with its archive.</summary>
-internal sealed class ToolFaults(ToolHost host, IReadOnlyList<string> names, FaultScene scene)
+internal sealed class ToolFaults(ToolHost host, IReadOnlyList<string> names, FaultContext scene)
 {
     private static readonly (string Name, Action<ToolFaults, ToolProcess> Happen)[] All =
     [

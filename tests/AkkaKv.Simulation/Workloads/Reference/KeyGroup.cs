@@ -12,8 +12,8 @@ internal sealed class KeyGroup : ICheckedKeys
 
     private readonly WorkloadContext _context;
     private readonly ReferenceEngine _engine;
-    private readonly List<Step> _steps = [];
-    private readonly Queue<Answer> _recent = new();
+    private readonly List<HistoryStep> _steps = [];
+    private readonly Queue<RequestResult> _recent = new();
 
     /// <summary>Null as long as every outcome was known and every reply as expected: then the only state is the one in the reference.</summary>
     private PossibleStates? _states;
@@ -40,7 +40,7 @@ internal sealed class KeyGroup : ICheckedKeys
     public bool IsUnchecked => _states is { IsOverBudget: true };
 
     /// <summary>Checks the answers to a pipeline.</summary>
-    public void Check(IEnumerable<Answer> answers)
+    public void Check(IEnumerable<RequestResult> answers)
     {
         // A router repeats a read at the next master, which may have a later write of the pipeline whose reply was lost.
         foreach (var answer in answers.OrderBy(answer => answer.Outcome != Outcome.Unknown))
@@ -48,12 +48,12 @@ internal sealed class KeyGroup : ICheckedKeys
     }
 
     /// <summary>Checks this group's part of a request; <paramref name="expected"/> is null if the reply says nothing about the part.</summary>
-    public void CheckPart(Answer answer, Request part, RespValue? expected)
+    public void CheckPart(RequestResult answer, Request part, RespValue? expected)
     {
         if (IsUnchecked || (answer.Outcome != Outcome.Executed && !part.IsWrite))
             return;
         if (answer.Outcome != Outcome.Refused)
-            Take(new Step(part, expected, answer, _context.MayHaveLostSince(_lastSeenMs)));
+            Take(new HistoryStep(part, expected, answer, _context.MayHaveLostSince(_lastSeenMs)));
         if (answer.Outcome == Outcome.Executed)
             _lastSeenMs = answer.SentMs;
         _unknown += answer.Outcome == Outcome.Unknown ? 1 : 0;
@@ -62,7 +62,7 @@ internal sealed class KeyGroup : ICheckedKeys
             _recent.Dequeue();
     }
 
-    public void CheckFinal(Answer answer) => CheckPart(answer, answer.Request, answer.Reply);
+    public void CheckFinal(RequestResult answer) => CheckPart(answer, answer.Request, answer.Reply);
 
     public bool AllowsScan(string key, bool isListed)
     {
@@ -72,7 +72,7 @@ internal sealed class KeyGroup : ICheckedKeys
         return (_states is null ? _engine.Run("EXISTS", key).Integer == 1 == isListed : IsPossibleIn(_states)) || IsPossibleIn(Replay(isExhaustive: true, out _));
     }
 
-    private void Take(Step step)
+    private void Take(HistoryStep step)
     {
         _steps.Add(step);
         if (_states?.TryTake(step) ?? (step.Answer.Outcome == Outcome.Executed && step.IsExplainedBy(_engine.Run(step.Request))))
@@ -86,14 +86,14 @@ internal sealed class KeyGroup : ICheckedKeys
     }
 
     /// <summary>Goes through the history again, up to the first step that nothing explains.</summary>
-    private PossibleStates Replay(bool isExhaustive, out Step? unexplained)
+    private PossibleStates Replay(bool isExhaustive, out HistoryStep? unexplained)
     {
         var states = _states = new PossibleStates(new ReferenceKeys(_engine, Keys), _context.Target, isExhaustive);
         unexplained = _steps.Find(step => !states.TryTake(step));
         return states;
     }
 
-    private InvariantViolation Violation(PossibleStates states, Step step)
+    private InvariantViolation Violation(PossibleStates states, HistoryStep step)
     {
         var possible = states.RepliesTo(step).Select(Replies.Show).Distinct().ToList();
         var shown = string.Join(" or ", possible.Take(ShownReplies)) + (possible.Count > ShownReplies ? $" or {possible.Count - ShownReplies} others" : "");

@@ -7,7 +7,7 @@ namespace AkkaKv.Simulation.Workloads.Reference;
 /// <param name="Expected">The reply that the reference must give; null: any.</param>
 /// <param name="Answer">What the client saw.</param>
 /// <param name="MayGoBack">Whether the group may have returned to an earlier state before it.</param>
-internal sealed record Step(Request Request, RespValue? Expected, Answer Answer, bool MayGoBack)
+internal sealed record HistoryStep(Request Request, RespValue? Expected, RequestResult Answer, bool MayGoBack)
 {
     public bool IsExplainedBy(RespValue reply) => Expected is null || Replies.AreSame(Request.Name, reply, Expected);
 }
@@ -31,7 +31,7 @@ internal sealed class PossibleStates(ReferenceKeys keys, WorkloadTarget target, 
     public bool IsOverBudget => keys.Work > WorkMax;
 
     /// <summary>Takes the next step; false if no state explains it.</summary>
-    public bool TryTake(Step step)
+    public bool TryTake(HistoryStep step)
     {
         if (step.Answer.Outcome == Outcome.Unknown)
         {
@@ -42,7 +42,7 @@ internal sealed class PossibleStates(ReferenceKeys keys, WorkloadTarget target, 
     }
 
     /// <summary>The replies that would have been right.</summary>
-    public IEnumerable<RespValue> RepliesTo(Step step) => Reachable(step.MayGoBack, mayEvict: true).Select(state => keys.Run(state, step.Request).Reply);
+    public IEnumerable<RespValue> RepliesTo(HistoryStep step) => Reachable(step.MayGoBack, mayEvict: true).Select(state => keys.Run(state, step.Request).Reply);
 
     /// <summary>The states that the group can reach without a further request.</summary>
     public List<GroupState> Reachable(bool mayGoBack, bool mayEvict)
@@ -73,7 +73,7 @@ internal sealed class PossibleStates(ReferenceKeys keys, WorkloadTarget target, 
         }
     }
 
-    private bool TryTake(Step step, List<GroupState> candidates)
+    private bool TryTake(HistoryStep step, List<GroupState> candidates)
     {
         HashSet<GroupState> next = [];
         foreach (var state in candidates.TakeWhile(_ => !IsOverBudget))

@@ -5,7 +5,7 @@ namespace AkkaKv.Simulation.Workloads.Scenarios;
 /// <summary>The value types and writes that a sequential client uses for a group of keys. Its commands must not depend on time or randomness, which differ in the reference engine.</summary>
 /// <param name="Types">The type of each key, which is also the end of its name.</param>
 /// <param name="Write">Draws the next write.</param>
-internal sealed record DataShape(string[] Types, Func<WriteDraw, Request> Write)
+internal sealed record DataShape(string[] Types, Func<WriteDrawContext, Request> Write)
 {
     /// <summary>The fields of hashes that may get a deadline.</summary>
     public static readonly string[] Fields = ["f0", "f1", "f2", "f3"];
@@ -38,7 +38,7 @@ internal sealed record DataShape(string[] Types, Func<WriteDraw, Request> Write)
 /// <param name="Random">The client's random source.</param>
 /// <param name="Keys">The keys of the group.</param>
 /// <param name="Number">How many writes the group has had that were not refused.</param>
-internal sealed record WriteDraw(WorkloadContext Context, SimulationRandom Random, IReadOnlyList<string> Keys, int Number)
+internal sealed record WriteDrawContext(WorkloadContext Context, SimulationRandom Random, IReadOnlyList<string> Keys, int Number)
 {
     public string Key => Keys[0];
 

@@ -125,11 +125,11 @@ internal static class DataShapes
         new(["hash"], draw => Write("HSET", draw.Key, draw.Field, draw.Value)),
     ];
 
-    public static Request ChangeExpiry(WriteDraw draw) => draw.Random.Chance(0.7) ? Write("PEXPIREAT", draw.Key, draw.Deadline) : Write("PERSIST", draw.Key);
+    public static Request ChangeExpiry(WriteDrawContext draw) => draw.Random.Chance(0.7) ? Write("PEXPIREAT", draw.Key, draw.Deadline) : Write("PERSIST", draw.Key);
 
-    private static DataShape Filled(DataShape shape, Func<WriteDraw, Request> fill) => shape with { Write = draw => draw.Number == 0 ? fill(draw) : shape.Write(draw) };
+    private static DataShape Filled(DataShape shape, Func<WriteDrawContext, Request> fill) => shape with { Write = draw => draw.Number == 0 ? fill(draw) : shape.Write(draw) };
 
-    private static int ElementCount(WriteDraw draw) => draw.Random.Pick(600, 1500, 5000);
+    private static int ElementCount(WriteDrawContext draw) => draw.Random.Pick(600, 1500, 5000);
 
-    private static IEnumerable<string> Elements(WriteDraw draw) => Enumerable.Range(0, ElementCount(draw)).Select(index => $"element-{index}");
+    private static IEnumerable<string> Elements(WriteDrawContext draw) => Enumerable.Range(0, ElementCount(draw)).Select(index => $"element-{index}");
 }

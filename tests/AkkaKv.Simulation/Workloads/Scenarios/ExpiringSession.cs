@@ -6,7 +6,7 @@ namespace AkkaKv.Simulation.Workloads.Scenarios;
 internal sealed class ExpiringSession(WorkloadContext context, bool isField, long ttlMs) : ICheckedKeys
 {
     private readonly string _key = context.NewTag() + ":session";
-    private Answer? _lastRenewal;
+    private RequestResult? _lastRenewal;
     private long _existsUntilMs = -1;
     private long _goneAfterMs = -1;
     private bool _isPersistent;
@@ -27,7 +27,7 @@ internal sealed class ExpiringSession(WorkloadContext context, bool isField, lon
     public Request Read => isField ? Request.Read("HEXISTS", _key, "field") : Request.Read("EXISTS", _key);
 
     /// <summary>Checks an answer to any of the requests above; returns whether it shows that the session exists.</summary>
-    public bool Check(Answer answer)
+    public bool Check(RequestResult answer)
     {
         if (answer.Request.IsWrite)
             context.NoteShortTtl(answer, ttlMs);
@@ -52,7 +52,7 @@ internal sealed class ExpiringSession(WorkloadContext context, bool isField, lon
         return exists;
     }
 
-    public void CheckFinal(Answer answer) => Check(answer);
+    public void CheckFinal(RequestResult answer) => Check(answer);
 
     /// <summary>The final check begins after the last deadline.</summary>
     public bool AllowsScan(string key, bool isListed) => IsPossible(isListed, context.Queue.NowMs);

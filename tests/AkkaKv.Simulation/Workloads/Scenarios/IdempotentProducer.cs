@@ -17,7 +17,7 @@ internal sealed class IdempotentProducer(WorkloadContext context, SimulationRand
     private readonly Client _client = new(context, random, "idempotent");
 
     /// <summary>The attempts of each message that have ended.</summary>
-    private readonly List<List<Answer>> _messages = [[]];
+    private readonly List<List<RequestResult>> _messages = [[]];
 
     public IReadOnlyList<string> Keys => [_key];
 
@@ -29,7 +29,7 @@ internal sealed class IdempotentProducer(WorkloadContext context, SimulationRand
         context.Repeat(random, meanPauseMs, Send);
     }
 
-    public void CheckFinal(Answer answer)
+    public void CheckFinal(RequestResult answer)
     {
         if (context.Target.MayEvict(hasExpiry: false))
             return;

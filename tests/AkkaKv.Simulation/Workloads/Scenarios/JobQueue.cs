@@ -11,8 +11,8 @@ internal sealed class JobQueue(WorkloadContext context, SimulationRandom random)
     private readonly string _key = context.NewTag() + ":queue";
 
     /// <summary>The push of each job; null while it is on its way.</summary>
-    private readonly Dictionary<string, Answer?> _pushes = [];
-    private readonly Dictionary<string, Answer> _deliveries = [];
+    private readonly Dictionary<string, RequestResult?> _pushes = [];
+    private readonly Dictionary<string, RequestResult> _deliveries = [];
     private readonly Dictionary<string, long> _sentMs = [];
     private int _unknownPops;
 
@@ -35,7 +35,7 @@ internal sealed class JobQueue(WorkloadContext context, SimulationRandom random)
         }
     }
 
-    public void CheckFinal(Answer answer)
+    public void CheckFinal(RequestResult answer)
     {
         foreach (var job in answer.Result.Items)
             Deliver(job.Text, answer);
@@ -70,7 +70,7 @@ internal sealed class JobQueue(WorkloadContext context, SimulationRandom random)
         next();
     });
 
-    private void Deliver(string job, Answer answer)
+    private void Deliver(string job, RequestResult answer)
     {
         if (!_pushes.TryGetValue(job, out var push) || push is { Outcome: Outcome.Refused })
             throw Violation($"{answer}, but the push of '{job}' was not executed: {push?.ToString() ?? "nobody sent it"}");

@@ -88,10 +88,10 @@ internal static class ModuleShapes
         _ => null,
     };
 
-    private static string Item(WriteDraw draw) => draw.Random.Pick<string>(Items);
+    private static string Item(WriteDrawContext draw) => draw.Random.Pick<string>(Items);
 
     /// <summary>Creates the keys first, and now and then again, since they may have been evicted or lost.</summary>
-    private static DataShape Created(string[] types, Func<WriteDraw, string, string[]> create, Func<WriteDraw, Request> write) => new(types, draw =>
+    private static DataShape Created(string[] types, Func<WriteDrawContext, string, string[]> create, Func<WriteDrawContext, Request> write) => new(types, draw =>
         draw.Number < types.Length ? Write(create(draw, draw.Keys[draw.Number])) : draw.Roll(20) switch
         {
             0 => Write(create(draw, draw.Keys[(int)draw.Roll(types.Length)])),

@@ -36,7 +36,7 @@ internal sealed class RetryingClient(WorkloadContext context, ReferenceEngine re
         }));
     }
 
-    private void Judge(Answer answer, Action<Answer> judged)
+    private void Judge(RequestResult answer, Action<RequestResult> judged)
     {
         if (answer is not { Outcome: Outcome.Unknown, Reply: null } || _client.Link is not { WasClosedByServer: true } link || _witness is not { } witness || witness.Address != link.Address)
         {

@@ -76,7 +76,7 @@ internal sealed class SequentialClient(WorkloadContext context, ReferenceEngine 
 
     private Request DrawWrite(KeyGroup group)
     {
-        var write = _shape.Write(new WriteDraw(context, random, group.Keys, _writes));
+        var write = _shape.Write(new WriteDrawContext(context, random, group.Keys, _writes));
         Writing?.Invoke(write);
         return write;
     }

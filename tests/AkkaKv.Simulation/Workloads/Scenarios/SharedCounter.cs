@@ -9,10 +9,10 @@ internal sealed class SharedCounter(WorkloadContext context, SimulationRandom ra
     private const int Clients = 3;
 
     private readonly string _key = context.NewTag() + ":counter";
-    private readonly Dictionary<long, Answer> _increments = [];
+    private readonly Dictionary<long, RequestResult> _increments = [];
 
     /// <summary>The highest value that a client has seen and that cannot have been lost.</summary>
-    private Sighting? _highest;
+    private ObservedValue? _highest;
 
     /// <summary>The increments that were sent and not refused.</summary>
     private long _valueMax;
@@ -33,7 +33,7 @@ internal sealed class SharedCounter(WorkloadContext context, SimulationRandom ra
         }
     }
 
-    public void CheckFinal(Answer answer) => Check(answer, ValueOf(answer), _highest);
+    public void CheckFinal(RequestResult answer) => Check(answer, ValueOf(answer), _highest);
 
     private void Turn(Client client, Action next)
     {
@@ -62,7 +62,7 @@ internal sealed class SharedCounter(WorkloadContext context, SimulationRandom ra
         });
     }
 
-    private void Increment(Client client, Request request, Func<Answer, long> valueOf, Action next)
+    private void Increment(Client client, Request request, Func<RequestResult, long> valueOf, Action next)
     {
         var floor = _highest;
         _valueMax++;
@@ -76,7 +76,7 @@ internal sealed class SharedCounter(WorkloadContext context, SimulationRandom ra
         });
     }
 
-    private void Check(Answer answer, long value, Sighting? floor)
+    private void Check(RequestResult answer, long value, ObservedValue? floor)
     {
         if (value > _valueMax)
             throw Violation($"{answer}, but only {_valueMax} increments can have been executed");
@@ -89,15 +89,15 @@ internal sealed class SharedCounter(WorkloadContext context, SimulationRandom ra
         if (answer.Request.IsWrite)
             _increments[value] = answer;
         if (_highest is null || value > _highest.Value || !IsDurable(_highest.Answer))
-            _highest = new Sighting(value, answer);
+            _highest = new ObservedValue(value, answer);
     }
 
-    private bool IsDurable(Answer answer) => !context.MayHaveLostSince(answer.SentMs) && !context.Target.MayEvict(hasExpiry: false);
+    private bool IsDurable(RequestResult answer) => !context.MayHaveLostSince(answer.SentMs) && !context.Target.MayEvict(hasExpiry: false);
 
-    private long ValueOf(Answer answer) =>
+    private long ValueOf(RequestResult answer) =>
         answer.Result.IsNull ? 0 : long.TryParse(answer.Result.Text, CultureInfo.InvariantCulture, out var value) ? value : throw Violation($"{answer}, which is not a number");
 
     private InvariantViolation Violation(string problem) => new("counter", $"{_key}: {problem}");
 
-    private sealed record Sighting(long Value, Answer Answer);
+    private sealed record ObservedValue(long Value, RequestResult Answer);
 }

@@ -12,7 +12,7 @@ internal sealed class SharedLock(WorkloadContext context, SimulationRandom rando
     private readonly long _ttlMs = random.Pick(1000, 3000, 6000) + context.ClockMarginMs;
 
     /// <summary>The last grant that was in force when it arrived, until its holder sends the release.</summary>
-    private Answer? _holder;
+    private RequestResult? _holder;
 
     public IReadOnlyList<string> Keys => [_key];
 
@@ -28,7 +28,7 @@ internal sealed class SharedLock(WorkloadContext context, SimulationRandom rando
         }
     }
 
-    public void CheckFinal(Answer answer)
+    public void CheckFinal(RequestResult answer)
     {
         if (answer.Result.Integer == -1 || answer.Result.Integer > _ttlMs + context.ClockMarginMs)
             throw new InvariantViolation("lock", $"{_key}: {answer}, but the lock was always set with a TTL of {_ttlMs} ms");
@@ -55,7 +55,7 @@ internal sealed class SharedLock(WorkloadContext context, SimulationRandom rando
         });
     }
 
-    private void Unlock(Client client, string token, Answer grant, Action next)
+    private void Unlock(Client client, string token, RequestResult grant, Action next)
     {
         if (ReferenceEquals(_holder, grant))
             _holder = null;
@@ -71,6 +71,6 @@ internal sealed class SharedLock(WorkloadContext context, SimulationRandom rando
         ? random.Pick(Request.Write("DELEX", _key, "IFEQ", token), Request.Write("DELIFEQ", _key, token))
         : Request.Write("EVAL", Release, "1", _key, token);
 
-    private bool IsInForce(Answer grant) =>
+    private bool IsInForce(RequestResult grant) =>
         context.Queue.NowMs < grant.SentMs + _ttlMs - context.ClockMarginMs && !context.MayHaveLostSince(grant.SentMs) && !context.Target.MayEvict(hasExpiry: true);
 }

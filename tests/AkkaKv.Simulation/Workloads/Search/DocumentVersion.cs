@@ -5,7 +5,7 @@ namespace AkkaKv.Simulation.Workloads.Search;
 /// <summary>One write to an indexed key. All fields of the document follow from its number.</summary>
 /// <param name="number">A number unique to this write.</param>
 /// <param name="sent">When it was sent.</param>
-internal sealed class DocumentVersion(long number, Moment sent)
+internal sealed class DocumentVersion(long number, OrderedTimestamp sent)
 {
     public static IReadOnlyList<string> Colors { get; } = ["red", "green", "blue"];
 
@@ -16,7 +16,7 @@ internal sealed class DocumentVersion(long number, Moment sent)
 
     public long Number => number;
 
-    public Moment Sent => sent;
+    public OrderedTimestamp Sent => sent;
 
     public bool IsDeletion { get; init; }
 
@@ -24,7 +24,7 @@ internal sealed class DocumentVersion(long number, Moment sent)
     public long? TtlMs { get; init; }
 
     /// <summary>When it was known to be executed, by its reply or by a search that showed it; null until then.</summary>
-    public Moment? Confirmed { get; set; }
+    public OrderedTimestamp? Confirmed { get; set; }
 
     public bool IsRefused { get; set; }
 
@@ -47,7 +47,7 @@ internal sealed class DocumentVersion(long number, Moment sent)
 }
 
 /// <summary>A true time, with a number that orders the events of one millisecond.</summary>
-internal readonly record struct Moment(long Ms, long Order)
+internal readonly record struct OrderedTimestamp(long Ms, long Order)
 {
-    public static Moment Now(WorkloadContext context) => new(context.Queue.NowMs, context.NextNumber());
+    public static OrderedTimestamp Now(WorkloadContext context) => new(context.Queue.NowMs, context.NextNumber());
 }

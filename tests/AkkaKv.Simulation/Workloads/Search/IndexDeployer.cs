@@ -40,7 +40,7 @@ internal sealed class IndexDeployer(WorkloadContext context, SimulationRandom ra
         });
     }
 
-    private void Check(Change change, Answer changed, Answer probed)
+    private void Check(Change change, RequestResult changed, RequestResult probed)
     {
         if (context.MayHaveLostSince(_beganAtMs))
             return;

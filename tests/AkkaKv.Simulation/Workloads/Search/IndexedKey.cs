@@ -14,14 +14,14 @@ internal sealed record KeyStates(List<DocumentVersion> Versions, bool MayBeMissi
 internal sealed class IndexedKey(WorkloadContext context, string name)
 {
     /// <summary>The first entry represents the time before the key existed.</summary>
-    private readonly List<DocumentVersion> _writes = [new(0, default) { IsDeletion = true, Confirmed = default(Moment) }];
+    private readonly List<DocumentVersion> _writes = [new(0, default) { IsDeletion = true, Confirmed = default(OrderedTimestamp) }];
 
     public string Name => name;
 
     public void Add(DocumentVersion write) => _writes.Add(write);
 
     /// <summary>For a search that ends now. A write with an unknown outcome may be executed at any later time.</summary>
-    public KeyStates StatesSince(Moment began)
+    public KeyStates StatesSince(OrderedTimestamp began)
     {
         var settled = _writes.FindLast(write => write.Confirmed?.Order < began.Order && !context.MayHaveLostSince(write.Sent.Ms));
         var possible = _writes.FindAll(write => !write.IsRefused && !(write.Confirmed?.Order < settled?.Sent.Order));

@@ -10,7 +10,7 @@ namespace AkkaKv.Simulation.Workloads.Search;
 /// <param name="began">When the query was sent.</param>
 /// <param name="now">When it was answered.</param>
 /// <param name="matches">The query's filter.</param>
-internal sealed class ScanComparison(Answer answer, IReadOnlyList<IndexedKey> keys, Moment began, Moment now, Func<DocumentVersion, bool> matches)
+internal sealed class ScanComparison(RequestResult answer, IReadOnlyList<IndexedKey> keys, OrderedTimestamp began, OrderedTimestamp now, Func<DocumentVersion, bool> matches)
 {
     private readonly Dictionary<string, (IndexedKey Key, KeyStates States)> _keys = keys.ToDictionary(key => key.Name, key => (key, key.StatesSince(began)));
 

@@ -43,7 +43,7 @@ internal sealed class SearchedDocuments(WorkloadContext context, SimulationRando
         context.Repeat(random, SearchPauseMs, next => (_createdAtMs is null ? Create : (Action<Action>)Query)(next));
     }
 
-    public void CheckFinal(Answer answer) => Check(answer, new Moment(answer.SentMs, long.MaxValue), _ => true, comparison => comparison.CheckAll());
+    public void CheckFinal(RequestResult answer) => Check(answer, new OrderedTimestamp(answer.SentMs, long.MaxValue), _ => true, comparison => comparison.CheckAll());
 
     private void Create(Action next)
     {
@@ -78,13 +78,13 @@ internal sealed class SearchedDocuments(WorkloadContext context, SimulationRando
     private (DocumentVersion Version, Request Request) NewWrite(int place, bool isDeletion)
     {
         var (key, ttlMs) = (_keys[place].Name, place < ExpiringKeyCount && !isDeletion ? random.Pick(100L, 700, 2_500) : (long?)null);
-        var version = new DocumentVersion(context.NextNumber(), Moment.Now(context)) { IsDeletion = isDeletion, TtlMs = ttlMs };
+        var version = new DocumentVersion(context.NextNumber(), OrderedTimestamp.Now(context)) { IsDeletion = isDeletion, TtlMs = ttlMs };
         _keys[place].Add(version);
         string[] command = isDeletion ? ["DEL", key] : isJson ? version.ToJson(key) : version.ToHash(key);
         return (version, ttlMs is null ? Request.Write(command) : Request.Transaction(command, ["PEXPIRE", key, $"{ttlMs}"]));
     }
 
-    private void OnAnswered(DocumentVersion write, Answer answer)
+    private void OnAnswered(DocumentVersion write, RequestResult answer)
     {
         if (write.TtlMs is { } ttlMs)
             context.NoteShortTtl(answer, ttlMs);
@@ -92,7 +92,7 @@ internal sealed class SearchedDocuments(WorkloadContext context, SimulationRando
         if (write is { IsRefused: true, Confirmed: not null })
             throw new InvariantViolation("search", $"{answer}, but a search has shown that document");
         if (answer is { Outcome: Outcome.Executed, Result: not null })
-            write.Confirmed ??= Moment.Now(context);
+            write.Confirmed ??= OrderedTimestamp.Now(context);
     }
 
     private void Query(Action next)
@@ -123,7 +123,7 @@ internal sealed class SearchedDocuments(WorkloadContext context, SimulationRando
 
         void Ask(string[] query, Func<DocumentVersion, bool> matches, Action<ScanComparison> check)
         {
-            var began = Moment.Now(context);
+            var began = OrderedTimestamp.Now(context);
             _searcher.Send(Request.Read(query), answer =>
             {
                 Check(answer, began, matches, check);
@@ -134,7 +134,7 @@ internal sealed class SearchedDocuments(WorkloadContext context, SimulationRando
 
     private string[] Search(string query, params string[] options) => ["FT.SEARCH", Index, query, "RETURN", "1", "number", .. options, "DIALECT", "2"];
 
-    private void Check(Answer answer, Moment began, Func<DocumentVersion, bool> matches, Action<ScanComparison> check)
+    private void Check(RequestResult answer, OrderedTimestamp began, Func<DocumentVersion, bool> matches, Action<ScanComparison> check)
     {
         if (answer.Outcome != Outcome.Executed || IndexErrors.IsTimeout(answer.Reply))
             return;
@@ -146,7 +146,7 @@ internal sealed class SearchedDocuments(WorkloadContext context, SimulationRando
             return;
         }
 
-        check(new ScanComparison(answer, _keys, began, Moment.Now(context), matches));
+        check(new ScanComparison(answer, _keys, began, OrderedTimestamp.Now(context), matches));
         Compared++;
     }
 }

@@ -62,7 +62,7 @@ public sealed class WorkloadTests(ITestOutputHelper output)
     [Fact]
     public void A_write_that_is_lost_after_an_accepted_loss_has_ended_is_noticed()
     {
-        using var world = new LoneWorld(1, new WorkloadOptions { Kinds = [WorkloadKind.Strings] }, ServerMistake.None, keepsWrites: true);
+        using var world = new StandaloneWorld(1, new WorkloadOptions { Kinds = [WorkloadKind.Strings] }, InjectedServerBug.None, keepsWrites: true);
         world.Queue.AfterMs(5000, world.Server.Backup);
         world.Queue.AfterMs(10_000, world.AcceptLoss);
         world.Queue.AfterMs(30_000, world.Server.Restore);
@@ -78,7 +78,7 @@ public sealed class WorkloadTests(ITestOutputHelper output)
     {
         var violation = Enumerable.Range(1, 3).Select(seed =>
         {
-            using var world = new LoneWorld((ulong)seed, options, Enum.Parse<ServerMistake>(mistake), keepsWrites);
+            using var world = new StandaloneWorld((ulong)seed, options, Enum.Parse<InjectedServerBug>(mistake), keepsWrites);
             world.Server.FaultRate = 0.001;
             return InvariantViolation.Of(world.Run);
         }).FirstOrDefault(found => found is not null);
@@ -91,7 +91,7 @@ public sealed class WorkloadTests(ITestOutputHelper output)
         var random = new SimulationRandom(seed);
         var (keepsWrites, skewMs) = (random.Chance(0.6), random.Pick(0, 50, 2000));
         var eviction = random.Pick(EvictionPolicy.NoEviction, EvictionPolicy.NoEviction, EvictionPolicy.VolatileLru, EvictionPolicy.AllKeysLru);
-        using var world = new LoneWorld(seed, WorkloadOptions.Draw(random) with { Database = 0 }, ServerMistake.None, keepsWrites, eviction, skewMs, level);
+        using var world = new StandaloneWorld(seed, WorkloadOptions.Draw(random) with { Database = 0 }, InjectedServerBug.None, keepsWrites, eviction, skewMs, level);
         var server = world.Server;
         server.FaultRate = random.Pick(0, 0.002, 0.01);
         if (random.Chance(0.6))
@@ -109,10 +109,10 @@ public sealed class WorkloadTests(ITestOutputHelper output)
         return (server.Requests, world.Workload.Acknowledged, world.Workload.Unknown, world.Workload.UncheckedGroups, world.Trace.Lines);
     }
 
-    private sealed class LoneWorld : IDisposable
+    private sealed class StandaloneWorld : IDisposable
     {
-        public LoneWorld(
-            ulong seed, WorkloadOptions options, ServerMistake mistake, bool keepsWrites,
+        public StandaloneWorld(
+            ulong seed, WorkloadOptions options, InjectedServerBug mistake, bool keepsWrites,
             EvictionPolicy eviction = EvictionPolicy.NoEviction, long skewMs = 0, TraceLevel level = TraceLevel.None)
         {
             var random = new SimulationRandom(~seed);
@@ -120,13 +120,13 @@ public sealed class WorkloadTests(ITestOutputHelper output)
             {
                 Routers = [("router", 1)],
                 DataNodes = () => [("node", 1)],
-                UnixStartMs = LoneServer.UnixStartMs,
+                UnixStartMs = StandaloneFakeServer.UnixStartMs,
                 SkewMaxMs = skewMs,
                 Eviction = eviction,
                 KeepsAcknowledgedWrites = keepsWrites,
             };
             Trace = new Trace(Queue, level);
-            Server = new LoneServer(Queue, random.Fork(), mistake);
+            Server = new StandaloneFakeServer(Queue, random.Fork(), mistake);
             Workload = new Workload(options, target, Server, Queue, random.Fork(), Trace);
         }
 
@@ -134,7 +134,7 @@ public sealed class WorkloadTests(ITestOutputHelper output)
 
         public Trace Trace { get; }
 
-        public LoneServer Server { get; }
+        public StandaloneFakeServer Server { get; }
 
         public Workload Workload { get; }
 

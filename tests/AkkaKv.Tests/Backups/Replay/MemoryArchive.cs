@@ -27,7 +27,7 @@ internal sealed class MemoryArchive : IArchiveReader
 
     public Task<Chain> FindChainAsync(string chainId, CancellationToken stop) => _chains.TryGetValue(chainId, out var found)
         ? Task.FromResult(found.Chain with { Events = [.. found.Chain.Events.Where(it => it.Offset >= found.Chain.BaseOffset)] })
-        : throw new BackupException(Failure.Damaged, $"{chainId} is missing");
+        : throw new BackupException(BackupFailureKind.Damaged, $"{chainId} is missing");
 
     public string NameOfBase(string chainId) => $"{chainId}.rdb";
 

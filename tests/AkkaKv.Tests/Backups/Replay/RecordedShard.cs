@@ -49,7 +49,7 @@ internal sealed class RecordedShard(MemoryArchive archive)
     {
         using var snapshot = Node.Store.TryBeginSnapshot()!;
         var output = new ArrayBufferWriter<byte>();
-        var preamble = new RdbPreamble(RdbPreamble.CompatibleVersion, 0, 0, new RdbReplicationFacts(_streamDatabase, new string('a', 40), _stream.Count))
+        var preamble = new RdbPreamble(RdbPreamble.CompatibleVersion, 0, 0, new RdbReplicationPosition(_streamDatabase, new string('a', 40), _stream.Count))
         {
             FunctionLibraries = [.. Node.Engine.Definitions.GetFunctionLibraries()],
             IndexDefinitions = Node.Engine.Indexes.GetDefinitionRequests(),

@@ -23,7 +23,7 @@ public abstract class ReplayTest : IDisposable
         Other.TakeBase();
     }
 
-    private protected ToolLoop Loop { get; } = new(Machine.Real, new NoLog());
+    private protected JobEventLoop Loop { get; } = new(Machine.Real, new NoLog());
 
     private protected MemoryArchive Archive { get; } = new();
 

@@ -194,7 +194,7 @@ public sealed class ReplayerTests : ReplayTest
     public async Task A_check_names_the_chain_and_what_cannot_be_replayed(string line, string reason)
     {
         Source.Append("SET a 1", line);
-        using var check = new CheckingTarget(Loop, databases: 9);
+        using var check = new VerifyingTarget(Loop, databases: 9);
 
         var failure = await Assert.ThrowsAsync<BackupException>(() => Loop.RunAsync(() => Replayer.CheckAsync(new RestorePoint(0, [Source.At()], true, []), check, default)));
 

@@ -1,6 +1,6 @@
 using AkkaKv.Keyspace.Values.BloomFilters;
 using AkkaKv.Tests.Commands.Harness;
-using static AkkaKv.Tests.Commands.Filters.FilterNode;
+using static AkkaKv.Tests.Commands.Filters.FilterTestHelpers;
 
 namespace AkkaKv.Tests.Commands.Filters;
 

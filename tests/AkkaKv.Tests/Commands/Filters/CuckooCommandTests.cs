@@ -1,5 +1,5 @@
 using AkkaKv.Tests.Commands.Harness;
-using static AkkaKv.Tests.Commands.Filters.FilterNode;
+using static AkkaKv.Tests.Commands.Filters.FilterTestHelpers;
 
 namespace AkkaKv.Tests.Commands.Filters;
 

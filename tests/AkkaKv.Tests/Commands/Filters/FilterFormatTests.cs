@@ -4,7 +4,7 @@ using AkkaKv.Keyspace.Values;
 using AkkaKv.Keyspace.Values.Types;
 using AkkaKv.Persistence.Rdb;
 using AkkaKv.Tests.Commands.Harness;
-using static AkkaKv.Tests.Commands.Filters.FilterNode;
+using static AkkaKv.Tests.Commands.Filters.FilterTestHelpers;
 
 namespace AkkaKv.Tests.Commands.Filters;
 

@@ -3,7 +3,7 @@ using AkkaKv.Persistence.Files;
 using AkkaKv.Persistence.Rdb;
 using AkkaKv.Protocol;
 using AkkaKv.Tests.Commands.Harness;
-using static AkkaKv.Tests.Commands.Filters.FilterNode;
+using static AkkaKv.Tests.Commands.Filters.FilterTestHelpers;
 
 namespace AkkaKv.Tests.Commands.Filters;
 
@@ -76,7 +76,7 @@ public sealed class FilterReplicationTests : IDisposable
         _master.Line("PEXPIRE f 100000");
         _replica.Line("SET f other");
         OutputBuffer commands = new();
-        new KeyCommands(commands).Write(_master.Store[0].Find("f"u8));
+        new KeyCommandWriter(commands).Write(_master.Store[0].Find("f"u8));
         Assert.True(addition.StartsWith('B') || commands.Length < 1_100_000);
         _replica.Replay(commands.ToArray());
         Assert.Equal(DataDigest.Of(_master.Store), DataDigest.Of(_replica.Store));

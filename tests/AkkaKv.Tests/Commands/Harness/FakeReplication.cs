@@ -72,7 +72,7 @@ internal sealed class FakeReplication : IReplicationControl, IReplicationStream
     }
 
     /// <summary>The stream of the slots that are being moved to another shard.</summary>
-    public SlotStream? Moving { get; set; }
+    public SlotMoveStream? Moving { get; set; }
 
     public void Append(ReadOnlySpan<byte> bytes)
     {

@@ -54,7 +54,7 @@ internal sealed class FakeServer : IServerControl
     public string? Refusal { get; set; }
 
     /// <summary>The requests forwarded to the current master; null: this host opens no connections.</summary>
-    public List<LateRequest>? PassedOn { get; set; }
+    public List<SuccessorRequest>? PassedOn { get; set; }
 
     public ShutdownOptions? ShutdownRequested { get; private set; }
 
@@ -160,9 +160,9 @@ internal sealed class FakeServer : IServerControl
         TimestampNanoseconds += (long)time.TotalNanoseconds;
     }
 
-    bool IServerControl.PassesOn => PassedOn is not null;
+    bool IServerControl.CanForwardToSuccessor => PassedOn is not null;
 
-    void IServerControl.PassOn(LateRequest late) => PassedOn!.Add(late);
+    void IServerControl.ForwardToSuccessor(SuccessorRequest late) => PassedOn!.Add(late);
 
-    public void ChangePlace(string shardName, IReadOnlyList<AkkaKv.Slots.ShardNode> nodes) => ChosenShard = shardName;
+    public void ChangeAssignment(string shardName, IReadOnlyList<AkkaKv.Slots.ShardNode> nodes) => ChosenShard = shardName;
 }

@@ -1,6 +1,6 @@
 using AkkaKv.Slots;
 using AkkaKv.Tests.Commands.Harness;
-using static AkkaKv.Tests.Commands.Imports.MovingSlot;
+using static AkkaKv.Tests.Commands.Imports.SlotMoveFixture;
 
 namespace AkkaKv.Tests.Commands.Imports;
 

@@ -2,7 +2,7 @@ using AkkaKv.Commands.Host;
 using AkkaKv.Keyspace;
 using AkkaKv.Slots;
 using AkkaKv.Tests.Commands.Harness;
-using static AkkaKv.Tests.Commands.Imports.MovingSlot;
+using static AkkaKv.Tests.Commands.Imports.SlotMoveFixture;
 
 namespace AkkaKv.Tests.Commands.Imports;
 

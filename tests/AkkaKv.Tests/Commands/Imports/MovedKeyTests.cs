@@ -3,7 +3,7 @@ using AkkaKv.Persistence;
 using AkkaKv.Persistence.Files;
 using AkkaKv.Platform;
 using AkkaKv.Tests.Commands.Harness;
-using static AkkaKv.Tests.Commands.Imports.MovingSlot;
+using static AkkaKv.Tests.Commands.Imports.SlotMoveFixture;
 
 namespace AkkaKv.Tests.Commands.Imports;
 

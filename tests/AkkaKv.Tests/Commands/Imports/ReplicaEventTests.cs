@@ -1,5 +1,5 @@
 using AkkaKv.Tests.Commands.Harness;
-using static AkkaKv.Tests.Commands.Imports.MovingSlot;
+using static AkkaKv.Tests.Commands.Imports.SlotMoveFixture;
 
 namespace AkkaKv.Tests.Commands.Imports;
 

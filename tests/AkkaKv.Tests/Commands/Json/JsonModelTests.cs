@@ -17,7 +17,7 @@ public sealed class JsonModelTests : JsonNodeTest
         int withMatches = 0;
         for (int round = 0; round < 30; round++)
         {
-            var root = new JsonPlace(JsonNode.Parse(random.Container(3)));
+            var root = new JsonModelLocation(JsonNode.Parse(random.Container(3)));
             Given(root.Text);
             for (int i = 0; i < 20; i++)
             {
@@ -41,7 +41,7 @@ public sealed class JsonModelTests : JsonNodeTest
         int changes = 0;
         for (int round = 0; round < 50; round++)
         {
-            var root = new JsonPlace(JsonNode.Parse(random.Container(3)));
+            var root = new JsonModelLocation(JsonNode.Parse(random.Container(3)));
             Given(root.Text);
             for (int i = 0; i < 12 && root.Children.Any(); i++)
             {
@@ -61,10 +61,10 @@ public sealed class JsonModelTests : JsonNodeTest
     }
 
     /// <summary>Draws a command, and does to the model what it should do.</summary>
-    private static string[] Edit(RandomJson random, string path, JsonPlace[] matches)
+    private static string[] Edit(RandomJson random, string path, JsonModelLocation[] matches)
     {
         string value = random.Value(random.Random.Next(3));
-        JsonPlace[] backwards = [.. matches.OrderByDescending(place => place.Address, StringComparer.Ordinal)];
+        JsonModelLocation[] backwards = [.. matches.OrderByDescending(place => place.Address, StringComparer.Ordinal)];
         JsonArray[] arrays = [.. backwards.Select(place => place.Value).OfType<JsonArray>()];
         switch (random.Random.Next(12))
         {
@@ -102,7 +102,7 @@ public sealed class JsonModelTests : JsonNodeTest
                 Array.ForEach(arrays, array => array.RemoveRange(Math.Min(3, array.Count), Math.Max(array.Count - 3, 0)));
                 return ["JSON.ARRTRIM", "j", path, "0", "2"];
             default:
-                foreach (JsonPlace place in backwards.DistinctBy(place => place.Address))
+                foreach (JsonModelLocation place in backwards.DistinctBy(place => place.Address))
                 {
                     (place.Parent!.Value as JsonObject)?.RemoveAt(place.Index);
                     (place.Parent.Value as JsonArray)?.RemoveAt(place.Index);
@@ -112,11 +112,11 @@ public sealed class JsonModelTests : JsonNodeTest
         }
     }
 
-    private static void Change(JsonPlace[] places, Func<JsonPlace, string?> change)
+    private static void Change(JsonModelLocation[] places, Func<JsonModelLocation, string?> change)
     {
-        foreach (JsonPlace place in places)
+        foreach (JsonModelLocation place in places)
         {
-            if (Find(place, out JsonNode? old) && change(new JsonPlace(old)) is { } text)
+            if (Find(place, out JsonNode? old) && change(new JsonModelLocation(old)) is { } text)
             {
                 Put(place, JsonNode.Parse(text));
             }
@@ -124,7 +124,7 @@ public sealed class JsonModelTests : JsonNodeTest
     }
 
     /// <summary>Finds the current value at a location, following its names and indexes.</summary>
-    private static bool Find(JsonPlace place, out JsonNode? value)
+    private static bool Find(JsonModelLocation place, out JsonNode? value)
     {
         value = place.Value;
         if (place.Parent is null)
@@ -132,14 +132,14 @@ public sealed class JsonModelTests : JsonNodeTest
             return true;
         }
 
-        JsonPlace? found = Find(place.Parent, out JsonNode? parent)
-            ? new JsonPlace(parent).Children.FirstOrDefault(child => child.Name == place.Name && (place.Name is not null || child.Index == place.Index))
+        JsonModelLocation? found = Find(place.Parent, out JsonNode? parent)
+            ? new JsonModelLocation(parent).Children.FirstOrDefault(child => child.Name == place.Name && (place.Name is not null || child.Index == place.Index))
             : null;
         value = found?.Value;
         return found is not null;
     }
 
-    private static void Put(JsonPlace place, JsonNode? value)
+    private static void Put(JsonModelLocation place, JsonNode? value)
     {
         if (Find(place, out _) && Find(place.Parent!, out JsonNode? parent))
         {

@@ -5,16 +5,16 @@ using System.Text.Json.Nodes;
 namespace AkkaKv.Tests.Commands.Json;
 
 /// <summary>A location in a System.Text.Json document: the child of <paramref name="Parent"/> that has a name or an index.</summary>
-internal sealed record JsonPlace(JsonNode? Value, JsonPlace? Parent = null, string? Name = null, int Index = 0)
+internal sealed record JsonModelLocation(JsonNode? Value, JsonModelLocation? Parent = null, string? Name = null, int Index = 0)
 {
-    public IEnumerable<JsonPlace> Children => Value switch
+    public IEnumerable<JsonModelLocation> Children => Value switch
     {
-        JsonObject members => members.Select((member, index) => new JsonPlace(member.Value, this, member.Key, index)),
-        JsonArray elements => elements.Select((element, index) => new JsonPlace(element, this, null, index)),
+        JsonObject members => members.Select((member, index) => new JsonModelLocation(member.Value, this, member.Key, index)),
+        JsonArray elements => elements.Select((element, index) => new JsonModelLocation(element, this, null, index)),
         _ => [],
     };
 
-    public IEnumerable<JsonPlace> WithDescendants => Children.SelectMany(child => child.WithDescendants).Prepend(this);
+    public IEnumerable<JsonModelLocation> WithDescendants => Children.SelectMany(child => child.WithDescendants).Prepend(this);
 
     /// <summary>A key that sorts locations in the order of the document's text.</summary>
     public string Address => Parent is null ? "" : $"{Parent.Address}{Index:D4}/";
@@ -27,7 +27,7 @@ internal sealed record JsonPlace(JsonNode? Value, JsonPlace? Parent = null, stri
 }
 
 /// <summary>The text of a path, and its meaning in the plainest form.</summary>
-internal sealed record ModelPath(string Text, Func<JsonPlace, IEnumerable<JsonPlace>> Select);
+internal sealed record ModelPath(string Text, Func<JsonModelLocation, IEnumerable<JsonModelLocation>> Select);
 
 /// <summary>Draws documents and paths from few names and values, so that paths often match.</summary>
 internal sealed class RandomJson(int seed)
@@ -52,9 +52,9 @@ internal sealed class RandomJson(int seed)
 
     private static int Clamp(int index, int count) => Math.Clamp(index < 0 ? index + count : index, 0, count);
 
-    private static JsonPlace RootOf(JsonPlace place) => place.Parent is null ? place : RootOf(place.Parent);
+    private static JsonModelLocation RootOf(JsonModelLocation place) => place.Parent is null ? place : RootOf(place.Parent);
 
-    private static bool Compare(string comparison, JsonPlace left, JsonPlace right)
+    private static bool Compare(string comparison, JsonModelLocation left, JsonModelLocation right)
     {
         int? order = (left.Kind, right.Kind) switch
         {
@@ -95,7 +95,7 @@ internal sealed class RandomJson(int seed)
         string[] names = [.. Enumerable.Range(0, Random.Next(1, 3)).Select(_ => Pick(Names))];
         int[] indexes = [.. Enumerable.Range(0, Random.Next(1, 3)).Select(_ => Random.Next(-4, 4))];
         (int? start, int? end, int stride) = (Pick<int?>([null, -2, 0, 1]), Pick<int?>([null, -1, 2, 9]), Random.Next(1, 3));
-        static IEnumerable<JsonPlace> Elements(JsonPlace place, Func<int, int, bool> isChosen) =>
+        static IEnumerable<JsonModelLocation> Elements(JsonModelLocation place, Func<int, int, bool> isChosen) =>
             place.Value is JsonArray array ? place.Children.Where(child => isChosen(child.Index, array.Count)) : [];
 
         switch (Random.Next(filters > 0 ? 7 : 5))
@@ -111,12 +111,12 @@ internal sealed class RandomJson(int seed)
             case 4:
                 return new ModelPath(Pick([".*", "[*]"]), place => place.Children);
             default:
-                (string condition, Func<JsonPlace, bool> holds) = Condition(filters - 1);
+                (string condition, Func<JsonModelLocation, bool> holds) = Condition(filters - 1);
                 return new ModelPath($"[?{condition}]", place => place.Children.Where(holds));
         }
     }
 
-    private (string Text, Func<JsonPlace, bool> Holds) Condition(int filters)
+    private (string Text, Func<JsonModelLocation, bool> Holds) Condition(int filters)
     {
         if (Random.Next(5) == 0)
         {
@@ -126,7 +126,7 @@ internal sealed class RandomJson(int seed)
 
         string literal = Pick(Scalars);
         ModelPath left = Steps("@", Random.Next(2), filters);
-        ModelPath right = Random.Next(4) == 0 ? Steps(Pick(["@", "$"]), 1, 0) : new ModelPath(literal, _ => [new JsonPlace(JsonNode.Parse(literal))]);
+        ModelPath right = Random.Next(4) == 0 ? Steps(Pick(["@", "$"]), 1, 0) : new ModelPath(literal, _ => [new JsonModelLocation(JsonNode.Parse(literal))]);
         string comparison = Pick(["", "==", "!=", "<", "<=", ">", ">="]);
         return comparison == ""
             ? (left.Text, place => left.Select(place).Any())

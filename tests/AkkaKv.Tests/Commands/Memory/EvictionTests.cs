@@ -390,7 +390,7 @@ public sealed class EvictionTests : IDisposable
             _node.Settings.MaxMemory -= 1000 * ValueLength;
             long evicted = _node.Engine.Statistics.EvictedKeys;
             long before = GC.GetAllocatedBytesForCurrentThread();
-            _node.Engine.MemoryLimit.Keep(_node.NowMs);
+            _node.Engine.MemoryLimit.Enforce(_node.NowMs);
             allocated = GC.GetAllocatedBytesForCurrentThread() - before;
             Assert.InRange(_node.Engine.Statistics.EvictedKeys - evicted, 800, 1100);
         }

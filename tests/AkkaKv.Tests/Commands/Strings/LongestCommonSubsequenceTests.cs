@@ -14,8 +14,8 @@ public class LongestCommonSubsequenceTests
 
         Assert.Equal(6, lcs.Length);
         Assert.Equal("mytext", Encoding.ASCII.GetString(lcs.Text(first, second)));
-        Assert.Equal([new CommonRun(4, 7, 5, 8), new CommonRun(2, 3, 0, 1)], lcs.Runs(first, second, 0));
-        Assert.Equal([new CommonRun(4, 7, 5, 8)], lcs.Runs(first, second, 4));
+        Assert.Equal([new LcsMatchRange(4, 7, 5, 8), new LcsMatchRange(2, 3, 0, 1)], lcs.Runs(first, second, 0));
+        Assert.Equal([new LcsMatchRange(4, 7, 5, 8)], lcs.Runs(first, second, 4));
     }
 
     [Theory]
@@ -42,7 +42,7 @@ public class LongestCommonSubsequenceTests
             byte[] a = RandomText(random);
             byte[] b = RandomText(random);
             LongestCommonSubsequence lcs = new(a, b);
-            List<CommonRun> runs = lcs.Runs(a, b, 0);
+            List<LcsMatchRange> runs = lcs.Runs(a, b, 0);
             byte[] joined = runs.AsEnumerable().Reverse().SelectMany(run => a[run.FirstStart..(run.FirstEnd + 1)]).ToArray();
             Assert.Equal(lcs.Text(a, b), joined);
             Assert.All(runs, run => Assert.Equal(a[run.FirstStart..(run.FirstEnd + 1)], b[run.SecondStart..(run.SecondEnd + 1)]));

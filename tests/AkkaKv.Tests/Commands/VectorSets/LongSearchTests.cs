@@ -92,9 +92,9 @@ public sealed class LongSearchTests : IDisposable
     {
         _node.Line("RENAME k hello");
         _node.Engine.Cluster = new ClusterState("a", new ShardNode("10.0.0.1", 7097));
-        _node.Learn(MovingSlot.First, MovingSlot.Begun);
+        _node.Learn(SlotMoveFixture.First, SlotMoveFixture.Begun);
         Assert.Empty(_searcher.DoMany("VSIM", "hello", "ELE", "e1", "TRUTH"));
-        _node.Learn(MovingSlot.Completed);
+        _node.Learn(SlotMoveFixture.Completed);
         _node.Store[0].Remove("hello"u8);
         Assert.Equal("(error) MOVED 866 10.0.0.1:7098", Finish(() => { }).ToString());
     }

@@ -30,7 +30,7 @@ internal sealed class ModelledLists(int seed, int lengthWanted) : IDisposable
 
         var entry = Store[index].Find(Of(key));
         var editor = Store[index].EditList(entry);
-        var place = _random.Next(count);
+        var position = _random.Next(count);
         switch (_random.Next(22))
         {
             case < 4:
@@ -45,23 +45,23 @@ internal sealed class ModelledLists(int seed, int lengthWanted) : IDisposable
                 break;
             case < 11:
                 var value = RandomValue();
-                editor.Set(place, Of(value));
-                model[place] = value;
+                editor.Set(position, Of(value));
+                model[position] = value;
                 break;
             case < 14:
                 value = RandomValue();
-                place = _random.Next(count + 1);
-                editor.Insert(place, Of(value));
-                model.Insert(place, value);
+                position = _random.Next(count + 1);
+                editor.Insert(position, Of(value));
+                model.Insert(position, value);
                 break;
             case < 17:
-                RemoveEqual(editor, model, model[place], _random.Next(4), _random.Next(2) == 0);
+                RemoveEqual(editor, model, model[position], _random.Next(4), _random.Next(2) == 0);
                 break;
             case 17 when count > lengthWanted / 2:
-                editor.RemoveFirst(place);
-                editor.RemoveLast((count - place) / 2);
-                model.RemoveRange(0, place);
-                model.RemoveRange(model.Count - ((count - place) / 2), (count - place) / 2);
+                editor.RemoveFirst(position);
+                editor.RemoveLast((count - position) / 2);
+                model.RemoveRange(0, position);
+                model.RemoveRange(model.Count - ((count - position) / 2), (count - position) / 2);
                 break;
             case 18:
                 Rename(index, key, RandomKey());

@@ -31,16 +31,16 @@ internal sealed unsafe class ModelledTree : IDisposable
 
     public void Add(double score, byte[] member)
     {
-        var place = _model.BinarySearch((score, member), Order);
-        if (place >= 0)
+        var position = _model.BinarySearch((score, member), Order);
+        if (position >= 0)
             return;
         var element = EntryBlock.Create(_heap, member, sizeof(double), sizeof(double), expirySpace: false);
-        if (~place == _model.Count && member.Length % 2 == 0)
+        if (~position == _model.Count && member.Length % 2 == 0)
             Tree.Append(score, element);
         else
             Tree.Insert(score, element);
-        _model.Insert(~place, (score, member));
-        _elements.Insert(~place, element);
+        _model.Insert(~position, (score, member));
+        _elements.Insert(~position, element);
     }
 
     public void RemoveAt(int rank)
@@ -57,16 +57,16 @@ internal sealed unsafe class ModelledTree : IDisposable
     public void ChangeScore(int rank, double score)
     {
         var (old, member) = _model[rank];
-        var place = _model.BinarySearch((score, member), Order);
-        if (place >= 0)
+        var position = _model.BinarySearch((score, member), Order);
+        if (position >= 0)
             return;
         var element = _elements[rank];
         Tree.ChangeScore(old, element, score);
         _model.RemoveAt(rank);
         _elements.RemoveAt(rank);
-        place = ~_model.BinarySearch((score, member), Order);
-        _model.Insert(place, (score, member));
-        _elements.Insert(place, element);
+        position = ~_model.BinarySearch((score, member), Order);
+        _model.Insert(position, (score, member));
+        _elements.Insert(position, element);
     }
 
     /// <summary>Looks a few things up at random.</summary>
@@ -92,15 +92,15 @@ internal sealed unsafe class ModelledTree : IDisposable
     {
         Assert.Equal(_model.Count, Tree.Count);
         var rank = 0;
-        for (var place = Tree.At(0); place.Exists; place.MoveNext(), rank++)
+        for (var cursor = Tree.At(0); cursor.Exists; cursor.MoveNext(), rank++)
         {
-            Assert.Equal((nint)_elements[rank].Address, (nint)place.Element.Address);
-            Assert.Equal(_model[rank].Score, place.Score);
+            Assert.Equal((nint)_elements[rank].Address, (nint)cursor.Element.Address);
+            Assert.Equal(_model[rank].Score, cursor.Score);
         }
 
         Assert.Equal(_model.Count, rank);
-        for (var place = Tree.At(_model.Count - 1); place.Exists; place.MovePrevious())
-            Assert.Equal((nint)_elements[--rank].Address, (nint)place.Element.Address);
+        for (var cursor = Tree.At(_model.Count - 1); cursor.Exists; cursor.MovePrevious())
+            Assert.Equal((nint)_elements[--rank].Address, (nint)cursor.Element.Address);
         Assert.Equal(0, rank);
         if (_root->Top != null)
             CheckNode(_root->Top);

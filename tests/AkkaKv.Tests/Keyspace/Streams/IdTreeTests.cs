@@ -58,16 +58,16 @@ public sealed unsafe class IdTreeTests
     {
         Assert.Equal(model.Count, tree.Count);
         var forwards = new List<StreamId>();
-        for (var place = tree.First; place.Exists; place = place.Next)
+        for (var position = tree.First; position.Exists; position = position.Next)
         {
-            forwards.Add(place.Id);
-            Assert.Equal(model[place.Id], (nint)place.Value);
+            forwards.Add(position.Id);
+            Assert.Equal(model[position.Id], (nint)position.Value);
         }
 
         Assert.Equal(model.Keys, forwards);
         var backwards = new List<StreamId>();
-        for (var place = tree.Last; place.Exists; place = place.Previous)
-            backwards.Add(place.Id);
+        for (var position = tree.Last; position.Exists; position = position.Previous)
+            backwards.Add(position.Id);
         Assert.Equal(model.Keys.Reverse(), backwards);
         for (var i = 0; i < 200; i++)
         {

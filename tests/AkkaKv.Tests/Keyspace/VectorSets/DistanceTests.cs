@@ -13,7 +13,7 @@ public sealed class DistanceTests
     {
         foreach (var dimensions in (int[])[1, 7, 8, 15, 16, 31, 32, 33, 64, 65, 200, 1539])
         {
-            using var set = new SampleSet(new VectorSetShape(dimensions, quantization, M: 4));
+            using var set = new SampleVectorSet(new VectorSetShape(dimensions, quantization, M: 4));
             var (left, right) = (set.NextVector(), set.NextVector());
             set.Editor.Add("left"u8, left, ef: 1);
             if (quantization == Quantization.Binary)
@@ -31,10 +31,10 @@ public sealed class DistanceTests
     [InlineData(Quantization.Q8)]
     public void Vectors_that_are_zero_or_not_finite_do_not_disturb_the_others(Quantization quantization)
     {
-        using var set = new SampleSet(new VectorSetShape(4, quantization, M: 4));
+        using var set = new SampleVectorSet(new VectorSetShape(4, quantization, M: 4));
         float[] odd = [0, float.NaN, float.PositiveInfinity, float.MaxValue, float.Epsilon];
         for (var number = 0; number < 100; number++)
-            set.Editor.Add(SampleSet.Name(number), number % 2 == 0 ? set.NextVector() : [odd[number % 5], 0, 0, -odd[number % 3]], ef: 20);
+            set.Editor.Add(SampleVectorSet.Name(number), number % 2 == 0 ? set.NextVector() : [odd[number % 5], 0, 0, -odd[number % 3]], ef: 20);
         set.Editor.Add("plain"u8, [1, 2, 3, 4], ef: 20);
         Assert.Equal(101, set.CheckGraph());
         Assert.Equal("plain"u8, set.View.Search([2, 4, 6, 8], ef: 20)[0].Name);

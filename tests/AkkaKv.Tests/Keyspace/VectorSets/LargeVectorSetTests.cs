@@ -5,8 +5,8 @@ using AkkaKv.Persistence;
 using AkkaKv.Persistence.Files;
 using AkkaKv.Platform;
 using AkkaKv.Tests.Commands.Harness;
-using static AkkaKv.Tests.Commands.Imports.MovingSlot;
-using static AkkaKv.Tests.Keyspace.VectorSets.SampleSet;
+using static AkkaKv.Tests.Commands.Imports.SlotMoveFixture;
+using static AkkaKv.Tests.Keyspace.VectorSets.SampleVectorSet;
 
 namespace AkkaKv.Tests.Keyspace.VectorSets;
 
@@ -18,7 +18,7 @@ public sealed class LargeVectorSetTests
     [Fact]
     public unsafe void A_set_too_large_for_RESTORE_moves_with_its_bits_links_and_expiry()
     {
-        using var set = new SampleSet(Shape);
+        using var set = new SampleVectorSet(Shape);
         using var source = new TestNode();
         set.Fill(200);
         foreach (var (name, attributes, record) in Records(set))
@@ -45,10 +45,10 @@ public sealed class LargeVectorSetTests
     [Fact]
     public void A_record_that_is_damaged_or_out_of_turn_is_refused_or_leaves_a_valid_graph()
     {
-        using var original = new SampleSet(Shape);
+        using var original = new SampleVectorSet(Shape);
         original.Fill(30);
         var records = Records(original);
-        using var set = new SampleSet(Shape, guarded: true);
+        using var set = new SampleVectorSet(Shape, guarded: true);
         Assert.False(Load(records[1].Name, records[1].Record));
         Assert.All(records[..^1], element => Assert.True(Load(element.Name, element.Record)));
         var (name, _, last) = records[^1];
@@ -77,11 +77,11 @@ public sealed class LargeVectorSetTests
         // The level is the third byte, and a link is its layer and four bytes.
         const int LevelAt = 2;
         const int LinkBytes = 5;
-        using var original = new SampleSet(Shape);
+        using var original = new SampleVectorSet(Shape);
         original.Fill(100);
         var records = Records(original);
         var upper = records.FindLastIndex(element => element.Record[^LinkBytes] > 0);
-        using var set = new SampleSet(Shape, guarded: true);
+        using var set = new SampleVectorSet(Shape, guarded: true);
         Assert.All(records[..upper], element => Assert.True(set.Database.TryLoadVector("set"u8, set.Entry, element.Name, default, element.Record)));
         var (name, _, record) = records[upper];
         Assert.NotEqual(0, record[LevelAt]);
@@ -90,15 +90,15 @@ public sealed class LargeVectorSetTests
         Assert.False(set.Database.TryLoadVector("set"u8, set.Entry, name, default, record));
     }
 
-    private static unsafe List<(byte[] Name, byte[] Attributes, byte[] Record)> Records(SampleSet set)
+    private static unsafe List<(byte[] Name, byte[] Attributes, byte[] Record)> Records(SampleVectorSet set)
     {
         var root = VectorSetRoot.Of(set.Entry.Block);
-        var buffer = new byte[ElementRecord.BytesMax(root->Graph.Format)];
+        var buffer = new byte[VectorSetElementRecord.BytesMax(root->Graph.Format)];
         var records = new List<(byte[], byte[], byte[])>();
         for (var id = 0; id < root->Graph.Count; id++)
         {
             var element = new VectorElement(&root->Graph, root->Graph.Nodes[id]);
-            records.Add((element.Name.ToArray(), element.Attributes.ToArray(), buffer[..ElementRecord.Write(root, element.Node, buffer)]));
+            records.Add((element.Name.ToArray(), element.Attributes.ToArray(), buffer[..VectorSetElementRecord.Write(root, element.Node, buffer)]));
         }
 
         return records;

@@ -2,7 +2,7 @@ using System.Text;
 using AkkaKv.Keyspace.Values.VectorSets;
 using AkkaKv.Keyspace.Vectors;
 using AkkaKv.Tests.Support;
-using static AkkaKv.Tests.Keyspace.VectorSets.SampleSet;
+using static AkkaKv.Tests.Keyspace.VectorSets.SampleVectorSet;
 
 namespace AkkaKv.Tests.Keyspace.VectorSets;
 
@@ -16,7 +16,7 @@ public sealed class VectorGraphTests
     [InlineData(Quantization.Binary)]
     public void Searches_find_what_a_scan_finds_also_after_most_elements_are_removed(Quantization quantization)
     {
-        using var set = new SampleSet(Shape with { Quantization = quantization });
+        using var set = new SampleVectorSet(Shape with { Quantization = quantization });
         set.Fill(2000);
         Assert.Equal(2000, set.CheckGraph());
         Assert.InRange(set.Recall(ef: 40), 0.96, 1);
@@ -30,7 +30,7 @@ public sealed class VectorGraphTests
     [Fact]
     public void Recall_survives_the_replacement_of_every_vector_several_times()
     {
-        using var set = new SampleSet(Shape);
+        using var set = new SampleVectorSet(Shape);
         for (var round = 0; round < 4; round++)
             set.Fill(800);
         Assert.Equal(800, set.CheckGraph());
@@ -40,7 +40,7 @@ public sealed class VectorGraphTests
     [Fact]
     public void Copies_of_one_vector_stay_connected_with_the_rest()
     {
-        using var set = new SampleSet(Shape);
+        using var set = new SampleVectorSet(Shape);
         var common = set.NextVector();
         for (var number = 0; number < 900; number++)
             set.Editor.Add(Name(number), number % 3 == 2 ? set.NextVector() : common, ef: 48);
@@ -53,15 +53,15 @@ public sealed class VectorGraphTests
     [Fact]
     public void A_filtered_search_passes_through_refused_elements_as_far_as_its_effort_allows()
     {
-        using var set = new SampleSet(Shape);
+        using var set = new SampleVectorSet(Shape);
         set.Fill(1500);
-        var rare = new Only("42");
+        var rare = new SingleValueFilter("42");
         Assert.InRange(set.Recall(ef: 10, rare), 0.96, 1);
         var matches = set.View.Search(set.NextVector(), ef: 100, rare);
         Assert.Equal(15, matches.Count);
         Assert.Equal("42"u8, matches[14].Attributes);
 
-        var none = new Only("none");
+        var none = new SingleValueFilter("none");
         Assert.Equal(0, set.View.Search(set.NextVector(), ef: 100, none, effort: 5).Count);
         Assert.InRange(none.Calls, 1, 1 + (5 * 2 * Shape.M));
     }
@@ -69,7 +69,7 @@ public sealed class VectorGraphTests
     [Fact]
     public void Random_changes_keep_the_set_equal_to_a_model_and_leak_nothing()
     {
-        using var set = new SampleSet(new VectorSetShape(5, Quantization.None, M: 4), guarded: true);
+        using var set = new SampleVectorSet(new VectorSetShape(5, Quantization.None, M: 4), guarded: true);
         var model = new SortedDictionary<string, string>(StringComparer.Ordinal);
         var overhead = set.Database.UsedMemory - set.Entry.MemoryUsage;
         for (var step = 0; step < 6000; step++)
@@ -114,7 +114,7 @@ public sealed class VectorGraphTests
     public void A_set_is_intact_after_memory_has_run_out()
     {
         var memory = new LimitedMemory();
-        using var set = new SampleSet(new VectorSetShape(2, Quantization.None, M: 4), source: memory);
+        using var set = new SampleVectorSet(new VectorSetShape(2, Quantization.None, M: 4), source: memory);
         memory.Limit = memory.Taken;
         var added = 0;
         var attributes = new byte[3000];
@@ -130,9 +130,9 @@ public sealed class VectorGraphTests
     [Fact]
     public void Changes_and_searches_allocate_no_managed_memory()
     {
-        using var set = new SampleSet(Shape);
+        using var set = new SampleVectorSet(Shape);
         set.Fill(300);
-        var (vector, filter) = (set.NextVector(), new Only("42"));
+        var (vector, filter) = (set.NextVector(), new SingleValueFilter("42"));
         Assert.Equal(0, ManagedMemory.TakenBy(() =>
         {
             set.Editor.Add("new"u8, vector, ef: 100, "42"u8);
@@ -143,7 +143,7 @@ public sealed class VectorGraphTests
         }));
     }
 
-    private sealed class Only(string accepted) : IAttributeFilter
+    private sealed class SingleValueFilter(string accepted) : IAttributeFilter
     {
         public int Calls { get; private set; }
 

@@ -46,7 +46,7 @@ public sealed class AofDamageTests : IDisposable
         {
             byte[] damaged = [.. file];
             damaged[bit / 8] ^= (byte)(1 << (bit % 8));
-            Loaded? loaded = null;
+            LoadedState? loaded = null;
             if (Record.Exception(() => loaded = Replay(damaged)) is not AofFormatException)
                 Assert.Equal(states[^1], loaded);
         }
@@ -85,7 +85,7 @@ public sealed class AofDamageTests : IDisposable
 
             // A member whose machine has not restarted takes it for damage.
             using var written = SystemDisk.Instance.OpenRead(Path.Combine(_directory.FullName, "increment"));
-            Assert.True(AofEnd.IsZeroed(written, states[^2].End));
+            Assert.True(AofTailCheck.IsZeroed(written, states[^2].End));
         }
     }
 
@@ -143,7 +143,7 @@ public sealed class AofDamageTests : IDisposable
         var (file, _) = Write(withPlaces: true, Command("SET", "k", "v"));
         byte[] continued = [.. file, .. Encoding.ASCII.GetBytes(Command("SELECT", "0") + Command("SET", "k", "newer"))];
         var digest = Replay(Encoding.ASCII.GetBytes(Command("SET", "k", "newer"))).Digest;
-        Assert.Equal(new Loaded(continued.Length, digest, null), Replay([.. continued, .. "*3\r\n$3\r\nSE"u8]));
+        Assert.Equal(new LoadedState(continued.Length, digest, null), Replay([.. continued, .. "*3\r\n$3\r\nSE"u8]));
     }
 
     [Fact]
@@ -151,7 +151,7 @@ public sealed class AofDamageTests : IDisposable
     {
         var whole = $"{Command("SET", "k", "v")}#PLACE:7:0:{History}\r\n{Command("SELECT", "1")}";
         var loaded = Replay(Encoding.ASCII.GetBytes($"{whole}{Command("MULTI")}{Command("DEL", "k")}*2\r\n$4\r\nIN"));
-        Assert.Equal((whole.Length, new AofPlace(History, 7, 0)), (loaded.End, loaded.Place));
+        Assert.Equal((whole.Length, new AofPosition(History, 7, 0)), (loaded.End, loaded.Place));
     }
 
     private static string Command(params string[] words) => $"*{words.Length}\r\n{string.Concat(words.Select(word => $"${word.Length}\r\n{word}\r\n"))}";
@@ -169,39 +169,39 @@ public sealed class AofDamageTests : IDisposable
     }
 
     /// <summary>Returns the file, and the expected loaded state after zero blocks, one block and so on.</summary>
-    private (byte[] File, List<Loaded> States) Write(bool withPlaces, params string[] blocks)
+    private (byte[] File, List<LoadedState> States) Write(bool withPlaces, params string[] blocks)
     {
         var file = new FailingFile();
         var stream = new AofStream(Machine.Real, file, FsyncPolicy.No, () => { });
         if (withPlaces)
-            stream.Note(new AofPlace(History, 0, 0));
-        List<Loaded> states = [Replay([])];
+            stream.AppendPosition(new AofPosition(History, 0, 0));
+        List<LoadedState> states = [Replay([])];
         var plain = "";
         foreach (var block in withPlaces ? blocks.Prepend("") : blocks)
         {
             plain += block;
-            AofPlace? place = withPlaces ? new AofPlace(History, plain.Length, 0) : null;
+            AofPosition? position = withPlaces ? new AofPosition(History, plain.Length, 0) : null;
             stream.Append(Encoding.ASCII.GetBytes(block), 0);
             stream.EndOfCommand();
-            if (place is { } noted)
-                stream.Note(noted);
+            if (position is { } noted)
+                stream.AppendPosition(noted);
             Assert.Null(stream.Writer.Flush(stream.EndOffset, TimeSpan.FromSeconds(20)));
-            states.Add(new Loaded(file.Length, Replay(Encoding.ASCII.GetBytes(plain)).Digest, place));
+            states.Add(new LoadedState(file.Length, Replay(Encoding.ASCII.GetBytes(plain)).Digest, position));
         }
 
         stream.End();
         return (file.OnDisk, states);
     }
 
-    private Loaded Replay(byte[] bytes, bool verifies = true, bool beginsWithBlock = false)
+    private LoadedState Replay(byte[] bytes, bool verifies = true, bool beginsWithBlock = false)
     {
         using var file = SystemDisk.Instance.Open(Path.Combine(_directory.FullName, "increment"), FileMode.OpenOrCreate, FileAccess.ReadWrite);
         file.Write(bytes, 0);
         using var store = new Store(16, hashSeed: 0x5EED);
         using var replay = new AofReplay(SystemClock.Instance, store, new ServerSettings()) { VerifiesChecksums = verifies };
         var end = replay.Run(file, 0, bytes.Length, beginsWithBlock);
-        return new Loaded(end, DataDigest.Of(store), replay.Place);
+        return new LoadedState(end, DataDigest.Of(store), replay.Position);
     }
 
-    private sealed record Loaded(long End, string Digest, AofPlace? Place);
+    private sealed record LoadedState(long End, string Digest, AofPosition? Place);
 }

@@ -58,9 +58,9 @@ public sealed class AofFeedTests
 
         public bool HasQuorum => false;
 
-        public AofPlace? GetPlace() => null;
+        public AofPosition? GetAofPosition() => null;
 
-        public RdbReplicationFacts? GetHistory() => null;
+        public RdbReplicationPosition? GetHistory() => null;
 
         public void Post(object message)
         {

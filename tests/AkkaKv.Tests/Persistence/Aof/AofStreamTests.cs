@@ -105,7 +105,7 @@ public sealed class AofStreamTests
         _file.FsyncFailure = null;
         Until(() => stream.Writer is { Error: null, Fsynced: 6 });
         Assert.Equal("onetwo", Commands(_file.OnDisk));
-        Assert.False(stream.IsDoubtful);
+        Assert.False(stream.HasUnrepairedFsyncFailure);
         stream.End();
     }
 
@@ -115,7 +115,7 @@ public sealed class AofStreamTests
         var stream = Open(FsyncPolicy.EverySecond);
         _file.FsyncFailure = "Input/output error";
         Write(stream, "one");
-        Until(() => stream is { Writer.Error: not null, IsDoubtful: true });
+        Until(() => stream is { Writer.Error: not null, HasUnrepairedFsyncFailure: true });
         _file.FsyncFailure = null;
         Until(() => stream.Writer is { Error: null, Fsynced: 3 });
         Assert.Equal(0, stream.DurableOffset);
@@ -126,7 +126,7 @@ public sealed class AofStreamTests
         Assert.Equal(3, stream.DurableOffset);
         next.FsyncFailure = "Input/output error";
         Write(stream, "two");
-        Until(() => stream.IsDoubtful);
+        Until(() => stream.HasUnrepairedFsyncFailure);
         next.FsyncFailure = null;
         stream.End();
     }
@@ -184,7 +184,7 @@ public sealed class AofStreamTests
         Assert.Equal("one", Commands(_file.Written));
         stream.Append("o"u8, 0);
         stream.EndOfCommand();
-        stream.Note(new AofPlace("id", 7, 0));
+        stream.AppendPosition(new AofPosition("id", 7, 0));
         var noted = stream.EndOffset;
         Write(stream, "three");
         Assert.Null(stream.Writer.Flush(noted, TimeSpan.FromSeconds(10)));
@@ -219,7 +219,7 @@ public sealed class AofStreamTests
     {
         var stream = Open(policy);
         Write(stream, "one");
-        stream.Note(new AofPlace("id", 7, 0));
+        stream.AppendPosition(new AofPosition("id", 7, 0));
         var next = new FailingFile();
         string? found = null;
 

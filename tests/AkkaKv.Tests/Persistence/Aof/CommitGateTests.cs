@@ -161,9 +161,9 @@ public sealed class CommitGateTests
     public void Bytes_appended_while_writes_are_refused_do_not_count_as_a_client_write()
     {
         var stream = Open(FsyncPolicy.No);
-        var before = _gate.Place;
+        var before = _gate.WriteOffset;
         _gate.AreWritesRefused = true;
-        var whileRefused = _gate.Place;
+        var whileRefused = _gate.WriteOffset;
         Append(stream);
         Assert.True(_gate.HasWrittenSince(before));
         Assert.False(_gate.HasWrittenSince(whileRefused));
@@ -193,7 +193,7 @@ public sealed class CommitGateTests
 
     private List<string> Look()
     {
-        _gate.Look();
+        _gate.ReleaseReady();
         return _events;
     }
 

@@ -30,7 +30,7 @@ internal sealed class SteppedMachine : IClock, IWorkers
 
     public bool HasEnded(string name) => _workers[name].HasEnded;
 
-    public IWorker StartWorker(string name, Func<NextStep> step) => _workers[name] = new Worker(this, step);
+    public IWorker StartWorker(string name, Func<WorkerNextStep> step) => _workers[name] = new Worker(this, step);
 
     public void Run(IThreadPoolWorkItem work) => throw new NotSupportedException();
 
@@ -42,9 +42,9 @@ internal sealed class SteppedMachine : IClock, IWorkers
 
     public bool WaitUntil(Func<bool> isDone, TimeSpan timeout) => throw new NotSupportedException();
 
-    private sealed class Worker(IClock clock, Func<NextStep> step) : IWorker
+    private sealed class Worker(IClock clock, Func<WorkerNextStep> step) : IWorker
     {
-        private NextStep _next = NextStep.WhenWoken;
+        private WorkerNextStep _next = WorkerNextStep.WhenWoken;
         private long _steppedAtMs;
         private bool _isWoken;
 

@@ -20,17 +20,17 @@ internal sealed class JournalledNode
     public JournalledNode(string directory, string boot = Boot)
     {
         var file = new QuorumFile(SystemDisk.Instance, directory);
-        Journal = new StandingJournal(Standing, History, file, boot, new StandingText("shard1", file.FilePath), _log);
+        Journal = new MemberStateJournal(Standing, History, file, boot, new MemberStateMessages("shard1", file.FilePath), _log);
         Journal.Begin();
     }
 
-    public QuorumStanding Standing { get; } = new("a:1");
+    public QuorumMemberState Standing { get; } = new("a:1");
 
     public ReplicationHistory History { get; } = new(new ReplicationBuffer(), SystemRandom.Instance.NextReplicationId());
 
-    public StandingJournal Journal { get; }
+    public MemberStateJournal Journal { get; }
 
-    public StartVerdict Verdict { get; private set; } = null!;
+    public StartupDataVerdict Verdict { get; private set; } = null!;
 
     public List<(LogLevel Level, string Text)> Log => _log.Lines;
 
@@ -61,10 +61,10 @@ internal sealed class JournalledNode
     }
 
     /// <summary>The node gets 100 bytes of writes, and its files have everything.</summary>
-    public void Write(KeptBy by)
+    public void Write(DurabilityLevel by)
     {
         History.Buffer.Append(new byte[100]);
-        Journal.SetKept(by == KeptBy.Memory ? null : History.Offset, by);
+        Journal.SetKept(by == DurabilityLevel.Memory ? null : History.Offset, by);
     }
 
     private sealed class RecordingLog : ILog

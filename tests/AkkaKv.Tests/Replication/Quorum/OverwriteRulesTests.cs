@@ -19,7 +19,7 @@ public class OverwriteRulesTests
     {
         List<UpstreamEffect> outbox = [];
         var link = new UpstreamLink(new UpstreamSettings("master", 6379, 6380));
-        var member = new QuorumStatement("b:1", new DataPosition(3, 500), IsWhole: true, "token") { HasKeys = hasKeys };
+        var member = new QuorumMemberHello("b:1", new DataPosition(3, 500), IsWhole: true, "token") { HasKeys = hasKeys };
         link.Step(0, UpstreamInput.Start.Instance, outbox);
         link.Step(0, new UpstreamInput.Position(ReplicationId.Parse(new string('a', 40)), 500) { Member = member }, outbox);
         link.Step(0, UpstreamInput.Connected.Instance, outbox);
@@ -49,9 +49,9 @@ public class OverwriteRulesTests
     public void Keys_from_before_an_accepted_loss_or_a_bootstrap_are_kept(long epoch, bool wasMember, long masterEpoch) =>
         Assert.True(OverwriteRules.MayLoseWrites(Standing(epoch, wasMember), masterEpoch, isSameHistory: false));
 
-    private static QuorumStanding Standing(long epoch, bool wasMember)
+    private static QuorumMemberState Standing(long epoch, bool wasMember)
     {
-        var standing = new QuorumStanding("b:1");
+        var standing = new QuorumMemberState("b:1");
         standing.Restore(epoch, wasMember ? ["a:1", "b:1", "c:1"] : [], isWhole: false);
         return standing;
     }

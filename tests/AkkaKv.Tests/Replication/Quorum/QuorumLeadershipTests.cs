@@ -18,7 +18,7 @@ public class QuorumLeadershipTests
         var (leadership, _) = Create(isWhole: false, epoch: 0);
         leadership.Lead(1, hasPast: false, isEstablished: false);
         Assert.Null(leadership.NextMark());
-        leadership.Hear(Handshake("b:1", epoch: 0, offset: 0, isWhole: false, heardIn: 1), NeedsAll, 100);
+        leadership.RecordPosition(Handshake("b:1", epoch: 0, offset: 0, isWhole: false, heardIn: 1), NeedsAll, 100);
         for (var now = 0; now <= 3_000; now += 100)
             leadership.Tick(now);
         Assert.Equal(1, leadership.NextMark()!.Epoch);
@@ -29,12 +29,12 @@ public class QuorumLeadershipTests
     {
         var (leadership, _) = Create(isWhole: true, epoch: 3);
         leadership.Lead(4, hasPast: true, isEstablished: true);
-        leadership.Hear(Handshake("b:1", epoch: 3, offset: 90, isWhole: false, heardIn: 4), Continues, 100);
+        leadership.RecordPosition(Handshake("b:1", epoch: 3, offset: 90, isWhole: false, heardIn: 4), Continues, 100);
         Assert.Null(leadership.NextMark());
-        leadership.Hear(Handshake("c:1", epoch: 3, offset: 101, isWhole: true, heardIn: 4), NeedsAll, 100);
+        leadership.RecordPosition(Handshake("c:1", epoch: 3, offset: 101, isWhole: true, heardIn: 4), NeedsAll, 100);
         Assert.Null(leadership.NextMark());
-        Assert.Equal("c:1", leadership.Superior);
-        leadership.Hear(Handshake("b:1", epoch: 3, offset: 90, isWhole: true, heardIn: 4), Continues, 100);
+        Assert.Equal("c:1", leadership.MemberAhead);
+        leadership.RecordPosition(Handshake("b:1", epoch: 3, offset: 90, isWhole: true, heardIn: 4), Continues, 100);
         Assert.NotNull(leadership.NextMark());
     }
 
@@ -46,7 +46,7 @@ public class QuorumLeadershipTests
     {
         string[] members = [.. Enumerable.Range(1, count).Select(port => $"a:{port}")];
 
-        Assert.Equal(majority, new QuorumLeadership(new QuorumStanding("a:1"), members).Majority);
+        Assert.Equal(majority, new QuorumLeadership(new QuorumMemberState("a:1"), members).Majority);
         Assert.Equal(majority, new QuorumReport("a:1", 1, IsWhole: true, members).Majority);
     }
 
@@ -56,7 +56,7 @@ public class QuorumLeadershipTests
         var (leadership, _) = Create(isWhole: true, epoch: 3);
         leadership.Lead(4, hasPast: true, isEstablished: true);
         ReplicaHandshake early = Handshake("b:1", epoch: 3, offset: 90, isWhole: true, heardIn: 0);
-        leadership.Hear(early, Continues, 100);
+        leadership.RecordPosition(early, Continues, 100);
         Assert.Null(leadership.NextMark());
         Assert.False(leadership.Admits(early, Continues));
     }
@@ -119,7 +119,7 @@ public class QuorumLeadershipTests
     [Fact]
     public void Members_change_one_at_a_time_each_when_the_one_before_is_committed()
     {
-        var standing = new QuorumStanding("a:1");
+        var standing = new QuorumMemberState("a:1");
         standing.Restore(3, Members, isWhole: true);
         var leadership = new QuorumLeadership(standing, ["a:1", "b:1", "d:1"]);
         leadership.Lead(4, hasPast: true, isEstablished: true);
@@ -161,12 +161,12 @@ public class QuorumLeadershipTests
     [Fact]
     public void A_node_counts_again_only_by_a_mark_that_names_its_present_link()
     {
-        var standing = new QuorumStanding("a:1");
+        var standing = new QuorumMemberState("a:1");
         standing.Restore(2, Members, isWhole: false);
         standing.Introduce("now", 10);
-        standing.Pass(new QuorumMark(3, Members, "before"));
+        standing.ApplyMark(new QuorumMark(3, Members, "before"));
         Assert.False(standing.IsWhole);
-        standing.Pass(new QuorumMark(3, Members, "now"));
+        standing.ApplyMark(new QuorumMark(3, Members, "now"));
         Assert.True(standing.IsWhole);
         standing.DataReplaced(masterEpoch: 4, Members);
         Assert.True(standing.IsWhole);
@@ -177,7 +177,7 @@ public class QuorumLeadershipTests
     [Fact]
     public void What_gets_into_the_stream_before_the_mark_does_not_make_a_master_have_more()
     {
-        var standing = new QuorumStanding("a:1");
+        var standing = new QuorumMemberState("a:1");
         standing.Restore(2, Members, isWhole: true);
         standing.BecomeMaster(100);
         Assert.Equal(new DataPosition(2, 100), standing.At(137));
@@ -186,23 +186,23 @@ public class QuorumLeadershipTests
         Assert.True(new DataPosition(3, 1) > new DataPosition(2, 1_000));
     }
 
-    private static (QuorumLeadership Leadership, QuorumStanding Standing) Create(bool isWhole, long epoch)
+    private static (QuorumLeadership Leadership, QuorumMemberState Standing) Create(bool isWhole, long epoch)
     {
-        var standing = new QuorumStanding("a:1");
+        var standing = new QuorumMemberState("a:1");
         standing.Restore(epoch, epoch > 0 ? Members : [], isWhole);
         return (new QuorumLeadership(standing, Members), standing);
     }
 
     private static void Mark(QuorumLeadership leadership, ReplicaHandshake voter, long offset)
     {
-        leadership.Hear(voter, Continues, 100);
+        leadership.RecordPosition(voter, Continues, 100);
         leadership.Marked(leadership.NextMark()!, offset);
     }
 
     private static ReplicaHandshake Handshake(string name, long epoch, long offset, bool isWhole, long heardIn)
     {
         var handshake = new ReplicaHandshake();
-        string statement = new QuorumStatement(name, new DataPosition(epoch, offset), isWhole, $"token-of-{name[0]}").Encode();
+        string statement = new QuorumMemberHello(name, new DataPosition(epoch, offset), isWhole, $"token-of-{name[0]}").Encode();
         Assert.Null(handshake.Apply("capa"u8, Encoding.ASCII.GetBytes(statement)));
         handshake.HeardInEpoch = heardIn;
         return handshake;

@@ -35,7 +35,7 @@ internal sealed class RouterWorld : IRouterHost, IClock, IDisposable
     {
         (_hasSlots, _isTrusted) = (shards > 1, isTrusted);
         Map = SlotMap.Even([.. Enumerable.Range(0, shards).Select(index => $"shard{index}")]);
-        Loop = new RouterLoop(this, new RouterCommon(limits ?? new RouterLimits(), RouterSecret) { Status = status }, this, _hasSlots);
+        Loop = new RouterLoop(this, new RouterSharedState(limits ?? new RouterLimits(), RouterSecret) { Status = status }, this, _hasSlots);
         _masters.AddRange(Map.Shards.Select(shard => AddNode(shard, isTrusted)));
         TellMasters();
         TellRouter();

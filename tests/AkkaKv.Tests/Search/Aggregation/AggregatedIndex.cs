@@ -27,7 +27,7 @@ internal sealed class AggregatedIndex : IDisposable
     public static string Vector(int component) => $"`{Encoding.Latin1.GetString(BitConverter.GetBytes(component + 0.0))}`";
 
     /// <summary>Takes all steps, and reads what they have written.</summary>
-    public static RespValue Run(Func<ReplyWriter, IEnumerable<Step>> start, int respVersion = 2)
+    public static RespValue Run(Func<ReplyWriter, IEnumerable<WorkStep>> start, int respVersion = 2)
     {
         var reply = new ReplyWriter(new OutputBuffer()) { RespVersion = respVersion };
         _ = start(reply).Count();

@@ -123,7 +123,7 @@ public sealed class CursorTableTests : IDisposable
         Fill(1000);
         Arguments read = AggregatedIndex.ArgumentsOf($"FT.CURSOR READ i {Open()} COUNT 900");
 
-        using (IEnumerator<Step> steps = Cursors.Read(read, "i", "ada", _index.ScopeOf().Reply).GetEnumerator())
+        using (IEnumerator<WorkStep> steps = Cursors.Read(read, "i", "ada", _index.ScopeOf().Reply).GetEnumerator())
         {
             Assert.True(steps.MoveNext());
             Cursors.ExpireIdle(0);

@@ -15,7 +15,7 @@ public sealed class IndexMemoryTests
     [InlineData(1)]
     public void Adding_changing_failing_and_removing_allocate_no_managed_memory(int seed)
     {
-        var world = new RandomWorld(seed);
+        var world = new RandomSearchData(seed);
         using var store = new IndexedStore(world.Definition);
         byte[] key = Bytes("k");
         world.Write(store, world.Document("other"));

@@ -130,7 +130,7 @@ internal sealed class IndexedStore : IDisposable
     {
         List<(string, Match)> found = [];
         using var matcher = new QueryMatcher(Index, query, scope ?? Scope, scorer);
-        foreach (Step _ in matcher.Run(match => Add(found, (KeyOf(match.Document), match))))
+        foreach (WorkStep _ in matcher.Run(match => Add(found, (KeyOf(match.Document), match))))
         {
             betweenSteps?.Invoke();
         }

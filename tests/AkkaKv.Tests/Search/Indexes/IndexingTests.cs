@@ -19,7 +19,7 @@ public sealed class IndexingTests
         store.SetHash("a", "t", "x");
         store.SetHash("a", "t", "x", field, value);
 
-        IndexFigures figures = store.Index.Figures;
+        IndexStatistics figures = store.Index.Figures;
         Assert.Equal("", store.Find("@t:{x}"));
         Assert.Equal((0, 1, error, "a"), (figures.Documents, figures.Failures, figures.LastError, figures.LastErrorKey));
         Assert.Equal(new FieldFailures(1, error, "a"), figures.Fields[store.Index.Definition.FindField(field)!.Number]);

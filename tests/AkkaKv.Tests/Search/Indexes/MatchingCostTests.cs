@@ -98,7 +98,7 @@ public sealed class MatchingCostTests(MatchingCostTests.ManyDocuments many) : IC
 
         List<string> keys = [];
         using var matcher = new QueryMatcher(store.Index, store.Parse("*=>[KNN 3 @v $v]", Blob(0, 0)), store.Scope, Scorer.None);
-        foreach (Step _ in matcher.Run(Accept))
+        foreach (WorkStep _ in matcher.Run(Accept))
         {
             store.Delete("k1");
         }

@@ -15,7 +15,7 @@ public sealed class MatchingPropertyTests
     [MemberData(nameof(Seeds))]
     public void Random_queries_find_what_a_plain_scan_finds(int seed)
     {
-        var world = new RandomWorld(seed);
+        var world = new RandomSearchData(seed);
         var scan = new PlainScan(world.Definition);
         using var store = new IndexedStore(world.Definition, guarded: true);
         Dictionary<string, PlainDocument> documents = [];
@@ -50,7 +50,7 @@ public sealed class MatchingPropertyTests
     [MemberData(nameof(Seeds))]
     public void Writes_between_steps_never_lose_a_document_that_always_matches_or_return_a_key_twice(int seed)
     {
-        var world = new RandomWorld(100 + seed);
+        var world = new RandomSearchData(100 + seed);
         var scan = new PlainScan(world.Definition);
         using var store = new IndexedStore(world.Definition, guarded: true);
         Dictionary<string, PlainDocument> documents = [];
@@ -75,7 +75,7 @@ public sealed class MatchingPropertyTests
                 return true;
             }
 
-            foreach (Step _ in matcher.Run(Accept))
+            foreach (WorkStep _ in matcher.Run(Accept))
             {
                 for (int write = 0; write < 6; write++)
                 {
@@ -106,7 +106,7 @@ public sealed class MatchingPropertyTests
     [InlineData(3, Scorer.Bm25)]
     public void With_the_statistics_of_all_shards_a_document_scores_as_on_one_server(int seed, Scorer scorer)
     {
-        var world = new RandomWorld(200 + seed);
+        var world = new RandomSearchData(200 + seed);
         using IndexedStore whole = new(world.Definition), first = new(world.Definition), second = new(world.Definition);
         for (int number = 0; number < Keys; number++)
         {
@@ -135,7 +135,7 @@ public sealed class MatchingPropertyTests
 
     private static QueryScope Later(IndexedStore store) => new() { NowMs = store.NowMs + 2, Reply = store.Scope.Reply };
 
-    private static string Change(RandomWorld world, IndexedStore store, Dictionary<string, PlainDocument> documents)
+    private static string Change(RandomSearchData world, IndexedStore store, Dictionary<string, PlainDocument> documents)
     {
         string key = $"k{world.Next(Keys)}";
         if (world.Chance(4))

@@ -19,10 +19,10 @@ public sealed class OrderedTreeTests
         {
             bool adds = random.Next(10) < (step < 20_000 ? 9 : 1);
             ulong value = adds || expected.Count == 0 || random.Next(9) == 0 ? (ulong)random.Next(range) : expected[random.Next(expected.Count)];
-            int place = expected.BinarySearch(value);
+            int position = expected.BinarySearch(value);
             if (step % 50 == 0)
             {
-                int rank = place < 0 ? ~place : place;
+                int rank = position < 0 ? ~position : position;
                 Assert.Equal((expected.Count, rank), (tree.Count, tree.Rank(value)));
                 Assert.True(read.Take(tree.Read(value, read)).SequenceEqual(expected.Skip(rank).Take(read.Length)));
             }
@@ -30,12 +30,12 @@ public sealed class OrderedTreeTests
             if (adds)
             {
                 tree.Add(value, value);
-                expected.InsertRange(Math.Max(~place, 0), place < 0 ? [value] : []);
+                expected.InsertRange(Math.Max(~position, 0), position < 0 ? [value] : []);
             }
             else
             {
                 tree.Remove(value);
-                expected.RemoveRange(Math.Max(place, 0), place < 0 ? 0 : 1);
+                expected.RemoveRange(Math.Max(position, 0), position < 0 ? 0 : 1);
             }
         }
 

@@ -9,7 +9,7 @@ public sealed class IndexInfoReplyTests
     private static readonly IndexDefinition Index = Requests.Define(
         "PREFIX 1 doc: NOFREQS SCHEMA t AS title TEXT NOSTEM SORTABLE tag TAG v VECTOR HNSW 6 TYPE FLOAT32 DIM 3 DISTANCE_METRIC COSINE");
 
-    private static readonly IndexFigures Figures = new()
+    private static readonly IndexStatistics Figures = new()
     {
         Documents = 7,
         VectorBytes = 512 * 1024,

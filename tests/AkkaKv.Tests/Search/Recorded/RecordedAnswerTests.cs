@@ -22,7 +22,7 @@ public sealed class RecordedAnswerTests(ITestOutputHelper output)
     {
         List<Outcome> outcomes = Replay(Environment.GetEnvironmentVariable(Variable)!);
 
-        output.WriteLine(AnswerComparison.Rules);
+        output.WriteLine(RecordedReplyComparison.Rules);
         foreach (IGrouping<string, Outcome> ofCommand in outcomes.GroupBy(outcome => outcome.Name))
         {
             output.WriteLine(Shares(ofCommand.Key, [.. ofCommand]));
@@ -67,9 +67,9 @@ public sealed class RecordedAnswerTests(ITestOutputHelper output)
                 }
 
                 string[] command = ArgumentsOf(entry.GetProperty("command"));
-                Answer expected = entry.TryGetProperty("reply", out JsonElement reply) ? Answer.Of(reply) : Answer.Error("");
-                Answer actual = Ask(command);
-                outcomes.Add(new Outcome(data, command, expected, actual, AnswerComparison.FindDifference(command, expected, actual, Ask)));
+                RecordedReply expected = entry.TryGetProperty("reply", out JsonElement reply) ? RecordedReply.Of(reply) : RecordedReply.Error("");
+                RecordedReply actual = Ask(command);
+                outcomes.Add(new Outcome(data, command, expected, actual, RecordedReplyComparison.FindDifference(command, expected, actual, Ask)));
             }
         }
         finally
@@ -79,10 +79,10 @@ public sealed class RecordedAnswerTests(ITestOutputHelper output)
 
         return outcomes;
 
-        Answer Ask(string[] command) => Answer.Of(node.Do(command));
+        RecordedReply Ask(string[] command) => RecordedReply.Of(node.Do(command));
     }
 
-    private static string[] ArgumentsOf(JsonElement command) => [.. Answer.Of(command).Items.Select(argument => argument.Text)];
+    private static string[] ArgumentsOf(JsonElement command) => [.. RecordedReply.Of(command).Items.Select(argument => argument.Text)];
 
     private static string Shares(string name, List<Outcome> outcomes)
     {
@@ -90,7 +90,7 @@ public sealed class RecordedAnswerTests(ITestOutputHelper output)
         return string.Create(CultureInfo.InvariantCulture, $"{name}: {matches} of {all} match ({(double)matches / all:P2}), {exact} exactly ({(double)exact / all:P2})");
     }
 
-    private sealed record Outcome(string Data, string[] Command, Answer Expected, Answer Actual, string? Difference)
+    private sealed record Outcome(string Data, string[] Command, RecordedReply Expected, RecordedReply Actual, string? Difference)
     {
         public string Name => Command[0].ToUpperInvariant();
 
@@ -98,7 +98,7 @@ public sealed class RecordedAnswerTests(ITestOutputHelper output)
 
         public string Describe(int lengthMax) => string.Join(
             '\n',
-            new[] { "request " + string.Join(' ', Command.Select(Answer.Quote)), $"Redis   {Expected}", $"AkkaKv  {Actual}" }
+            new[] { "request " + string.Join(' ', Command.Select(RecordedReply.Quote)), $"Redis   {Expected}", $"AkkaKv  {Actual}" }
                 .Select(line => "         " + line[..Math.Min(line.Length, lengthMax)]));
     }
 

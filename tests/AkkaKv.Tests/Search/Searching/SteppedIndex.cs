@@ -24,7 +24,7 @@ internal sealed class SteppedIndex : IDisposable
     public static string Vector(params float[] components) => Encoding.Latin1.GetString([.. components.SelectMany(BitConverter.GetBytes)]);
 
     /// <summary>Takes all steps, and returns how many they were.</summary>
-    public static int Finish(IEnumerable<Step> steps) => steps.Count();
+    public static int Finish(IEnumerable<WorkStep> steps) => steps.Count();
 
     public static RespValue ReplyOf(QueryScope scope)
     {
@@ -65,7 +65,7 @@ internal sealed class SteppedIndex : IDisposable
     {
         QueryScope scope = NewScope();
         int number = 0;
-        foreach (Step _ in request.Answer(Index, scope))
+        foreach (WorkStep _ in request.Answer(Index, scope))
         {
             afterStep?.Invoke(number++);
         }

@@ -3,7 +3,7 @@ using System.Text;
 using AkkaKv.Keyspace.Values.Json;
 using AkkaKv.Search.Schema;
 using AkkaKv.Search.Vectors;
-using static AkkaKv.Tests.Search.Vectors.SampleField;
+using static AkkaKv.Tests.Search.Vectors.SampleVectorField;
 
 namespace AkkaKv.Tests.Search.Vectors;
 
@@ -19,7 +19,7 @@ public sealed class VectorDistanceTests
         {
             foreach (var dimensions in (int[])[1, 3, 4, 7, 8, 15, 16, 31, 32, 33, 47, 769])
             {
-                using var field = new SampleField(Hnsw(dimensions, metric, type));
+                using var field = new SampleVectorField(Hnsw(dimensions, metric, type));
                 var (left, right) = (field.NextVector(), field.NextVector());
                 field.Set(5, left);
                 var expected = metric switch
@@ -39,7 +39,7 @@ public sealed class VectorDistanceTests
     [Fact]
     public void Cosine_distances_are_rounded_to_32_bits_after_each_operation()
     {
-        using var field = new SampleField(Hnsw(3, VectorMetric.Cosine));
+        using var field = new SampleVectorField(Hnsw(3, VectorMetric.Cosine));
         field.Set(0, [3, 3, 3]);
         Assert.Equal(2.0000002384185791, field.Query([-6, -6, -6]).DistanceTo(0));
         Assert.Equal(0.66666662693023682, field.Query([6, -6, 6]).DistanceTo(0));
@@ -48,7 +48,7 @@ public sealed class VectorDistanceTests
     [Fact]
     public void Every_half_is_widened_exactly()
     {
-        using var field = new SampleField(Hnsw(8, VectorMetric.InnerProduct, VectorType.Float16));
+        using var field = new SampleVectorField(Hnsw(8, VectorMetric.InnerProduct, VectorType.Float16));
         var query = field.Query([0, 0, 0, 0, 0, 32768, 0, 0]);
         var vector = new ushort[8];
         for (var bits = 0; bits <= ushort.MaxValue; bits++)
@@ -72,7 +72,7 @@ public sealed class VectorDistanceTests
     {
         foreach (var type in Enum.GetValues<VectorType>())
         {
-            using var field = new SampleField(Hnsw(3, type: type));
+            using var field = new SampleVectorField(Hnsw(3, type: type));
             Assert.True(new JsonParser().TryParse(Encoding.ASCII.GetBytes(json), out var value, out _));
             var bytes = new byte[field.Index.Field.VectorBytes];
             Assert.Equal(isVector, VectorBytes.FromJson(value, field.Index.Field, bytes));

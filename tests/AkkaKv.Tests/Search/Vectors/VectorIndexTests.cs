@@ -2,7 +2,7 @@ using AkkaKv.Keyspace.Memory;
 using AkkaKv.Search.Schema;
 using AkkaKv.Tests.Keyspace;
 using AkkaKv.Tests.Support;
-using static AkkaKv.Tests.Search.Vectors.SampleField;
+using static AkkaKv.Tests.Search.Vectors.SampleVectorField;
 
 namespace AkkaKv.Tests.Search.Vectors;
 
@@ -11,7 +11,7 @@ public sealed class VectorIndexTests
     [Fact]
     public void A_write_leaves_the_graph_alone_and_an_unchanged_vector_causes_no_work()
     {
-        using var field = new SampleField(Hnsw(metric: VectorMetric.Cosine));
+        using var field = new SampleVectorField(Hnsw(metric: VectorMetric.Cosine));
         field.Fill(50);
         var vector = field.NextVector();
         field.Set(7, vector);
@@ -29,7 +29,7 @@ public sealed class VectorIndexTests
     [Fact]
     public void A_flat_field_has_no_graph()
     {
-        using var field = new SampleField(Hnsw(100) with { Algorithm = VectorAlgorithm.Flat });
+        using var field = new SampleVectorField(Hnsw(100) with { Algorithm = VectorAlgorithm.Flat });
         field.Fill(2000);
         Assert.Equal((2000, 0, 0), (field.Index.Count, field.Index.UnlinkedCount, field.Index.GraphCount));
         Assert.InRange(field.Heap.UsedBytes / 2000, 400, 470);
@@ -39,7 +39,7 @@ public sealed class VectorIndexTests
     [Fact]
     public void Long_vectors_are_linked_and_removed_in_several_steps_each()
     {
-        using var field = new SampleField(Hnsw(8192));
+        using var field = new SampleVectorField(Hnsw(8192));
         field.Fill(40);
         field.Set(40);
         Assert.InRange(field.LinkAll(), 4, 40);
@@ -50,7 +50,7 @@ public sealed class VectorIndexTests
     [Fact]
     public void Random_changes_at_any_point_of_the_linking_keep_the_graph_whole_and_leak_nothing()
     {
-        using var field = new SampleField(Hnsw(1500) with { M = 4, EfConstruction = 8 }, new NativeHeap(guarded: true));
+        using var field = new SampleVectorField(Hnsw(1500) with { M = 4, EfConstruction = 8 }, new NativeHeap(guarded: true));
         var vectors = Enumerable.Range(0, 100).Select(_ => field.Bytes(field.NextVector())).ToArray();
         for (var step = 0; step < 3000; step++)
         {
@@ -82,7 +82,7 @@ public sealed class VectorIndexTests
     public void A_document_keeps_its_vector_when_memory_runs_out()
     {
         var memory = new LimitedMemory();
-        using var field = new SampleField(Hnsw(1000), new NativeHeap(new HeapContext(memory)));
+        using var field = new SampleVectorField(Hnsw(1000), new NativeHeap(new HeapContext(memory)));
         var (kept, other) = (field.NextVector(), field.NextVector());
         field.Set(0, kept);
         memory.Limit = memory.Taken;
@@ -98,7 +98,7 @@ public sealed class VectorIndexTests
     [Fact]
     public void Writes_and_their_linking_allocate_no_managed_memory()
     {
-        using var field = new SampleField(Hnsw(metric: VectorMetric.Cosine));
+        using var field = new SampleVectorField(Hnsw(metric: VectorMetric.Cosine));
         field.Fill(200);
         var (first, second) = (field.Bytes(field.NextVector()), field.Bytes(field.NextVector()));
         Assert.Equal(0, ManagedMemory.TakenBy(() =>
@@ -112,7 +112,7 @@ public sealed class VectorIndexTests
         }));
     }
 
-    private static unsafe void CheckGraph(SampleField field)
+    private static unsafe void CheckGraph(SampleVectorField field)
     {
         field.LinkAll();
         var graph = field.Index.Graph;

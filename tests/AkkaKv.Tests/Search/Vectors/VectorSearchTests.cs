@@ -1,6 +1,6 @@
 using AkkaKv.Search.Schema;
 using AkkaKv.Search.Vectors;
-using static AkkaKv.Tests.Search.Vectors.SampleField;
+using static AkkaKv.Tests.Search.Vectors.SampleVectorField;
 
 namespace AkkaKv.Tests.Search.Vectors;
 
@@ -12,7 +12,7 @@ public sealed class VectorSearchTests
     [InlineData(VectorMetric.InnerProduct, VectorType.Float32)]
     public void The_graph_finds_what_a_scan_finds_also_after_half_the_documents_are_removed(VectorMetric metric, VectorType type)
     {
-        using var field = new SampleField(Hnsw(16, metric, type));
+        using var field = new SampleVectorField(Hnsw(16, metric, type));
         field.Fill(2400);
         Assert.InRange(field.Recall(ef: 30), 0.96, 1);
         for (var document = 0; document < 2400; document += 2)
@@ -26,7 +26,7 @@ public sealed class VectorSearchTests
     [Fact]
     public void A_vector_is_found_before_during_and_after_its_linking()
     {
-        using var field = new SampleField(Hnsw() with { EfConstruction = 20 });
+        using var field = new SampleVectorField(Hnsw() with { EfConstruction = 20 });
         field.Fill(1500);
         var vectors = Enumerable.Range(0, 60).Select(_ => field.NextVector()).ToArray();
         for (var number = 0; number < vectors.Length; number++)
@@ -46,7 +46,7 @@ public sealed class VectorSearchTests
     [Fact]
     public void Many_copies_of_a_vector_are_found_but_stay_out_of_the_graph()
     {
-        using var field = new SampleField(Hnsw());
+        using var field = new SampleVectorField(Hnsw());
         for (var document = 0; document < 1800; document++)
             field.Set(document, document % 3 == 0 ? new double[8] : null);
         field.LinkAll();
@@ -65,7 +65,7 @@ public sealed class VectorSearchTests
     [Fact]
     public void A_filter_gets_k_results_however_few_documents_pass_it()
     {
-        using var field = new SampleField(Hnsw());
+        using var field = new SampleVectorField(Hnsw());
         field.Fill(3000);
         var calls = 0;
         Assert.InRange(field.Recall(ef: 20, document => document % 2 == 0), 0.96, 1);
@@ -85,7 +85,7 @@ public sealed class VectorSearchTests
     [Fact]
     public void A_range_has_the_documents_that_a_scan_finds_whatever_its_size()
     {
-        using var field = new SampleField(Hnsw());
+        using var field = new SampleVectorField(Hnsw());
         field.Fill(2000);
         foreach (var count in (int[])[1, 10, 150, 1500, 2000])
         {
@@ -103,7 +103,7 @@ public sealed class VectorSearchTests
     [Fact]
     public void Ties_follow_the_order_of_the_caller()
     {
-        using var field = new SampleField(Hnsw(2));
+        using var field = new SampleVectorField(Hnsw(2));
         for (var document = 0; document < 300; document++)
             field.Set(document, [document % 3, 0]);
         var query = field.Query([1, 0]);
@@ -116,7 +116,7 @@ public sealed class VectorSearchTests
     [InlineData(VectorMetric.InnerProduct)]
     public void Vectors_that_are_zero_not_finite_or_all_the_same_do_not_disturb_the_others(VectorMetric metric)
     {
-        using var field = new SampleField(Hnsw(metric: metric));
+        using var field = new SampleVectorField(Hnsw(metric: metric));
         double[] odd = [0, double.NaN, double.PositiveInfinity, double.NegativeInfinity, float.Epsilon, 0.1];
         for (var document = 0; document < 2400; document++)
             field.Set(document, document % 2 == 0 ? null : [odd[document / 2 % odd.Length], 0, 0, 0, 0, 0, 0, 0]);
@@ -136,7 +136,7 @@ public sealed class VectorSearchTests
     public void Changes_between_the_steps_of_a_search_lose_no_other_document_and_repeat_none(bool isExact)
     {
         const int documents = 1600;
-        using var field = new SampleField(Hnsw(400) with { EfConstruction = 16 });
+        using var field = new SampleVectorField(Hnsw(400) with { EfConstruction = 16 });
         field.Fill(documents);
         var (found, due, steps) = (0, 0, 0);
         for (var round = 0; round < 20; round++)
@@ -173,7 +173,7 @@ public sealed class VectorSearchTests
     [Fact]
     public void A_search_ends_well_if_all_documents_vanish_during_it()
     {
-        using var field = new SampleField(Hnsw(200) with { M = 4, EfConstruction = 8 });
+        using var field = new SampleVectorField(Hnsw(200) with { M = 4, EfConstruction = 8 });
         field.Fill(1200);
         var query = field.Query();
         Assert.Empty(Run(accept => query.Nearest(Request(10, ef: 140), document => document % 4 == 0, accept), () =>

@@ -21,7 +21,7 @@ internal sealed class FakeInstance(SentinelWorld world, int port)
     public bool Disobeys { get; set; }
 
     /// <summary>The instance refuses the sentinels' logins: they have no password for it, or a wrong one.</summary>
-    public bool KnowsNobody { get; set; }
+    public bool RefusesLogins { get; set; }
 
     /// <summary>The instance reports that it could not execute all of its master's stream.</summary>
     public bool MayDiffer { get; set; }
@@ -67,7 +67,7 @@ internal sealed class FakeInstance(SentinelWorld world, int port)
     {
         switch (command[0])
         {
-            case not "AUTH" when KnowsNobody:
+            case not "AUTH" when RefusesLogins:
                 return (ReplyKind.Error, "NOAUTH Authentication required.");
             case "PING":
                 return (ReplyKind.Status, "PONG");

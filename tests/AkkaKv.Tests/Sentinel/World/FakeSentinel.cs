@@ -70,7 +70,7 @@ internal sealed class FakeSentinel(SentinelWorld world, string id, MasterSetting
     public void Hear(FakeInstance instance, string payload)
     {
         foreach (var link in _listening.Where(link => _links.GetValueOrDefault(link) == instance))
-            FeedAfter(SentinelWorld.LatencyMs, new HelloHeard(payload));
+            FeedAfter(SentinelWorld.LatencyMs, new RedisHelloArrived(payload));
     }
 
     public void Feed(SentinelInput input)

@@ -60,13 +60,13 @@ internal sealed class SentinelLinks(SentinelWorld world, string id)
             case "PING":
                 return new ReplyArrived(send.Link, send.Tag, ReplyKind.Status, "PONG");
             case "PUBLISH":
-                other.Feed(new HelloHeard(send.Arguments[2]));
+                other.Feed(new RedisHelloArrived(send.Arguments[2]));
                 return new ReplyArrived(send.Link, send.Tag, ReplyKind.Other, "");
             case "SENTINEL":
-                var opinion = new FakeDirectory(world, other.Id).Send(string.Join(' ', send.Arguments));
+                var opinion = new FakeSentinelDirectory(world, other.Id).Send(string.Join(' ', send.Arguments));
                 var leader = opinion[1].Text;
                 Assert.True(opinion[2].Integer <= (other.Disk?.LeaderEpoch ?? 0), $"{other.Id} told a vote that it had not written down.");
-                return new OpinionArrived(send.Link, opinion[0].Integer == 1, leader == "*" ? "" : leader, opinion[2].Integer);
+                return new MasterDownReplyArrived(send.Link, opinion[0].Integer == 1, leader == "*" ? "" : leader, opinion[2].Integer);
             default:
                 return new ReplyArrived(send.Link, send.Tag, ReplyKind.Status, "OK");
         }

@@ -25,7 +25,7 @@ internal static class DebugTables
         }
 
         Database database = context.Store[(int)index];
-        var shape = new TableShape();
+        var shape = new BucketSizeHistogram();
         ulong cursor = 0;
         do
         {
@@ -55,7 +55,7 @@ internal static class DebugTables
             return;
         }
 
-        var shape = new TableShape();
+        var shape = new BucketSizeHistogram();
         ulong cursor = 0;
         do
         {

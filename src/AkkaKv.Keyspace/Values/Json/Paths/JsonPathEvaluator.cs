@@ -84,7 +84,7 @@ public sealed class JsonPathEvaluator
     }
 
     /// <summary>A negative index counts from the end. Unlike in RFC 9535, one before the first element means the first.</summary>
-    private static int Place(int index, int count) => index < 0 ? Math.Max(index + count, 0) : Math.Min(index, count);
+    private static int ClampIndex(int index, int count) => index < 0 ? Math.Max(index + count, 0) : Math.Min(index, count);
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static bool TryStep(JsonPath path, in PathNode step, JsonValue value, out int position, out JsonValue child)
@@ -100,7 +100,7 @@ public sealed class JsonPathEvaluator
             return false;
         }
 
-        position = step.First >= 0 ? step.First : Place(step.First, value.Count);
+        position = step.First >= 0 ? step.First : ClampIndex(step.First, value.Count);
         child = value.ElementAt(position);
         return child.Exists;
     }
@@ -181,10 +181,10 @@ public sealed class JsonPathEvaluator
     private void WalkSlice(in PathNode step, JsonValue value, int depth)
     {
         int count = value.Kind == JsonKind.Array ? value.Count : 0;
-        int end = _budget.TrySpendOnSearch(count) ? Place(step.Second, count) : 0;
+        int end = _budget.TrySpendOnSearch(count) ? ClampIndex(step.Second, count) : 0;
         JsonChildren elements = value.GetEnumerator();
         int passed = 0;
-        for (long position = Place(step.First, count); position < end && !_budget.HasFailed; position += step.Number)
+        for (long position = ClampIndex(step.First, count); position < end && !_budget.HasFailed; position += step.Number)
         {
             // An array that may be packed is passed once, instead of being searched for each element.
             for (; count <= JsonTag.PackedMax && passed <= position; passed++)

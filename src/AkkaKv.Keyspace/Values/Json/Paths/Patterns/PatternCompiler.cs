@@ -3,7 +3,7 @@ using System.Globalization;
 namespace AkkaKv.Keyspace.Values.Json.Paths.Patterns;
 
 /// <summary>The kinds of states in a pattern's automaton. The kinds from TextStart on are assertions, which lead to the next state if they hold.</summary>
-internal enum StateKind : byte
+internal enum PatternStateKind : byte
 {
     /// <summary>Takes a character of its set.</summary>
     Character,
@@ -22,7 +22,7 @@ internal enum StateKind : byte
 }
 
 /// <summary>A state of a pattern's automaton. Distances are relative, so a run of states can be copied. Passing the last state is a match.</summary>
-internal readonly record struct PatternState(StateKind Kind, int Distance = 0, CharacterSet? Set = null);
+internal readonly record struct PatternState(PatternStateKind Kind, int Distance = 0, CharacterSet? Set = null);
 
 /// <summary>
 /// Makes the automaton of a regular expression by Thompson's construction. The syntax is that of RedisJSON, which is Rust's: no backreferences and no
@@ -71,7 +71,7 @@ internal sealed class PatternCompiler(string pattern, int statesMax)
         ReadSequence(depth);
         while (_text.Accept("|"))
         {
-            _states.Insert(start, new PatternState(StateKind.Fork, _states.Count - start + 2));
+            _states.Insert(start, new PatternState(PatternStateKind.Fork, _states.Count - start + 2));
             exits.Add(_states.Count);
             _states.Add(default);
             start = _states.Count;
@@ -80,7 +80,7 @@ internal sealed class PatternCompiler(string pattern, int statesMax)
 
         foreach (int exit in exits)
         {
-            _states[exit] = new PatternState(StateKind.Jump, _states.Count - exit);
+            _states[exit] = new PatternState(PatternStateKind.Jump, _states.Count - exit);
         }
     }
 
@@ -118,14 +118,14 @@ internal sealed class PatternCompiler(string pattern, int statesMax)
             return;
         }
 
-        StateKind kind = _text.Accept("^") ? (_isMultiline ? StateKind.LineStart : StateKind.TextStart)
-            : _text.Accept("$") ? (_isMultiline ? StateKind.LineEnd : StateKind.TextEnd)
-            : _text.Accept(@"\A") ? StateKind.TextStart
-            : _text.Accept(@"\z") ? StateKind.TextEnd
-            : _text.Accept(@"\b") ? StateKind.WordBoundary
-            : _text.Accept(@"\B") ? StateKind.NoWordBoundary
-            : StateKind.Character;
-        CharacterSet? set = kind != StateKind.Character ? null : !_text.Accept(".") ? _text.ReadSet() : _dotMatchesAll ? AnyCharacter : AnyButLineFeed;
+        PatternStateKind kind = _text.Accept("^") ? (_isMultiline ? PatternStateKind.LineStart : PatternStateKind.TextStart)
+            : _text.Accept("$") ? (_isMultiline ? PatternStateKind.LineEnd : PatternStateKind.TextEnd)
+            : _text.Accept(@"\A") ? PatternStateKind.TextStart
+            : _text.Accept(@"\z") ? PatternStateKind.TextEnd
+            : _text.Accept(@"\b") ? PatternStateKind.WordBoundary
+            : _text.Accept(@"\B") ? PatternStateKind.NoWordBoundary
+            : PatternStateKind.Character;
+        CharacterSet? set = kind != PatternStateKind.Character ? null : !_text.Accept(".") ? _text.ReadSet() : _dotMatchesAll ? AnyCharacter : AnyButLineFeed;
         _states.Add(new PatternState(kind, Set: set));
     }
 
@@ -223,13 +223,13 @@ internal sealed class PatternCompiler(string pattern, int statesMax)
 
         for (int left = optional; left > 0; left--)
         {
-            _states.Add(new PatternState(StateKind.Fork, (left * (atom.Count + 1)) + (most is null ? 1 : 0)));
+            _states.Add(new PatternState(PatternStateKind.Fork, (left * (atom.Count + 1)) + (most is null ? 1 : 0)));
             _states.AddRange(atom);
         }
 
         if (most is null)
         {
-            _states.Add(new PatternState(StateKind.Fork, -atom.Count));
+            _states.Add(new PatternState(PatternStateKind.Fork, -atom.Count));
         }
     }
 }

@@ -17,7 +17,7 @@ internal sealed class PatternMatcher(PathBudget budget)
 
     // For each state, the serial number of the text position at which it was last reached. The numbers continue across texts.
     private long[] _reachedAt = [];
-    private long _place;
+    private long _position;
     private int _pendingCount;
 
     /// <summary>Whether the pattern occurs in <paramref name="text"/>, which is valid UTF-8. Also false if the budget has run out.</summary>
@@ -28,8 +28,8 @@ internal sealed class PatternMatcher(PathBudget budget)
             (_pending, _waiting, _reachedAt) = (new int[2 * (states.Length + 1)], new int[2 * (states.Length + 1)], new long[2 * (states.Length + 1)]);
         }
 
-        bool isAnchored = states is [{ Kind: StateKind.TextStart }, ..];
-        _place++;
+        bool isAnchored = states is [{ Kind: PatternStateKind.TextStart }, ..];
+        _position++;
         _pendingCount = 0;
         for (Rune? before = null; ;)
         {
@@ -40,7 +40,7 @@ internal sealed class PatternMatcher(PathBudget budget)
                 return budget.TrySpend(steps);
             }
 
-            _place++;
+            _position++;
             foreach (int state in _waiting.AsSpan(0, text.IsEmpty ? 0 : waitingCount))
             {
                 CharacterSet set = states[state].Set!;
@@ -61,22 +61,22 @@ internal sealed class PatternMatcher(PathBudget budget)
         }
     }
 
-    private static bool Holds(StateKind kind, Rune? before, Rune? after) => kind switch
+    private static bool Holds(PatternStateKind kind, Rune? before, Rune? after) => kind switch
     {
-        StateKind.TextStart => before is null,
-        StateKind.TextEnd => after is null,
-        StateKind.LineStart => before is null or { Value: '\n' },
-        StateKind.LineEnd => after is null or { Value: '\n' },
-        _ => (IsWord(before) != IsWord(after)) == (kind == StateKind.WordBoundary),
+        PatternStateKind.TextStart => before is null,
+        PatternStateKind.TextEnd => after is null,
+        PatternStateKind.LineStart => before is null or { Value: '\n' },
+        PatternStateKind.LineEnd => after is null or { Value: '\n' },
+        _ => (IsWord(before) != IsWord(after)) == (kind == PatternStateKind.WordBoundary),
     };
 
     private static bool IsWord(Rune? rune) => rune is { } character && CharacterSet.IsWord(character);
 
     private void Reach(int state)
     {
-        if (_reachedAt[state] != _place)
+        if (_reachedAt[state] != _position)
         {
-            _reachedAt[state] = _place;
+            _reachedAt[state] = _position;
             _pending[_pendingCount++] = state;
         }
     }
@@ -93,18 +93,18 @@ internal sealed class PatternMatcher(PathBudget budget)
             }
 
             PatternState state = states[at];
-            if (state.Kind == StateKind.Character)
+            if (state.Kind == PatternStateKind.Character)
             {
                 _waiting[waitingCount++] = at;
                 continue;
             }
 
-            if (state.Kind is StateKind.Fork or StateKind.Jump)
+            if (state.Kind is PatternStateKind.Fork or PatternStateKind.Jump)
             {
                 Reach(at + state.Distance);
             }
 
-            if (state.Kind == StateKind.Fork || (state.Kind != StateKind.Jump && Holds(state.Kind, before, after)))
+            if (state.Kind == PatternStateKind.Fork || (state.Kind != PatternStateKind.Jump && Holds(state.Kind, before, after)))
             {
                 Reach(at + 1);
             }

@@ -1,0 +1,30 @@
+using Akka.Actor;
+using AkkaKv.Node;
+
+namespace AkkaKv.Actors.Composition;
+
+/// <summary>Schedules a core's work by messages to its actor, which must pass each <see cref="Work"/> to <see cref="Run"/>.</summary>
+internal sealed class ActorTurnScheduler(IActorRef self, ITimerScheduler timers) : ITurnScheduler
+{
+    /// <inheritdoc/>
+    public void Post(Action work) => self.Tell(new Work(this, work), ActorRefs.NoSender);
+
+    /// <inheritdoc/>
+    public void StartTimer(string name, TimeSpan delay, Action work) => timers.StartSingleTimer(name, new Work(this, work), delay);
+
+    /// <inheritdoc/>
+    public void StartPeriodicTimer(string name, TimeSpan delay, TimeSpan interval, Action work) => timers.StartPeriodicTimer(name, new Work(this, work), delay, interval);
+
+    /// <inheritdoc/>
+    public void CancelTimer(string name) => timers.Cancel(name);
+
+    /// <summary>The mailbox survives a restart of the actor, but the cores from before it must not act any more.</summary>
+    public void Run(Work work)
+    {
+        if (work.Owner == this)
+            work.Action();
+    }
+
+    /// <summary>Work that is due.</summary>
+    internal sealed record Work(ActorTurnScheduler Owner, Action Action);
+}

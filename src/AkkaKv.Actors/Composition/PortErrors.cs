@@ -1,0 +1,55 @@
+using System.Net.Sockets;
+using Akka.Actor;
+using AkkaKv.Network;
+using AkkaKv.Node.LifeCycle;
+using AkkaKv.Protocol;
+using AkkaKv.Settings;
+
+namespace AkkaKv.Actors.Composition;
+
+/// <summary>Turns a failure to open a port into an error that names the port's setting.</summary>
+internal static class PortErrors
+{
+    /// <summary>Turns an actor's failure to listen into a <see cref="NodeStartException"/>. A defect is returned as it is.</summary>
+    /// <param name="error">The failure.</param>
+    /// <param name="section">The path of the actor's settings.</param>
+    public static Exception NameSetting(Exception error, string section)
+    {
+        if (Find<PortException>(error) is { } port)
+            return new NodeStartException($"{section}.{port.Setting}: cannot listen on {new HostPort(port.Host, port.Port)}: {Explain((SocketException)port.InnerException!)}", error);
+        return Find<UnixSocketException>(error) is { } unix ? new NodeStartException($"{section}.unix-socket: {unix.Message}", error) : error;
+    }
+
+    /// <summary>Creates the actor system that opens the cluster port.</summary>
+    /// <exception cref="NodeStartException">The port cannot be opened.</exception>
+    public static ActorSystem OpenClusterPort(ClusterSettings cluster, Func<ActorSystem> create)
+    {
+        try
+        {
+            return create();
+        }
+        catch (Exception e) when (Find<SocketException>(e) is { } error)
+        {
+            throw new NodeStartException($"akkakv.cluster.port: cannot listen on {new HostPort(cluster.Host, cluster.Port)}: {Explain(error)}", e);
+        }
+    }
+
+    private static T? Find<T>(Exception? e)
+        where T : Exception
+    {
+        for (; e is not null; e = e.InnerException)
+        {
+            if (e is T error)
+                return error;
+        }
+        return null;
+    }
+
+    private static string Explain(SocketException error) => error.SocketErrorCode switch
+    {
+        SocketError.AddressAlreadyInUse => "another program listens there already",
+        SocketError.AccessDenied => "this user may not open that port",
+        SocketError.AddressNotAvailable => "that is not an address of this machine",
+        _ => error.Message,
+    };
+}

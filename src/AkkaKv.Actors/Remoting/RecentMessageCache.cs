@@ -1,0 +1,29 @@
+using AkkaKv.Sentinel;
+
+namespace AkkaKv.Actors.Remoting;
+
+/// <summary>A cache of deserialised messages of one type from one sender, keyed by their bytes. Messages are immutable and most repeat the previous one; a sentinel repeats one hello for each master. Not thread-safe.</summary>
+internal sealed class RecentMessageCache
+{
+    private const int HellosMax = 1_024;
+
+    private readonly Dictionary<int, (byte[] Body, object Message)> _byHash = [];
+
+    /// <summary>The message that has these bytes; null if it is not remembered.</summary>
+    public object? Find(ReadOnlySpan<byte> body) => _byHash.TryGetValue(Hash(body), out var known) && body.SequenceEqual(known.Body) ? known.Message : null;
+
+    /// <summary>Remembers a message that was read.</summary>
+    public void Add(byte[] body, object message)
+    {
+        if (message is not SentinelHello || _byHash.Count >= HellosMax)
+            _byHash.Clear();
+        _byHash[Hash(body)] = (body, message);
+    }
+
+    private static int Hash(ReadOnlySpan<byte> body)
+    {
+        var hash = default(HashCode);
+        hash.AddBytes(body);
+        return hash.ToHashCode();
+    }
+}

@@ -1,0 +1,106 @@
+using Akka.Actor;
+using Akka.Event;
+using AkkaKv.Actors.Composition;
+using AkkaKv.Actors.Dispatch;
+using AkkaKv.Commands;
+using AkkaKv.Commands.Parameters;
+using AkkaKv.Commands.Sessions;
+using AkkaKv.Keyspace;
+using AkkaKv.Node;
+using AkkaKv.Node.DataNode;
+using AkkaKv.Node.ReplicaLinks;
+using AkkaKv.Node.Saving.Aof;
+using AkkaKv.Protocol;
+using AkkaKv.Replication;
+
+namespace AkkaKv.Actors.ReplicaLinks;
+
+/// <summary><c>/user/rehearsal</c>: warms up the code of a full resynchronisation by attaching a dummy replica to a small scratch keyspace on a background thread, then stops. Otherwise compiling that code would block the keyspace for 40 ms when the first replica attaches.</summary>
+internal sealed class FullSyncWarmUp : HandlerActor, IWithTimers
+{
+    /// <summary>The warm-up waits until the node's more urgent start-up work is done. A replica that attaches earlier runs the code cold.</summary>
+    private static readonly TimeSpan Delay = TimeSpan.FromSeconds(1);
+
+    private readonly Machine _machine = Context.GetMachine();
+    private readonly Store _store = new(databaseCount: 1, hashSeed: 1);
+    private readonly string _directory;
+    private CommandEngine? _engine;
+
+    /// <param name="directory">The directory for temporary files.</param>
+    public FullSyncWarmUp(string directory)
+    {
+        _directory = directory;
+        Receive<Begin>(_ => OnBegin());
+    }
+
+    /// <inheritdoc/>
+    public ITimerScheduler Timers { get; set; } = null!;
+
+    /// <summary>One key of each type.</summary>
+    private static ReadOnlySpan<byte> Data =>
+        "SET s v\r\nSET e v PX 100000000\r\nRPUSH l a b\r\nSADD i 1 2\r\nSADD m a b\r\nHSET h f v\r\nZADD z 1 a\r\nXADD x 1-1 f v\r\n"u8;
+
+    /// <summary>The actor's props; see the constructor.</summary>
+    public static Props Props(string directory) => Akka.Actor.Props.Create(() => new FullSyncWarmUp(directory));
+
+    /// <inheritdoc/>
+    protected override void PreStart() => Timers.StartSingleTimer(nameof(Begin), Begin.Instance, Delay);
+
+    /// <inheritdoc/>
+    protected override void PostStop()
+    {
+        _engine?.Dispose();
+        _store.Dispose();
+    }
+
+    private void OnBegin()
+    {
+        var host = new ReplayHost(_machine.Clock);
+        var engine = _engine = new CommandEngine(_store, new ServerSettings(), host, host, host, randomSeed: 1);
+        var turn = new KeyspaceTurn(engine, new CommitGate(_machine.Clock, quorum: null), fence: null, _machine);
+        turn.Begin();
+        FillStore(turn);
+        var context = new ReplicationContext(() => engine, new ReplicationActors(Context), _machine, NoLogger.Instance.AsLog());
+        var replicas = new AttachedReplicas(
+            context,
+            new ReplicationHistory(new ReplicationBuffer(), context.NewId()),
+            quorum: null,
+            new ReplicaSettings(TimeoutMs: 60_000, LagHardMax: long.MaxValue, LagSoftMax: long.MaxValue, LagSoftMs: 60_000),
+            new FullSyncSettings(DelayMs: 0, ReplicasMax: 0, KeptMax: long.MaxValue),
+            _directory,
+            streamDatabase: () => 0);
+        Receive<IKeyspaceWork>(work => OnWork(work, turn, replicas));
+        var replica = Connect(turn);
+        replicas.Handshake(replica).Apply("capa"u8, "eof"u8);
+        replicas.Begin(replica, ReplicationId.None, offset: -1, isOldForm: false);
+    }
+
+    /// <summary>Runs the work that the replica's actor has posted for the keyspace's turn.</summary>
+    private void OnWork(IKeyspaceWork work, KeyspaceTurn turn, AttachedReplicas replicas)
+    {
+        turn.Begin();
+        work.Execute(turn);
+        replicas.FullSyncs.Cron();
+        turn.End();
+        if (replicas.Roster.Views(_machine.Clock.MonotonicMs).All(replica => replica.State == ReplicaState.Online))
+            Context.Stop(Self);
+    }
+
+    private static ClientSession Connect(KeyspaceTurn turn) => turn.Engine.Connect(new NullReplicaConnection(), "", "", turn.NowMs);
+
+    private static void FillStore(KeyspaceTurn turn)
+    {
+        var (requests, batch) = (Data.ToArray(), new RequestBatch());
+        new RequestParser().Parse(requests, 0, requests.Length, batch, out _);
+        var session = Connect(turn);
+        session.Kind = SessionKind.Master;
+        session.IsAuthenticated = true;
+        for (var index = 0; index < batch.Count; index++)
+            turn.Engine.Execute(session, batch[index], turn.NowMs);
+    }
+
+    private sealed class Begin
+    {
+        public static readonly Begin Instance = new();
+    }
+}

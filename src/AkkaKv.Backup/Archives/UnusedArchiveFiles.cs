@@ -1,0 +1,49 @@
+using AkkaKv.Backup.Archives.Format;
+using AkkaKv.Backup.Stores;
+
+namespace AkkaKv.Backup.Archives;
+
+/// <summary>Files and folders of a backup that its manifest does not use.</summary>
+internal sealed class UnusedArchiveFiles
+{
+    public List<string> Files { get; } = [];
+
+    public List<string> Folders { get; } = [];
+
+    /// <summary>Finds the leftovers of runs up to <paramref name="lastRun"/>. Files whose names do not follow the archive format are ignored.</summary>
+    public static async Task<UnusedArchiveFiles> FindAsync(ArchiveFiles files, string backup, Manifest manifest, int lastRun, CancellationToken stop)
+    {
+        var (found, pages, index) = (new UnusedArchiveFiles(), new PageReader(files), ArchiveNames.Index(backup));
+        var used = new HashSet<string>();
+        await pages.CollectNamesAsync(index, ListKinds.Points, manifest.Points, used, stop);
+        await pages.CollectNamesAsync(index, ListKinds.Periods, manifest.Periods, used, stop);
+        await pages.CollectNamesAsync(index, ListKinds.Chains, manifest.EndedChains, used, stop);
+        found.Files.AddRange(Unused(index, (await files.ListAsync(index, stop)).Files));
+
+        used = [.. (await pages.ReadChainsAsync(backup, manifest, stop)).Select(chain => Path.GetFileName(ArchiveNames.FolderOf(chain.Id)))];
+        found.Folders.AddRange(Unused(ArchiveNames.Chains(backup), (await files.ListAsync(ArchiveNames.Chains(backup), stop)).Folders));
+
+        // Only the newest chains were being written when a run ended. Listing all of them could take hours.
+        foreach (var chain in manifest.Chains.Concat(manifest.EndedChains.Items))
+        {
+            var folder = ArchiveNames.FolderOf(chain.Id);
+            used = [];
+            await foreach (var segment in pages.WalkAsync(folder, ListKinds.Segments, chain.Log, stop))
+                used.Add(segment.File.Name);
+            await pages.CollectNamesAsync(folder, ListKinds.Segments, chain.Log, used, stop);
+            await pages.CollectNamesAsync(folder, ListKinds.Events, chain.Events, used, stop);
+            found.Files.AddRange(Unused(folder, (await files.ListAsync(folder, stop)).Files));
+        }
+
+        return found;
+
+        IEnumerable<string> Unused(string folder, IEnumerable<string> names) =>
+            names.Where(name => !used.Contains(name) && ArchiveNames.RunOf(name) <= lastRun).Select(name => $"{folder}/{name}");
+    }
+
+    /// <summary>The files beside a manifest that it has made obsolete.</summary>
+    public static IEnumerable<string> ListObsolete(string backup, FolderEntries entries, long sequence, long? spare) => entries.Files
+        .Where(file => ArchiveNames.SequenceOf(file, ArchiveNames.ManifestPrefix) < sequence || ArchiveNames.SequenceOf(file, ArchiveNames.SparePrefix) < spare
+            || file == ArchiveNames.Unfinished || file.EndsWith(DirectoryStore.TemporarySuffix, StringComparison.Ordinal))
+        .Select(file => $"{backup}/{file}");
+}

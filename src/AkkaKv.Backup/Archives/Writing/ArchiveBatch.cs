@@ -1,0 +1,56 @@
+using AkkaKv.Backup.Archives.Format;
+
+namespace AkkaKv.Backup.Archives.Writing;
+
+/// <summary>The chains, log data and restore points that the next manifest will add.</summary>
+internal sealed class ArchiveBatch
+{
+    public List<StoredChain> NewChains { get; } = [];
+
+    public Dictionary<string, ChainChange> Changes { get; } = [];
+
+    public List<RestorePoint> Points { get; } = [];
+
+    /// <summary>The approximate memory that the batch uses.</summary>
+    public long Bytes { get; set; }
+
+    /// <summary>Whether a caller of FlushAsync waits for it.</summary>
+    public bool IsAwaited { get; set; }
+
+    public bool IsStored { get; set; }
+
+    public bool IsEmpty => NewChains.Count == 0 && Changes.Count == 0 && Points.Count == 0;
+
+    public ChainChange ChangeOf(string chainId) => Changes.TryGetValue(chainId, out var change) ? change : Changes[chainId] = new ChainChange();
+}
+
+/// <summary>One chain's part of a <see cref="ArchiveBatch"/>.</summary>
+internal sealed class ChainChange
+{
+    public List<PooledBytes> Segments { get; } = [];
+
+    public List<DatabaseEvent> Events { get; } = [];
+
+    public StreamPosition? End { get; set; }
+
+    public string? Replaces { get; set; }
+
+    public long? FirstPointMs { get; set; }
+
+    public long? LastPointMs { get; set; }
+
+    public bool HasEnded { get; set; }
+
+    /// <summary>Appends commands to the last segment. They are split only if they are larger than a segment.</summary>
+    public void Append(ReadOnlySpan<byte> commands)
+    {
+        while (!commands.IsEmpty)
+        {
+            var count = Math.Min(commands.Length, LogSegment.BytesMax);
+            if (Segments.Count == 0 || Segments[^1].Length + count > LogSegment.BytesMax)
+                Segments.Add(new PooledBytes());
+            Segments[^1].Append(commands[..count]);
+            commands = commands[count..];
+        }
+    }
+}

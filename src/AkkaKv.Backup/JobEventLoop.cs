@@ -1,0 +1,79 @@
+using AkkaKv.Node;
+
+namespace AkkaKv.Backup;
+
+/// <summary>Runs the asynchronous methods of a backup, restore or copy one step at a time, so that they need no locks and the simulator decides their order.</summary>
+internal sealed class JobEventLoop(Machine machine, ILog log) : SynchronizationContext
+{
+    private readonly SerialQueue _steps = new(machine.Workers, defect => log.Error(defect, "A step has failed"));
+
+    public Machine Machine => machine;
+
+    public ILog Log => log;
+
+    /// <summary>Monotonic milliseconds.</summary>
+    public long NowMs => machine.Clock.MonotonicMs;
+
+    /// <summary>Starts a job on the loop. Safe from any thread.</summary>
+    public Task<T> RunAsync<T>(Func<Task<T>> job)
+    {
+        var outcome = new TaskCompletionSource<T>();
+        Post(async () =>
+        {
+            try
+            {
+                outcome.SetResult(await job());
+            }
+            catch (Exception e)
+            {
+                outcome.SetException(e);
+            }
+        });
+        return outcome.Task;
+    }
+
+    /// <summary>Runs a step after those that are waiting. Safe from any thread. Tokens must be cancelled in such a step.</summary>
+    public void Post(Action step) => _steps.Post(() =>
+    {
+        var outer = Current;
+        SetSynchronizationContext(this);
+        try
+        {
+            step();
+        }
+        finally
+        {
+            SetSynchronizationContext(outer);
+        }
+    });
+
+    public override void Post(SendOrPostCallback d, object? state) => Post(() => d(state));
+
+    public Task DelayAsync(long delayMs, CancellationToken stop) => new LoopSignal(this).WaitAsync(delayMs, stop);
+
+    /// <summary>Runs disk I/O or a long computation on a worker thread, outside the loop.</summary>
+    public Task<T> OffloadAsync<T>(Func<T> work)
+    {
+        var outcome = new TaskCompletionSource<T>();
+        machine.Workers.Run(() =>
+        {
+            try
+            {
+                var result = work();
+                Post(() => outcome.SetResult(result));
+            }
+            catch (Exception e)
+            {
+                Post(() => outcome.SetException(e));
+            }
+        });
+        return outcome.Task;
+    }
+
+    /// <inheritdoc cref="OffloadAsync{T}"/>
+    public Task OffloadAsync(Action work) => OffloadAsync(() =>
+    {
+        work();
+        return true;
+    });
+}

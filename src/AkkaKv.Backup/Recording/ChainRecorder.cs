@@ -1,0 +1,96 @@
+using AkkaKv.Backup.Archives;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Backup.Recording;
+
+/// <summary>Keeps a chain growing through broken links and failovers, and begins another when the master cannot continue it.</summary>
+internal sealed class ChainRecorder(RecordingRun run, string shard, CancellationToken stop) : IDisposable
+{
+    private const long RetryMinMs = 100;
+    private const long RetryMaxMs = 300_000;
+
+    private readonly CancellationTokenSource _closed = CancellationTokenSource.CreateLinkedTokenSource(stop);
+    private ChainLinkSession? _session;
+    private long _retryAt = long.MinValue;
+    private long _retryMs = RetryMinMs;
+    private long _lastPointBeforeMs = run.Options.LastPointMs;
+    private bool _hasTakenSnapshot;
+    private bool _isRecovering;
+
+    public string Shard => shard;
+
+    public string Topic { get; } = $"Stream of {shard}";
+
+    /// <summary>Null until a base is stored.</summary>
+    public ChainLog? Log { get; private set; }
+
+    /// <summary>The estimated bytes of the base that are still to be read.</summary>
+    public long BytesLeft { get; set; }
+
+    public bool IsStreaming => _session is { IsStreaming: true };
+
+    public bool Awaits(Checkpoint checkpoint) => _session?.Awaits(checkpoint) == true;
+
+    /// <summary>Passes a checkpoint to the link, or opens a link: the checkpoint proves that its server is a serving master.</summary>
+    public void Commit(Checkpoint checkpoint)
+    {
+        if (_session is not null)
+            _session.Commit(checkpoint);
+        else if (run.Loop.NowMs >= _retryAt && !run.Writer.IsFull)
+            run.Watch(ConnectAsync(checkpoint.Master));
+    }
+
+    public void BeginBase(HostPort master)
+    {
+        if (Log is null)
+            run.Loop.Log.Info("Taking a snapshot of {0} from {1}", shard, master);
+        else
+            run.Loop.Log.Warning("{0} cannot continue the stream of {1}, so a new base is taken. If this happens often, raise repl-backlog-size", master, shard);
+        EndChain();
+        _hasTakenSnapshot = true;
+        _lastPointBeforeMs = run.LastPoint?.TimeMs ?? _lastPointBeforeMs;
+    }
+
+    public void Adopt(Chain chain)
+    {
+        var ageMs = Math.Max(0, (run.Loop.Machine.Clock.UtcNow.ToUnixTimeMilliseconds() - chain.FirstPointMs) ?? 0);
+        Log = new ChainLog(chain, run.Loop.NowMs - ageMs) { ReachedMs = _lastPointBeforeMs };
+        if (_closed.IsCancellationRequested)
+            EndChain();
+    }
+
+    /// <summary>The log has reached a checkpoint that was taken while the link was streaming.</summary>
+    public void NoteCaughtUp()
+    {
+        if (_isRecovering)
+            run.Resolve(Topic);
+        (_retryMs, _hasTakenSnapshot, _isRecovering) = (RetryMinMs, false, false);
+        run.Changed.Notify();
+    }
+
+    public void EndChain()
+    {
+        if (Log is not null)
+            run.Writer.EndChain(Log.Id);
+        Log = null;
+    }
+
+    /// <summary>Closes the link. A later run may continue the chain, unless it was ended.</summary>
+    public void Dispose()
+    {
+        _closed.Cancel();
+        _closed.Dispose();
+    }
+
+    private async Task ConnectAsync(HostPort master)
+    {
+        using (_session = new ChainLinkSession(run, this, master, _closed.Token))
+            await _session.RunAsync();
+
+        // A snapshot is expensive for the master, so back off after each one that did not catch up.
+        if (_hasTakenSnapshot)
+            _retryMs = Math.Min(_retryMs * 3, RetryMaxMs);
+        _retryAt = run.Loop.NowMs + (_hasTakenSnapshot ? _retryMs : RetryMinMs);
+        (_session, _hasTakenSnapshot, _isRecovering) = (null, false, true);
+    }
+}

@@ -1,0 +1,33 @@
+namespace AkkaKv.Backup.Recording;
+
+/// <summary>The barrier between CHECKPOINT MARK and COMMIT. If every master is still holding its replies when the barrier opens, all were paused at that moment.</summary>
+internal sealed class CheckpointBarrier(JobEventLoop loop, int masters, int lengthMaxMs)
+{
+    private readonly LoopSignal _ended = new(loop);
+    private int _unmarked = masters;
+
+    public int LengthMaxMs => lengthMaxMs;
+
+    public bool IsOver { get; private set; }
+
+    /// <summary>Whether all masters had answered before any was released.</summary>
+    public bool IsComplete => _unmarked == 0;
+
+    public void CountMark()
+    {
+        if (!IsOver && --_unmarked == 0)
+            End();
+    }
+
+    public void End()
+    {
+        IsOver = true;
+        _ended.Notify();
+    }
+
+    public async Task WaitAsync(CancellationToken stop)
+    {
+        if (!IsOver && !await _ended.WaitAsync(lengthMaxMs, stop))
+            End();
+    }
+}

@@ -1,0 +1,69 @@
+namespace AkkaKv.Backup.Recording;
+
+/// <summary>Decides when a round starts, whether it may become a point, and whether the masters hold their replies for it.</summary>
+internal sealed class CheckpointRoundScheduler(RecordingRun run, ClusterLayoutMonitor cluster, RestorePointQueue points)
+{
+    /// <summary>A hold and the pause after it last this many times as long as the hold, so clients are held for 2% of the time at most.</summary>
+    public const int HoldSpacing = 50;
+
+    private const long StragglerWaitMinMs = 500;
+    private const long StartIntervalMaxMs = 100;
+
+    private CheckpointRound? _last;
+    private long _holdAt = long.MinValue;
+
+    /// <summary>Why the last round could not aim for a point, or null.</summary>
+    public string? Obstacle { get; private set; }
+
+    /// <summary>When the next round starts. A silent master delays the others only briefly. Masters that are always slow get more time, because otherwise no round would include all of them.</summary>
+    public long DueAt(List<ShardRecorder> shards)
+    {
+        if (_last is null)
+            return run.Loop.NowMs;
+        var intervalMs = run.LastPoint is null ? Math.Min(run.Options.PointIntervalMs, StartIntervalMaxMs) : run.Options.PointIntervalMs;
+        var stragglerWaitMs = _last.Outstanding == 0 ? 0 : shards.Select(shard => 2 * shard.LatencyMs).Append(StragglerWaitMinMs).Max();
+        return _last.StartedAt + Math.Max(intervalMs, stragglerWaitMs);
+    }
+
+    public void Start(List<ShardRecorder> shards)
+    {
+        var available = shards.FindAll(shard => shard.IsAvailable);
+        var owners = available.FindAll(shard => shard.Last is { Slots.IsEmpty: false });
+        Obstacle = FindObstacle(available, owners);
+        var wantsHold = run.Options.HoldMs > 0 && owners.Count > 1 && owners.TrueForAll(shard => shard.Last!.CanHold);
+        var mayHold = run.Loop.NowMs >= _holdAt;
+        var seeksPoint = Obstacle is null && (run.IsContinuous || (points.IsEmpty && (mayHold || !wantsHold)));
+        var hold = seeksPoint && wantsHold && mayHold ? new CheckpointBarrier(run.Loop, owners.Count, run.Options.HoldMs) : null;
+
+        var timeMs = Math.Max(run.Loop.Machine.Clock.UtcNow.ToUnixTimeMilliseconds(), (_last?.TimeMs ?? run.Options.LastPointMs) + 1);
+        _last = new CheckpointRound(timeMs, run.Loop.NowMs, seeksPoint);
+        if (seeksPoint)
+            points.Enqueue(_last, hold is not null);
+        if (hold is not null)
+            run.Watch(RateLimitHoldsAsync(hold));
+        foreach (var shard in available)
+            run.Watch(shard.TakeCheckpointAsync(_last, owners.Contains(shard) ? hold : null));
+    }
+
+    private string? FindObstacle(List<ShardRecorder> available, List<ShardRecorder> owners)
+    {
+        if (CheckpointRound.FindMismatch(available.Select(shard => shard.Last).OfType<Checkpoint>(), cluster.Assigned) is { } mismatch)
+        {
+            cluster.IsSuspect = true;
+            return mismatch;
+        }
+
+        if (run.Writer.IsFull)
+            return "the store does not keep up";
+        return owners.Find(shard => !shard.Feed.IsStreaming) is { } waiting ? $"the base or stream of {waiting.Name} is not being stored" : null;
+    }
+
+    private async Task RateLimitHoldsAsync(CheckpointBarrier hold)
+    {
+        var (startedAt, startedNs) = (run.Loop.NowMs, run.Loop.Machine.Clock.Nanoseconds);
+        (run.Hold, _holdAt) = (hold, long.MaxValue);
+        await hold.WaitAsync(CancellationToken.None);
+        var heldMs = Math.Min((run.Loop.Machine.Clock.Nanoseconds - startedNs) / 1e6, hold.LengthMaxMs);
+        _holdAt = startedAt + (long)(heldMs * HoldSpacing);
+    }
+}

@@ -1,0 +1,111 @@
+using AkkaKv.Backup.Servers;
+
+namespace AkkaKv.Backup.Recording;
+
+/// <summary>Keeps the cluster's layout up to date in the background, so that a slow lookup delays no round.</summary>
+internal sealed class ClusterLayoutMonitor(RecordingRun run, ClusterFinder finder, ClusterLayout first)
+{
+    private const string Topic = "Finding the masters";
+    private const long IntervalMs = 3_000;
+    private const long RetryMs = 200;
+    private const long WrongAddressAfterMs = 2_000;
+    private const long UnassignedAfterMs = 30_000;
+
+    private string _clusterId = first.ClusterId;
+    private long? _shrunkAt;
+
+    public ClusterLayout Layout { get; private set; } = first;
+
+    /// <summary>The slots that a point must cover.</summary>
+    public SlotSet Assigned { get; private set; } = SlotsOf(first);
+
+    /// <summary>Set when a master fails or contradicts the layout, which is then looked up soon.</summary>
+    public bool IsSuspect { get; set; }
+
+    /// <summary>Waits through a failover, but fails soon if no server answers at the address.</summary>
+    public static async Task<ClusterLayout> FindFirstAsync(JobEventLoop loop, ClusterFinder finder, ServerAccess access, long patienceMs, CancellationToken stop)
+    {
+        var startedAt = loop.NowMs;
+        var hasAnswered = false;
+        while (true)
+        {
+            try
+            {
+                return await finder.FindAsync(stop);
+            }
+            catch (BackupException e) when (e.IsTransient)
+            {
+                if (!hasAnswered && await AnswersAsync(loop, access, stop))
+                {
+                    hasAnswered = true;
+                    loop.Log.Warning("{0}: {1}. Trying again", Topic, e.Message.TrimEnd('.'));
+                }
+
+                if (loop.NowMs - startedAt >= (hasAnswered ? patienceMs : WrongAddressAfterMs))
+                    throw;
+            }
+
+            await loop.DelayAsync(RetryMs, stop);
+        }
+    }
+
+    public async Task RunAsync(CancellationToken stop)
+    {
+        while (true)
+        {
+            var dueAt = run.Loop.NowMs + IntervalMs;
+            do
+            {
+                await run.Loop.DelayAsync(RetryMs, stop);
+            }
+            while (!IsSuspect && run.Loop.NowMs < dueAt);
+
+            IsSuspect = false;
+            try
+            {
+                Adopt(await finder.FindAsync(stop));
+                run.Resolve(Topic);
+            }
+            catch (BackupException e)
+            {
+                run.Report(Topic, e.Message);
+            }
+        }
+    }
+
+    /// <summary>A new, empty cluster at the old addresses must not replace the data in an archive or a standby.</summary>
+    public void RequireSameCluster(string clusterId)
+    {
+        if (_clusterId.Length == 0)
+            _clusterId = clusterId;
+        else if (clusterId.Length > 0 && clusterId != _clusterId)
+            throw new BackupException(BackupFailureKind.InUse, $"The source is now cluster {clusterId} instead of {_clusterId}, and is not recorded. A new cluster needs a new archive or copy");
+    }
+
+    private void Adopt(ClusterLayout layout)
+    {
+        RequireSameCluster(layout.ClusterId);
+        Layout = layout;
+
+        // One node's view may lack a slot for a moment. A point without it would silently lose its keys.
+        var slots = SlotsOf(layout);
+        _shrunkAt = Assigned.Except(slots).IsEmpty ? null : _shrunkAt ?? run.Loop.NowMs;
+        Assigned = run.Loop.NowMs - _shrunkAt >= UnassignedAfterMs ? slots : Assigned.Union(slots);
+    }
+
+    private static SlotSet SlotsOf(ClusterLayout layout) => new(layout.Masters.SelectMany(master => master.Slots.Ranges));
+
+    private static async Task<bool> AnswersAsync(JobEventLoop loop, ServerAccess access, CancellationToken stop)
+    {
+        try
+        {
+            using var connection = await ServerConnection.OpenAsync(loop, access, access.Address, stop);
+            await connection.CallAsync(["PING"], stop);
+            return true;
+        }
+        catch (BackupException e)
+        {
+            return !e.IsTransient;
+        }
+    }
+}

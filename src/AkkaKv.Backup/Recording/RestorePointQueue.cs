@@ -1,0 +1,71 @@
+using AkkaKv.Backup.Archives;
+
+namespace AkkaKv.Backup.Recording;
+
+/// <summary>Turns rounds into restore points, in order, as soon as the logs have reached their checkpoints.</summary>
+internal sealed class RestorePointQueue(RecordingRun run, ClusterLayoutMonitor cluster)
+{
+    private const string OrderTopic = "Order across shards";
+    private const int LapsedHoldsMin = 3;
+
+    /// <summary>The total length of failed holds after which the problem is reported. Holds are rate-limited, so this takes 20 seconds.</summary>
+    private const long LapsedTotalMaxMs = 400;
+
+    private readonly Queue<(CheckpointRound Round, bool HadHold)> _rounds = new();
+    private long _lapsedHolds;
+
+    public bool IsEmpty => _rounds.Count == 0;
+
+    /// <summary>Whether the next point waits only for bytes that a live link is still receiving.</summary>
+    public bool AwaitsLogs => _rounds.TryPeek(out var next) && next.Round.Outstanding == 0;
+
+    public void Enqueue(CheckpointRound round, bool hadHold) => _rounds.Enqueue((round, hadHold));
+
+    /// <summary>Adds the points that are ready, and drops the rounds that cannot become one.</summary>
+    public void Advance()
+    {
+        while (_rounds.TryPeek(out var next) && next.Round.Outstanding == 0 && !run.Writer.IsFull)
+        {
+            var owners = next.Round.ListOwners();
+            if (owners.Exists(owner => owner.Shard.Feed.Awaits(owner.Checkpoint)))
+                return;
+            _rounds.Dequeue();
+            if (CheckpointRound.FindMismatch(next.Round.Answers.Select(answer => answer.Checkpoint), cluster.Assigned) is not null)
+                cluster.IsSuspect = true;
+            else if (owners.TrueForAll(owner => owner.Shard.Feed.Log is { } log && owner.Checkpoint.ReachedBy.Contains(log)))
+                Add(next.Round.TimeMs, owners, next.HadHold);
+        }
+    }
+
+    private void Add(long timeMs, List<(ShardRecorder Shard, Checkpoint Checkpoint)> owners, bool hadHold)
+    {
+        var isOrdered = owners.Count == 1 || owners.TrueForAll(owner => owner.Checkpoint.WasHeld);
+        if (hadHold)
+            CountHold(isOrdered);
+        if (!isOrdered && !run.IsContinuous && run.Options.HoldMs > 0 && owners.TrueForAll(owner => owner.Checkpoint.CanHold))
+            return;
+
+        ShardPosition[] positions = [.. owners.Select(owner => new ShardPosition(owner.Shard.Feed.Log!.Id, owner.Checkpoint.Offset, owner.Checkpoint.Slots))];
+        if (!cluster.Assigned.IsAll)
+            run.Warn("Slots", "some slots are assigned to no master, so keys in them are not recorded");
+        var point = new RestorePoint(timeMs, positions, isOrdered, owners[0].Checkpoint.Users);
+        run.Writer.AddPoint(point);
+        if (run.LastPoint is null && run.IsContinuous)
+            run.Progress.Begin("following");
+        (run.LastPoint, run.ProgressedAt) = (point, run.Loop.NowMs);
+    }
+
+    private void CountHold(bool hasLasted)
+    {
+        _lapsedHolds = hasLasted ? 0 : _lapsedHolds + 1;
+        if (hasLasted)
+            run.Resolve(OrderTopic);
+        if (_lapsedHolds < LapsedHoldsMin || _lapsedHolds * run.Options.HoldMs < LapsedTotalMaxMs)
+            return;
+
+        var advice = $"the masters do not all answer within {run.Options.HoldMs} ms. Run this closer to the cluster, raise --max-pause, or give up the order across shards with --max-pause 0";
+        if (!run.IsContinuous)
+            throw new BackupException(BackupFailureKind.Other, $"The shards cannot be backed up as of one moment: {advice}.");
+        run.Warn(OrderTopic, advice);
+    }
+}

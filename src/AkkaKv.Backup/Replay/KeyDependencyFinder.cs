@@ -1,0 +1,69 @@
+using AkkaKv.Commands.Execution;
+using AkkaKv.Commands.Table;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Backup.Replay;
+
+/// <summary>Finds the inputs of a <see cref="KeySelection"/> in a log. It remembers the key names of all commands that derive one key from another, so it runs only when an input is missing.</summary>
+internal sealed class KeyDependencyFinder(KeySelection selection)
+{
+    private readonly CommandBuffer _buffer = new();
+    private readonly List<(int Position, KeySpec Spec)> _keys = [];
+
+    /// <summary>The inputs of keys that are not needed so far.</summary>
+    private readonly Dictionary<byte[], HashSet<byte[]>> _inputsOf = new(ByteKeyComparer.Instance);
+
+    public Task RunAsync(string name, IAsyncEnumerable<ReadOnlyMemory<byte>> log, CancellationToken stop) => SlicedReader.ReadAsync(name, log, Take, AddIndirectInputs, stop);
+
+    private ValueTask Take(ReadOnlyMemory<byte> slice)
+    {
+        var batch = _buffer.Parse(slice.Span);
+        for (var i = 0; i < batch.Count; i++)
+            Note(batch[i]);
+        return ValueTask.CompletedTask;
+    }
+
+    private void Note(in Arguments command)
+    {
+        if (CommandTable.Default.FindForCall(command) is not { OnlyKeyAt: 0 } row || !StreamCommand.WritesKeys(row) || StreamCommand.ArgumentsPerKey(row) > 0)
+            return;
+        StreamCommand.FindKeys(row, command, _keys);
+        foreach (var (written, spec) in _keys)
+        {
+            if (!StreamCommand.IsWritten(spec))
+                continue;
+            foreach (var (other, _) in _keys)
+            {
+                if (other != written)
+                    Note(command[written], command[other]);
+            }
+        }
+    }
+
+    private void Note(ReadOnlySpan<byte> key, ReadOnlySpan<byte> input)
+    {
+        if (selection.Needs(key))
+        {
+            selection.AddInput(input);
+            return;
+        }
+
+        var lookup = _inputsOf.GetAlternateLookup<ReadOnlySpan<byte>>();
+        if (!lookup.TryGetValue(key, out var inputs))
+            lookup[key] = inputs = new HashSet<byte[]>(ByteKeyComparer.Instance);
+        inputs.GetAlternateLookup<ReadOnlySpan<byte>>().Add(input);
+    }
+
+    private void AddIndirectInputs()
+    {
+        var open = new Queue<byte[]>(selection.Inputs);
+        while (open.TryDequeue(out var key))
+        {
+            foreach (var input in _inputsOf.GetValueOrDefault(key) ?? [])
+            {
+                if (selection.AddInput(input))
+                    open.Enqueue(input);
+            }
+        }
+    }
+}

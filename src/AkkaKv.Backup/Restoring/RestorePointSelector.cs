@@ -1,0 +1,149 @@
+using AkkaKv.Backup.Archives;
+using AkkaKv.Backup.Replay;
+
+namespace AkkaKv.Backup.Restoring;
+
+/// <summary>Chooses the restore point for a time. It has every write acknowledged before that time and few later ones. It never has a flush from that time on, which is usually what the operator wants to undo.</summary>
+internal sealed class RestorePointSelector(IArchiveReader archive, long? atMs)
+{
+    private const long GapMinMs = 2_000;
+    private const long OrderedWithinMs = 1_000;
+
+    public List<string> Warnings { get; } = [];
+
+    public bool EndsBeforeFlush { get; private set; }
+
+    /// <summary>Chooses the point. It may be assembled from several recorded points, and may name a chain twice with different slots.</summary>
+    public async Task<RestorePoint> ChooseAsync(CancellationToken stop)
+    {
+        if (atMs is not { } at)
+            return await FindNewestAsync(stop);
+        var (before, after) = await archive.FindPointsAsync(at, stop);
+        if (before is null)
+        {
+            var newest = await FindNewestAsync(stop);
+            throw new BackupException(BackupFailureKind.Usage, $"The archive has nothing as old as {UnixTime.Format(at)}. Choose a time from {UnixTime.Format((after ?? newest).TimeMs)} to {UnixTime.Format(newest.TimeMs)}");
+        }
+
+        if (after is null || !await IsNearAsync(before, after, stop) || await HidesFlushAsync(before, after, stop))
+        {
+            Warnings.Add(after is null
+                ? $"The archive ends at {UnixTime.Format(before.TimeMs)}, before the requested time. Later writes are missing."
+                : $"The archive has no point between {UnixTime.Format(before.TimeMs)} and {UnixTime.Format(after.TimeMs)}. The earlier one is used, so later writes are missing.");
+            return await CutAsync(before, before, stop);
+        }
+
+        for (var next = after; next is not null && next.TimeMs - at <= OrderedWithinMs && !await HasFlushAsync(next, stop); next = (await archive.FindPointsAsync(next.TimeMs + 1, stop)).After)
+        {
+            if (next.IsOrdered && await IsNearAsync(before, next, stop) && !await HidesFlushAsync(before, next, stop))
+                return next;
+        }
+
+        return await CutAsync(after, before, stop);
+    }
+
+    private async Task<RestorePoint> FindNewestAsync(CancellationToken stop) => (await archive.FindPointsAsync(long.MaxValue, stop)).Before
+        ?? throw new BackupException(BackupFailureKind.Damaged, "The archive has no complete backup. Check its name, and whether the backup has finished");
+
+    /// <summary>Whether a later point is close enough to represent the requested time. Each chain must end soon after that time, at the point or at a flush. A point that continues no earlier chain is another backup, which may already contain the data loss.</summary>
+    private async Task<bool> IsNearAsync(RestorePoint before, RestorePoint later, CancellationToken stop)
+    {
+        var continues = later.TimeMs == atMs;
+        foreach (var shard in later.Shards)
+        {
+            if (later.TimeMs - atMs > GapMinMs && await FindFlushAsync(shard, stop, withinMs: GapMinMs) is null)
+                return false;
+            continues = continues || await LogPath.FindAsync(archive, before, shard, stop) is not null;
+        }
+
+        return continues;
+    }
+
+    /// <summary>Ends each chain of a point before its first flush.</summary>
+    private async Task<RestorePoint> CutAsync(RestorePoint point, RestorePoint before, CancellationToken stop)
+    {
+        EndsBeforeFlush = await HasFlushAsync(point, stop);
+        if (!EndsBeforeFlush)
+            return point;
+
+        // A point's offsets are taken a little after its time, so even an earlier point may have the flush.
+        var clean = before;
+        while (await HasFlushAsync(clean, stop) && (await archive.FindPointsAsync(clean.TimeMs - 1, stop)).Before is { } earlier && clean.TimeMs - earlier.TimeMs <= 2 * GapMinMs)
+            clean = earlier;
+        var flushed = SlotSet.None;
+        var cuts = new List<(ShardPosition Position, SlotSet FormerSlots)>();
+        foreach (var shard in point.Shards)
+        {
+            var cut = await FindFlushAsync(shard, stop);
+            var formerSlots = (await LogPath.FindAsync(archive, clean, shard, stop))?.Start.Slots ?? await FindSlotsByNameAsync(clean, shard, stop);
+            cuts.Add((cut ?? shard, formerSlots));
+            if (cut is not null)
+                flushed = flushed.Union(shard.Slots).Union(formerSlots);
+        }
+
+        // It is unknown whether a slot moved before or after the flush, so either chain may have only some of its keys there.
+        var doubtful = new SlotSet(cuts.SelectMany(cut => cut.Position.Slots.Except(cut.FormerSlots).Ranges)).Intersect(flushed);
+        if (!doubtful.IsEmpty)
+            Warnings.Add($"The slots {doubtful} were moving at the time of the flush. They are restored as of {UnixTime.Format(clean.TimeMs)}.");
+        var shards = cuts.ConvertAll(cut => cut.Position with { Slots = cut.Position.Slots.Except(doubtful) });
+        foreach (var shard in clean.Shards.Select(shard => shard with { Slots = shard.Slots.Intersect(doubtful) }).Where(shard => !shard.Slots.IsEmpty))
+            shards.Add(await FindFlushAsync(shard, stop) ?? shard);
+        return point with { TimeMs = Math.Min(point.TimeMs, atMs!.Value), Shards = shards, IsOrdered = shards.Count == 1 };
+    }
+
+    /// <summary>The slots that a shard had at an earlier point, in a chain that a full resync has ended since.</summary>
+    private async Task<SlotSet> FindSlotsByNameAsync(RestorePoint earlier, ShardPosition position, CancellationToken stop)
+    {
+        var name = (await archive.FindChainAsync(position.ChainId, stop)).Shard;
+        foreach (var shard in earlier.Shards)
+        {
+            if ((await archive.FindChainAsync(shard.ChainId, stop)).Shard == name)
+                return shard.Slots;
+        }
+
+        return SlotSet.None;
+    }
+
+    /// <summary>Whether a chain ended after a flush between two points, as by a full resync. The later point then has the flush's effect in a base, where it cannot be left out.</summary>
+    private async Task<bool> HidesFlushAsync(RestorePoint earlier, RestorePoint later, CancellationToken stop)
+    {
+        var ended = earlier.Shards.ToList();
+        foreach (var shard in later.Shards)
+        {
+            if (await LogPath.FindAsync(archive, earlier, shard, stop) is { } path)
+                ended.Remove(path.Start);
+        }
+
+        foreach (var shard in ended)
+        {
+            if ((await archive.FindChainAsync(shard.ChainId, stop)).Events.Any(it => IsUnwanted(it) && it.TimeMs <= later.TimeMs))
+                return true;
+        }
+
+        return false;
+    }
+
+    private bool IsUnwanted(DatabaseEvent change) => change.Command != "SWAPDB" && change.TimeMs >= atMs;
+
+    private async Task<bool> HasFlushAsync(RestorePoint point, CancellationToken stop)
+    {
+        foreach (var shard in point.Shards)
+        {
+            if (await FindFlushAsync(shard, stop) is not null)
+                return true;
+        }
+
+        return false;
+    }
+
+    /// <summary>The position of the first flush to be left out, if this position includes one. A new base may have its effect already.</summary>
+    private async Task<ShardPosition?> FindFlushAsync(ShardPosition position, CancellationToken stop, long withinMs = long.MaxValue)
+    {
+        var chain = await archive.FindChainAsync(position.ChainId, stop);
+        return FindIn(await LogPath.FindFormerAsync(archive, chain, stop)) ?? FindIn(chain);
+
+        ShardPosition? FindIn(Chain? log) => log?.Events.FirstOrDefault(it => IsUnwanted(it) && it.TimeMs - atMs <= withinMs && it.Offset < position.Offset) is { } flush
+            ? position with { ChainId = log.Id, Offset = flush.Offset }
+            : null;
+    }
+}

@@ -1,0 +1,46 @@
+using System.Globalization;
+using AkkaKv.Backup.Servers;
+using AkkaKv.Node.Operations;
+
+namespace AkkaKv.Backup.Targets;
+
+/// <summary>The INFO and CONFIG GET values of one of the target's masters.</summary>
+internal sealed class TargetMasterInfo(InfoLines info, Dictionary<string, string> settings)
+{
+    private static readonly string[] DropCounters = ["expired_keys", "expired_subkeys", "evicted_keys", "rdb_last_load_keys_expired"];
+
+    public string RunId => info["run_id"];
+
+    public long UptimeMs => (long)info.Number("uptime_in_seconds") * 1000;
+
+    public bool HasQuorum => info["quorum_standing"].Length > 0;
+
+    public bool WasPromoted => info.Number("second_repl_offset") > 0;
+
+    /// <summary>Whether the process has ever expired or evicted anything.</summary>
+    public bool HasDroppedData => DropCounters.Any(name => info.Number(name) > 0);
+
+    public bool Imports => settings["import-mode"] == "yes";
+
+    public int Databases { get; } = (int)InfoLines.NumberOf(settings["databases"]);
+
+    public long ArgumentBytesMax { get; } = (long)InfoLines.NumberOf(settings["proto-max-bulk-len"]);
+
+    public long RequestBytesMax { get; } = (long)InfoLines.NumberOf(settings["client-query-buffer-limit"]);
+
+    public string MasterUser => settings["masteruser"];
+
+    public IEnumerable<int> UsedDatabases => Enumerable.Range(0, Databases).Where(database => KeysIn(database) > 0);
+
+    /// <summary>The number of keys, including marks.</summary>
+    public long Keys => UsedDatabases.Sum(KeysIn);
+
+    public static async Task<TargetMasterInfo> ReadAsync(ServerConnection connection, CancellationToken stop)
+    {
+        var info = await connection.RequireAsync(["INFO", "server", "persistence", "stats", "replication", "keyspace"], stop);
+        var settings = await connection.RequireAsync(["CONFIG", "GET", "import-mode", "databases", "masteruser", "proto-max-bulk-len", "client-query-buffer-limit"], stop);
+        return new TargetMasterInfo(new InfoLines(info.Text), settings.Items.Chunk(2).ToDictionary(pair => pair[0].Text, pair => pair[1].Text));
+    }
+
+    public long KeysIn(int database) => (long)InfoLines.NumberOf(InfoLines.Parts(info[string.Create(CultureInfo.InvariantCulture, $"db{database}")]).GetValueOrDefault("keys", ""));
+}

@@ -1,0 +1,211 @@
+using AkkaKv.Platform;
+
+namespace AkkaKv.Backup.Targets;
+
+/// <summary>One run's ownership of a target: it keeps a mark in each shard, keeps import-mode on, and uses the marks to detect lost writes after a failure.</summary>
+/// <remarks>Every transaction sets a new value of its shard's mark, under a WATCH that was acknowledged before the transaction was sent. A new connection first rewrites each mark, wherever its slot is by then. That aborts any transaction still in flight, so the value shows for certain whether the last one was applied. Any other value means lost writes, or a newer run.</remarks>
+internal sealed class TargetOwnership(JobEventLoop loop, TargetMasters masters, TargetOptions options)
+{
+    private readonly MarkValue _identity = new(options.Job, options.Description, loop.Machine.Random.NextHex(16));
+    private readonly List<MarkKeyState> _marks = [];
+    private readonly Dictionary<TargetShard, MarkKeyState> _markOf = [];
+
+    /// <summary>The runs whose marks this one has found at its start, and may replace.</summary>
+    private HashSet<string>? _formerRuns;
+
+    /// <summary>The masters at the last complete recovery.</summary>
+    private IReadOnlyList<TargetShard>? _known;
+    private long _knownSinceMs;
+    private long _sequence;
+
+    /// <summary>Whether import-mode is turned on and expected to stay on.</summary>
+    public bool KeepsImportMode { get; set; }
+
+    /// <summary>Whether the target is fully loaded. It is written into the marks; data loss resets it.</summary>
+    public bool IsComplete { get; set; }
+
+    /// <summary>The position and key count of a suspended job. They are written into the marks unless data was lost.</summary>
+    public (string Position, long Keys)? Suspension { get; set; }
+
+    /// <summary>The slots that may have lost data since this was reset.</summary>
+    public SlotSet Lost { get; set; } = SlotSet.None;
+
+    /// <summary>The marks of a suspended run whose data the caller may rely on. If they have changed at the start, everything is lost.</summary>
+    public IReadOnlyDictionary<string, string>? Inherited { get; set; }
+
+    /// <summary>Only an operator can tell a promoted target from one that has lost the shards with its marks.</summary>
+    public static BackupException MarksAreGone(string job) => new(
+        BackupFailureKind.InUse,
+        $"The target's marks are gone, as after a promotion. This {job} has stopped, because clients may be using it. If nobody promoted it, it has lost data: start again with --replace.");
+
+    /// <summary>Like <see cref="TargetMasters.RetryAsync"/>, but the outcome of every earlier transaction is known before the step runs.</summary>
+    public Task RetryAsync(Func<Task> step, CancellationToken stop) => masters.RetryAsync(
+        async () =>
+        {
+            if (_known != masters.Shards)
+                await RecoverAsync(stop);
+            await step();
+        },
+        stop);
+
+    public Task RunAsync(TargetShard shard, ShardTransaction transaction, CancellationToken stop)
+    {
+        var (mark, value) = (_markOf[shard], NextValue());
+        mark.Pending = (value, transaction.OnApplied);
+        return transaction.RunAsync(shard, mark, value, KeepsImportMode, stop);
+    }
+
+    /// <summary>Repeats a transaction at every master until all have run it without a change of masters or slots.</summary>
+    public Task RunEverywhereAsync(Func<TargetShard, ShardTransaction> transaction, CancellationToken stop) => RetryAsync(
+        async () =>
+        {
+            await masters.EachAsync(shard => RunAsync(shard, transaction(shard), stop));
+            await masters.EachAsync(shard => shard.CheckRoleAsync(stop));
+        },
+        stop);
+
+    /// <summary>Brings <see cref="Lost"/> up to date without writing.</summary>
+    public Task CheckAsync(CancellationToken stop) => RetryAsync(
+        () => masters.EachAsync(async shard =>
+        {
+            await shard.CheckRoleAsync(stop);
+            await shard.WatchAsync(_markOf[shard].Key, _markOf[shard].Confirmed, KeepsImportMode, stop);
+        }),
+        stop);
+
+    /// <summary>Removes the marks of this run and of former ones.</summary>
+    public Task RemoveMarksAsync(CancellationToken stop) => masters.RetryAsync(() => RemoveMarksExceptAsync([], stop), stop);
+
+    private async Task RecoverAsync(CancellationToken stop)
+    {
+        var found = await masters.SurveyAsync(stop);
+        if (_formerRuns is null)
+            TakeOver(found);
+        RefuseNewerRun(found);
+        RefuseFinishedTarget(found);
+        _markOf.Clear();
+        foreach (var shard in masters.Shards)
+        {
+            if (FindLossWithoutTrace(shard) is { } reason)
+                Lose(shard.Slots, shard, reason);
+            var mark = _marks.Find(mark => masters.OwnerOf(mark.Key) == shard);
+            if (mark is null)
+                _marks.Add(mark = new MarkKeyState(MarkValue.KeyOf(options.Job, shard.Slots.Ranges[0].First)));
+            mark.Slots = mark.Slots.Union(shard.Slots);
+            _markOf[shard] = mark;
+        }
+
+        foreach (var mark in _marks)
+            Compare(mark, found.GetValueOrDefault(mark.Key));
+        await masters.EachAsync(shard => FenceAsync(shard, found, stop));
+
+        // These writes follow the keys that slot moves have imported, so each mark tracks its whole shard from here on.
+        await masters.EachAsync(shard => RunAsync(shard, KeepsImportMode ? new ShardTransaction().With(0, "CONFIG", "SET", "import-mode", "yes") : new(), stop));
+        _marks.RemoveAll(mark => !_markOf.ContainsValue(mark));
+        await RemoveMarksExceptAsync(_marks, stop);
+        foreach (var shard in masters.Shards)
+            _markOf[shard].Slots = shard.Slots;
+        if (_known is null)
+            _knownSinceMs = loop.NowMs;
+        _known = masters.Shards;
+    }
+
+    private void TakeOver(SortedDictionary<string, string> found)
+    {
+        _formerRuns = [.. found.Values.Select(value => MarkValue.Parse(value).Run)];
+        var former = MarkValue.Summarize(found.Values, masters.Shards);
+        IsComplete = former is { IsComplete: true } && former.Job == options.Job;
+        if (Inherited is null)
+            return;
+        _marks.AddRange(Inherited.Select(pair => new MarkKeyState(pair.Key) { Confirmed = pair.Value, Slots = SlotSet.All }));
+        if (former?.SuspendedAt is null)
+            Lose(SlotSet.All, masters.Shards[0], "it has changed since it was inspected");
+    }
+
+    private void RefuseNewerRun(SortedDictionary<string, string> found)
+    {
+        if (found.Values.Select(MarkValue.Parse).FirstOrDefault(mark => mark.Run != _identity.Run && _formerRuns?.Contains(mark.Run) != true) is { } newer)
+            throw new BackupException(BackupFailureKind.InUse, $"Another {newer.Job} has taken over the target, so this {options.Job} has stopped. The other is: {newer.Description}");
+    }
+
+    /// <summary>A promoted standby must not be mistaken for one that has lost its data, which would be overwritten.</summary>
+    private void RefuseFinishedTarget(SortedDictionary<string, string> found)
+    {
+        if (_known is { } known && found.Count == 0 && masters.Shards.Any(shard => !shard.Facts.Imports && (shard.Facts.Keys > 0 || known.Any(old => old.Facts.RunId == shard.Facts.RunId))))
+            throw MarksAreGone(options.Job);
+    }
+
+    /// <summary>Why a shard may have lost data even if all marks are right.</summary>
+    private string? FindLossWithoutTrace(TargetShard shard)
+    {
+        if (_known is null || !KeepsImportMode)
+            return null;
+        var (facts, old) = (shard.Facts, _known.FirstOrDefault(old => old.Name == shard.Name));
+        if (!facts.Imports)
+            return "import-mode was off, so keys may have expired";
+        if (facts.RunId != old?.Facts.RunId && facts.UptimeMs <= loop.NowMs - _knownSinceMs && facts.HasDroppedData)
+            return "keys have expired after a restart";
+        var hasFailedOver = old is null ? facts.WasPromoted : old.ReplicationId != shard.ReplicationId;
+        return hasFailedOver && !facts.HasQuorum && !shard.Slots.Equals(old?.Slots) ? "it has failed over without a quorum while slots moved" : null;
+    }
+
+    private void Compare(MarkKeyState mark, string? value)
+    {
+        if (mark.Confirmed is null || value == mark.Confirmed || (value is not null && value == mark.Pending?.Value))
+            return;
+
+        // Before the first recovery has ended, nothing was written that could be lost.
+        if (_known is not null || Inherited is not null)
+            Lose(mark.Slots, masters.OwnerOf(mark.Key), value is null ? "its mark is gone" : "its mark has an older value");
+        mark.Confirmed = null;
+    }
+
+    /// <summary>The shard's own mark comes last, so that the connection goes on watching it.</summary>
+    private async Task FenceAsync(TargetShard shard, SortedDictionary<string, string> found, CancellationToken stop)
+    {
+        foreach (var mark in _marks.Where(mark => masters.OwnerOf(mark.Key) == shard).OrderBy(mark => mark == _markOf[shard]))
+        {
+            var value = found.GetValueOrDefault(mark.Key);
+            if (mark.Confirmed is null && value is not null && MarkValue.Parse(value).Run != _identity.Run)
+                value = await InterruptAsync(shard, mark.Key, stop);
+            await shard.WatchAsync(mark.Key, value, needsImportMode: false, stop);
+            await new ShardTransaction().RunAsync(shard, mark, mark.Confirmed is null ? NextValue() : value!, needsImportMode: false, stop);
+        }
+    }
+
+    /// <summary>A former run that is still busy would win every race for its mark. XX keeps a late duplicate from marking a finished target.</summary>
+    private async Task<string> InterruptAsync(TargetShard shard, string key, CancellationToken stop)
+    {
+        var value = NextValue();
+        shard.Connection.Send("SET", key, value, "XX");
+        await shard.ReadAsync($"SET {key}", stop);
+        return value;
+    }
+
+    private async Task RemoveMarksExceptAsync(List<MarkKeyState> kept, CancellationToken stop)
+    {
+        while (true)
+        {
+            var found = await masters.SurveyAsync(stop);
+            RefuseNewerRun(found);
+            var surplus = found.Where(pair => !kept.Exists(mark => mark.Key == pair.Key)).ToList();
+            if (surplus.Count == 0)
+                return;
+            foreach (var (key, value) in surplus)
+            {
+                // The condition makes a late duplicate harmless, but a former run may be changing its value all the time.
+                await masters.OwnerOf(key).Connection.RequireAsync(MarkValue.Parse(value).Run == _identity.Run ? ["DELIFEQ", key, value] : ["DEL", key], stop);
+            }
+        }
+    }
+
+    private void Lose(SlotSet slots, TargetShard shard, string reason)
+    {
+        if (!slots.Except(Lost).IsEmpty)
+            loop.Log.Warning("The target {0} may have lost data: {1}. {2} slots must be written again.", shard.Connection.Address, reason, slots.Count);
+        (Lost, IsComplete) = (Lost.Union(slots), false);
+    }
+
+    private string NextValue() =>
+        (_identity with { Sequence = ++_sequence, Marks = masters.Shards.Count, IsComplete = IsComplete && Lost.IsEmpty, Suspension = Lost.IsEmpty ? Suspension : null }).ToString();
+}

@@ -1,0 +1,19 @@
+using AkkaKv.Keyspace;
+using AkkaKv.Slots;
+
+namespace AkkaKv.Commands.Cluster;
+
+/// <summary>Adds up the memory of the keys of a move, a few keys at a time, so that requests are served in between.</summary>
+/// <param name="store">The keys.</param>
+/// <param name="move">The move.</param>
+public sealed class SlotMoveSizer(Store store, SlotMove move)
+{
+    private readonly SlotLoadSurvey _survey = new(store);
+
+    /// <summary>Measures a few more keys. Returns the total bytes when done, otherwise null.</summary>
+    public long? Continue()
+    {
+        _survey.MeasureSome();
+        return _survey.IsComplete ? move.Slots.Sum(range => _survey.Bytes.Skip(range.First).Take(range.Count).Sum()) : null;
+    }
+}

@@ -1,0 +1,179 @@
+using System.Text;
+using AkkaKv.Commands.Table;
+using AkkaKv.Keyspace;
+using AkkaKv.Persistence.Rdb;
+using AkkaKv.Protocol;
+using AkkaKv.Slots;
+
+namespace AkkaKv.Commands.Cluster;
+
+/// <summary>Filters the replication stream during a slot move down to the writes that the target must apply. The target cannot execute a command that also names keys of other slots, so the resulting values of the moving keys are sent instead.</summary>
+public sealed class SlotMoveStream
+{
+    private const int BufferKept = 256 * 1024;
+
+    private readonly CommandEngine _engine;
+    private readonly SlotMove _move;
+    private readonly KeyCommandWriter _commands;
+    private readonly RequestParser _parser = new() { BulkLengthMax = int.MaxValue };
+    private readonly RequestBatch _batch = new();
+    private readonly List<(int Position, KeySpec Spec)> _keys = [];
+    private byte[] _bytes = new byte[4096];
+    private int _length;
+    private int _database;
+    private bool _areFunctionsChanged;
+
+    /// <summary>Starts filtering. The next propagated command must be preceded by SELECT.</summary>
+    public SlotMoveStream(CommandEngine engine, SlotMove move)
+    {
+        (_engine, _move) = (engine, move);
+        _commands = new KeyCommandWriter(Output);
+    }
+
+    private enum KeyOverlap
+    {
+        None,
+        Whole,
+        Partly,
+    }
+
+    /// <summary>The commands for the target that have not been sent yet.</summary>
+    public OutputBuffer Output { get; } = new();
+
+    /// <summary>How many commands were written to <see cref="Output"/>.</summary>
+    public long CommandCount => _commands.Count;
+
+    /// <summary>Whether a command without key arguments (FLUSHALL, SWAPDB) has changed keys, so that the move must restart.</summary>
+    public bool IsBroken { get; private set; }
+
+    /// <summary>Whether a function library was loaded or removed since the last call.</summary>
+    public bool TakeFunctionChange()
+    {
+        bool areChanged = _areFunctionsChanged;
+        _areFunctionsChanged = false;
+        return areChanged;
+    }
+
+    /// <summary>Buffers a piece of the replication stream.</summary>
+    public void Append(ReadOnlySpan<byte> bytes)
+    {
+        if (_bytes.Length - _length < bytes.Length)
+        {
+            Array.Resize(ref _bytes, Math.Max(_length + bytes.Length, _bytes.Length * 2));
+        }
+
+        bytes.CopyTo(_bytes.AsSpan(_length));
+        _length += bytes.Length;
+    }
+
+    /// <summary>Filters the buffered bytes, which must be complete commands that were executed on this node.</summary>
+    public void EndOfCommand()
+    {
+        if (_length == 0)
+        {
+            return;
+        }
+
+        _batch.Clear();
+        if (_parser.Parse(_bytes, 0, _length, _batch, out _) != ParseStatus.Ok)
+        {
+            throw new InvalidOperationException("What is propagated ends within a command.");
+        }
+
+        int databaseBefore = _database;
+        bool isPartly = false;
+        for (int i = 0; i < _batch.Count && !isPartly; i++)
+        {
+            isPartly = Follow(_batch[i]) == KeyOverlap.Partly;
+        }
+
+        _database = databaseBefore;
+        for (int i = 0; i < _batch.Count; i++)
+        {
+            KeyOverlap concern = Follow(_batch[i]);
+            if (concern != KeyOverlap.None && isPartly)
+            {
+                // The values sent already include the last command's effect, so none of these commands may be applied on top.
+                SendValues(_batch[i]);
+            }
+            else if (concern != KeyOverlap.None)
+            {
+                _commands.Select(_database);
+                _commands.Write(_batch[i]);
+            }
+        }
+
+        _batch.Clear();
+        _length = 0;
+        if (_bytes.Length > BufferKept)
+        {
+            _bytes = new byte[4096];
+        }
+    }
+
+    private KeyOverlap Follow(in Arguments request)
+    {
+        if (Ascii.EqualsIgnoreCase(request[0], "SELECT"u8))
+        {
+            DecimalNumber.TryParse(request[1], out long number);
+            _database = (int)number;
+            return KeyOverlap.None;
+        }
+
+        if (CommandTable.Default.FindForCall(request) is not { } row)
+        {
+            return KeyOverlap.None;
+        }
+
+        if (row.Parent?.Name == "function")
+        {
+            _areFunctionsChanged = true;
+            return KeyOverlap.None;
+        }
+
+        // Index definitions are sent separately, in full. FT.DROPINDEX DD propagates the removal of each key.
+        if (row.Module == BuiltInModule.Search)
+        {
+            return KeyOverlap.None;
+        }
+
+        _keys.Clear();
+        KeyExtraction.TryFind(row, request, _keys);
+        IsBroken |= row.Keys.Count == 0 && row.Has(CommandFlags.Write);
+        int moving = 0;
+        foreach ((int position, _) in _keys)
+        {
+            moving += _move.Has(KeySlot.Of(request[position])) ? 1 : 0;
+        }
+
+        return moving == 0 ? KeyOverlap.None : moving == _keys.Count ? KeyOverlap.Whole : KeyOverlap.Partly;
+    }
+
+    private void SendValues(in Arguments request)
+    {
+        foreach ((int position, _) in _keys)
+        {
+            ReadOnlySpan<byte> key = request[position];
+            if (!_move.Has(KeySlot.Of(key)))
+            {
+                continue;
+            }
+
+            // COPY may have written the key to another database.
+            for (int i = 0; i < _engine.Store.DatabaseCount; i++)
+            {
+                Entry entry = _engine.Store[i].Find(key);
+                if (entry.Exists)
+                {
+                    _commands.Select(i);
+                    _commands.Write(entry);
+                }
+                else if (i == _database)
+                {
+                    _commands.Select(i);
+                    _commands.Remove(key);
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,57 @@
+using AkkaKv.Commands.Parameters;
+using AkkaKv.Persistence.Rdb;
+
+namespace AkkaKv.Commands.Execution;
+
+/// <summary>Converts between the access clocks of keys and the idle time or frequency stored in an RDB file, for one policy and instant.</summary>
+/// <param name="Policy"><c>maxmemory-policy</c>.</param>
+/// <param name="DecayMinutes"><c>lfu-decay-time</c>.</param>
+/// <param name="NowMs">Unix milliseconds.</param>
+public sealed record AccessClockConverter(EvictionPolicy Policy, int DecayMinutes, long NowMs) : IAccessClockConverter
+{
+    /// <summary>A key used during a save has a clock ahead of the save's start, which looks almost a full wrap-around old. Idle times within this margin count as 0.</summary>
+    private const long LongestSaveSeconds = 24 * 3600;
+
+    /// <summary>The access clock for a key without usage information.</summary>
+    public uint NewClock => Policy.CountsUses ? LfuCounter.New(NowMs) : AccessClock.At(NowMs);
+
+    /// <inheritdoc/>
+    public RdbKeyMetadata FactsOf(uint accessClock, long expireAtMs) => Policy.Order switch
+    {
+        EvictionOrder.LeastRecentlyUsed or EvictionOrder.LeastRecentlyModified => new RdbKeyMetadata(expireAtMs, IdleSeconds(accessClock), RdbKeyMetadata.None),
+        EvictionOrder.LeastFrequentlyUsed => new RdbKeyMetadata(expireAtMs, RdbKeyMetadata.None, LfuCounter.At(accessClock, NowMs, DecayMinutes)),
+        _ => new RdbKeyMetadata(expireAtMs, RdbKeyMetadata.None, RdbKeyMetadata.None),
+    };
+
+    /// <inheritdoc/>
+    public bool TryGetClock(in RdbKeyMetadata facts, out uint accessClock)
+    {
+        if (Policy.CountsUses)
+        {
+            accessClock = LfuCounter.With((byte)facts.Frequency, NowMs);
+            return facts.Frequency >= 0;
+        }
+
+        accessClock = AccessClock.At(NowMs - (Math.Clamp(facts.IdleSeconds, 0, NowMs / 1000) * 1000));
+        return facts.IdleSeconds >= 0;
+    }
+
+    /// <summary>Converts the access clock of a key from another node. That node's time may be ahead, which would look like a full wrap-around and make the key the first to be evicted.</summary>
+    /// <param name="accessClock">The key's access clock on the other node.</param>
+    /// <param name="countsUses">Whether that node's policy is LFU.</param>
+    internal uint Adopt(uint accessClock, bool countsUses)
+    {
+        if (countsUses != Policy.CountsUses)
+        {
+            return NewClock;
+        }
+
+        return countsUses ? LfuCounter.NotAfter(accessClock, NowMs) : AccessClock.At(NowMs - (IdleSeconds(accessClock) * 1000));
+    }
+
+    private long IdleSeconds(uint accessClock)
+    {
+        long idle = AccessClock.IdleSeconds(accessClock, NowMs);
+        return idle > AccessClock.WrapSeconds - LongestSaveSeconds ? 0 : idle;
+    }
+}

@@ -1,0 +1,183 @@
+using AkkaKv.Commands.Handlers.Streams;
+using AkkaKv.Commands.Statistics;
+using AkkaKv.Keyspace;
+
+namespace AkkaKv.Commands.Execution;
+
+/// <summary>Background work that must keep pace with commands: expiry, freeing large removed values, trimming the tracking table, long queries and index builds. It runs in slices of half a millisecond between requests. Its budget is a share of the time, not a number of keys, so it scales with the load; an idle server gives it all the time.</summary>
+internal sealed class BackgroundWork(CommandEngine engine)
+{
+    private const long SliceNanoseconds = 500_000;
+
+    // About 0.1 ms of work.
+    private const int ElementsPerRound = 1000;
+
+    // The minimum percentage of time for background work on a saturated server.
+    private const int ShareMin = 50;
+    private const int SharePerEffort = 3;
+
+    // The time share rises by one percent for each such number of milliseconds that expiry is overdue, so that expired keys do not pile up.
+    private const int MsLatePerShare = 20;
+    private const int ShareForLatenessMax = 25;
+    private const int ShareMax = 90;
+
+    private static readonly int JobCount = Enum.GetValues<Job>().Length;
+
+    private long _restsUntil;
+    private int _firstJob;
+    private bool _hasWorkLeft;
+    private bool _othersHadTurns;
+
+    private enum Job
+    {
+        Expire,
+        Reclaim,
+        ForgetCachedKeys,
+        RemoveForeignKeys,
+        SurveySlots,
+        MeasureSlots,
+        RunQueries,
+        MaintainIndexes,
+    }
+
+    /// <summary>The sessions that wait for pending stream entries to become idle.</summary>
+    public ClaimWaits ClaimWaits { get; } = new(engine);
+
+    /// <summary>Records that a client's request is being executed.</summary>
+    public void NoteRequest() => _othersHadTurns = true;
+
+    /// <summary>There is new work, which begins at the end of the turn.</summary>
+    public void Wake() => _hasWorkLeft = true;
+
+    /// <summary>Runs the time-driven jobs and one slice. Called several times a second.</summary>
+    public void Cron(long nowMs)
+    {
+        engine.Indexes.Cron(nowMs);
+        engine.Queries.Cron(nowMs);
+        DoSlice(nowMs);
+        ClaimWaits.SignalIdle(nowMs);
+    }
+
+    /// <summary>Runs a slice at the end of a turn, if the time share allows.</summary>
+    public void EndTurn(long nowMs)
+    {
+        if (_hasWorkLeft ? engine.Server.TimestampNanoseconds >= _restsUntil : engine.Store.ReclaimCount > 0)
+        {
+            DoSlice(nowMs);
+        }
+    }
+
+    /// <summary>Continues unfinished work after queued messages have had their turn. If no request ran meanwhile, the server is idle and the time share does not apply.</summary>
+    public void Continue(long nowMs)
+    {
+        if (!_hasWorkLeft)
+        {
+            return;
+        }
+
+        if (_othersHadTurns && engine.Server.TimestampNanoseconds < _restsUntil)
+        {
+            _othersHadTurns = false;
+            engine.Housekeeping.RequestTurn();
+            return;
+        }
+
+        DoSlice(nowMs);
+    }
+
+    private void DoSlice(long nowMs)
+    {
+        long started = engine.Server.TimestampNanoseconds;
+        long until = started + SliceNanoseconds;
+        long ended = started;
+        _hasWorkLeft = false;
+        _othersHadTurns = false;
+        for (int i = 0; i < JobCount; i++)
+        {
+            if (ended >= until && i > 0)
+            {
+                // Out of time. The next slice checks the remaining jobs.
+                _hasWorkLeft = true;
+                break;
+            }
+
+            long begun = ended;
+            var job = (Job)((_firstJob + i) % JobCount);
+            _hasWorkLeft |= Do(job, nowMs, until, ref ended);
+            if (job == Job.Expire)
+            {
+                engine.Statistics.ExpiryCycleNanoseconds += ended - begun;
+                engine.ObserveLatency(LatencyMonitor.ExpireCycle, ended - begun, nowMs);
+            }
+        }
+
+        _firstJob = (_firstJob + 1) % JobCount;
+        if (_hasWorkLeft)
+        {
+            int share = Share(nowMs);
+            _restsUntil = ended + ((ended - started) * (100 - share) / share);
+            engine.Housekeeping.RequestTurn();
+        }
+
+        if (engine.Queries.TakeHasFinished())
+        {
+            engine.Waiting.ResumeReady(nowMs);
+        }
+    }
+
+    private int Share(long nowMs)
+    {
+        long forLateness = Math.Min(engine.Expiry.LatenessMs(nowMs) / MsLatePerShare, ShareForLatenessMax);
+        return Math.Min(ShareMin + (SharePerEffort * (engine.Settings.ActiveExpireEffort - 1)) + (int)forLateness, ShareMax);
+    }
+
+    /// <summary>Runs one job until it is done or time runs out. Returns whether work remains.</summary>
+    private bool Do(Job job, long nowMs, long until, ref long now)
+    {
+        while (DoSome(job, nowMs))
+        {
+            engine.Indexes.Updates.Apply(nowMs);
+            now = engine.Server.TimestampNanoseconds;
+            if (now >= until)
+            {
+                engine.Statistics.ExpiryCyclesCutShort += job == Job.Expire ? 1 : 0;
+                return true;
+            }
+        }
+
+        now = engine.Server.TimestampNanoseconds;
+        return false;
+    }
+
+    /// <summary>Runs one step of a job, some tens of microseconds; false if there was nothing to do.</summary>
+    private bool DoSome(Job job, long nowMs)
+    {
+        Store store = engine.Store;
+        switch (job)
+        {
+            case Job.Expire:
+                bool hasRemovedIds = IdempotencyCommands.ExpireSome(store, nowMs);
+                return engine.Expiry.RemoveSome(nowMs) || hasRemovedIds;
+            case Job.Reclaim when store.ReclaimCount > 0:
+                store.ReclaimSome(ElementsPerRound);
+                return true;
+            case Job.ForgetCachedKeys when engine.Tracking.Exceeds(engine.Settings.TrackingTableMaxKeys):
+                engine.Tracking.DropSome(engine.Settings.TrackingTableMaxKeys);
+                return true;
+            case Job.RemoveForeignKeys:
+                return engine.ForeignKeys.RemoveSome(nowMs);
+            case Job.SurveySlots when engine.Cluster?.Survey is { } survey:
+                return survey.MeasureSome();
+            case Job.MeasureSlots:
+                return engine.Slots.Memory.MeasureSome(nowMs);
+            case Job.RunQueries:
+                // Update the indexes first, so that a query never sees a deleted key's document.
+                engine.Indexes.Updates.Apply(nowMs);
+                return engine.Queries.RunSome(nowMs);
+            case Job.MaintainIndexes:
+                return engine.Indexes.Updates.WorkSome(nowMs);
+            default:
+                return false;
+        }
+    }
+}

@@ -1,0 +1,337 @@
+using AkkaKv.Commands.Host;
+using AkkaKv.Commands.Migrations;
+using AkkaKv.Commands.Search;
+using AkkaKv.Commands.Sessions;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Commands.Execution;
+
+/// <summary>The blocked sessions and the order in which they resume. Hosts are notified only between commands, because they react by executing the session's next requests.</summary>
+internal sealed class BlockedSessions(CommandEngine engine)
+{
+    private readonly LinkedList<ClientSession> _waiting = [];
+    private readonly SortedSet<(long DeadlineMs, long SessionId)> _deadlines = [];
+    private readonly Queue<ClientSession> _ready = new();
+    private int _heldBack;
+    private bool _migrationEnded;
+    private bool _slotsDecided;
+    private int _forFsync;
+    private bool _resuming;
+
+    /// <summary>The number of blocked sessions, including those held by a pause or a migration, as in Redis.</summary>
+    public int Count => _waiting.Count;
+
+    /// <summary>Whether a session is blocked in WAITAOF.</summary>
+    public bool AwaitsFsync => _forFsync > 0;
+
+    public int TimedCount => _deadlines.Count;
+
+    /// <summary>The earliest timeout in Unix milliseconds, or <see cref="long.MaxValue"/>.</summary>
+    public long NextDeadlineMs { get; private set; } = long.MaxValue;
+
+    /// <summary>Registers a session whose <see cref="ClientSession.Blocked"/> state is set.</summary>
+    public void Add(ClientSession session)
+    {
+        BlockedState blocked = session.Blocked!;
+        blocked.ListNode = _waiting.AddLast(session);
+        _heldBack += blocked is HeldBackRequest ? 1 : 0;
+        _forFsync += blocked is BlockedForFsync ? 1 : 0;
+        if (blocked.DeadlineMs != long.MaxValue)
+        {
+            _deadlines.Add((blocked.DeadlineMs, session.Id));
+            NextDeadlineMs = _deadlines.Min.DeadlineMs;
+        }
+    }
+
+    /// <summary>Removes a session from the blocked set; false if it was not blocked.</summary>
+    public bool Remove(ClientSession session)
+    {
+        if (session.Blocked is not { ListNode: { } node } blocked)
+        {
+            return false;
+        }
+
+        session.Blocked = null;
+        blocked.ListNode = null;
+        _waiting.Remove(node);
+        _heldBack -= blocked is HeldBackRequest ? 1 : 0;
+        _forFsync -= blocked is BlockedForFsync ? 1 : 0;
+        if (blocked.DeadlineMs != long.MaxValue)
+        {
+            _deadlines.Remove((blocked.DeadlineMs, session.Id));
+            NextDeadlineMs = _deadlines.Count == 0 ? long.MaxValue : _deadlines.Min.DeadlineMs;
+        }
+
+        if (blocked is BlockedOnKeys onKeys)
+        {
+            engine.AwaitedKeys.Remove(onKeys);
+        }
+        else if (blocked is BlockedBySuccessor late)
+        {
+            late.Request.GiveUp();
+        }
+        else if (blocked is BlockedByQuery query)
+        {
+            engine.Queries.Forget(query);
+        }
+
+        engine.Sessions.Recount(session);
+        return true;
+    }
+
+    /// <summary>Unblocks a session whose reply, if any, has been written, and queues it to resume.</summary>
+    public void Finish(ClientSession session)
+    {
+        if (Remove(session))
+        {
+            _ready.Enqueue(session);
+        }
+    }
+
+    /// <summary>Shifts all deadlines after a wall clock jump, so that the remaining times are unchanged.</summary>
+    public void ClockWasSet(long byMs)
+    {
+        _deadlines.Clear();
+        foreach (ClientSession session in _waiting)
+        {
+            BlockedState blocked = session.Blocked!;
+            if (blocked.DeadlineMs != long.MaxValue)
+            {
+                blocked.DeadlineMs += byMs;
+                _deadlines.Add((blocked.DeadlineMs, session.Id));
+            }
+        }
+
+        NextDeadlineMs = _deadlines.Count == 0 ? long.MaxValue : _deadlines.Min.DeadlineMs;
+    }
+
+    /// <summary>Times out overdue sessions with their command's timeout reply.</summary>
+    public void EndOverdue(long nowMs)
+    {
+        while (nowMs >= NextDeadlineMs)
+        {
+            ClientSession session = engine.Sessions.Find(_deadlines.Min.SessionId)!;
+            TimeOut(session, session.Blocked!);
+        }
+    }
+
+    /// <summary>Sends <paramref name="session"/> its command's timeout reply and unblocks it.</summary>
+    public void TimeOut(ClientSession session, BlockedState blocked)
+    {
+        switch (blocked)
+        {
+            case BlockedForReplicas wait:
+                session.Reply.Integer(engine.Replication.CountReplicasAt(wait.Offset));
+                break;
+            case BlockedForFsync wait:
+                ReplyFsyncs(session, wait);
+                break;
+            case BlockedOnKeys:
+                session.Reply.NullArray();
+                engine.Calls.GaveUp(session, failed: false);
+                break;
+        }
+
+        Finish(session);
+    }
+
+    /// <summary>Ends the WAITs for which enough replicas have acknowledged.</summary>
+    public void CheckReplicas()
+    {
+        for (LinkedListNode<ClientSession>? node = _waiting.First, next; node is not null; node = next)
+        {
+            next = node.Next;
+            ClientSession session = node.Value;
+            if (session.Blocked is BlockedForReplicas wait)
+            {
+                int acknowledged = engine.Replication.CountReplicasAt(wait.Offset);
+                if (acknowledged >= wait.Replicas)
+                {
+                    session.Reply.Integer(acknowledged);
+                    Finish(session);
+                }
+            }
+        }
+    }
+
+    /// <summary>Replies to the client of a finished MIGRATE, and lets the requests that it held be retried.</summary>
+    public void EndMigration(Migration migration, Action<ReplyWriter> answer)
+    {
+        _migrationEnded = true;
+        ClientSession? session = _waiting.FirstOrDefault(session => session.Blocked is BlockedOnMigrateTarget wait && wait.Migration == migration);
+        if (session is null)
+        {
+            // The client has disconnected.
+            return;
+        }
+
+        int errors = session.Reply.ErrorCount;
+        answer(session.Reply);
+        if (session.Reply.ErrorCount > errors)
+        {
+            engine.Statistics.RecordError(session.Reply.LastErrorCode);
+        }
+
+        session.WriteOffset = engine.Replication.Offset;
+        Finish(session);
+    }
+
+    /// <summary>Lets requests that wait for slot ownership to be decided be retried.</summary>
+    public void SlotsDecided() => _slotsDecided = true;
+
+    /// <summary>Holds the clients blocked on keys in these slots. Their requests rerun once the slots' owner is decided.</summary>
+    public void HoldBack(Func<int, bool> isConcerned)
+    {
+        List<ClientSession> concerned =
+            [.. _waiting.Where(session => session.Blocked is BlockedOnKeys wait && wait.Keys.Exists(awaited => isConcerned(Slots.KeySlot.Of(awaited.Key))))];
+        foreach (ClientSession session in concerned)
+        {
+            HoldBack(session, ((BlockedOnKeys)session.Blocked!).Request);
+        }
+    }
+
+    /// <summary>Ends the wait of a session without a reply. Its request runs again after the next <see cref="SlotsDecided"/>.</summary>
+    public void HoldBack(ClientSession session, OwnedArguments request)
+    {
+        Remove(session);
+        session.Blocked = new BlockedByMove(request) { DeadlineMs = long.MaxValue };
+        Add(session);
+    }
+
+    /// <summary>Completes each WAITAOF whose writes enough nodes have fsynced.</summary>
+    public void CheckFsyncs()
+    {
+        for (LinkedListNode<ClientSession>? node = _forFsync == 0 ? null : _waiting.First, next; node is not null; node = next)
+        {
+            next = node.Next;
+            ClientSession session = node.Value;
+            if (session.Blocked is BlockedForFsync wait && CountFsyncs(wait) is var (local, replicas)
+                && local >= (wait.Local ? 1 : 0) && replicas >= wait.Replicas)
+            {
+                ReplyFsyncs(session, wait);
+                Finish(session);
+            }
+        }
+    }
+
+    /// <summary>Whether this node (0 or 1), and how many replicas, have fsynced the writes of a WAITAOF. An AOF whose base snapshot is incomplete does not count.</summary>
+    public (int Local, int Replicas) CountFsyncs(BlockedForFsync wait)
+    {
+        AofFacts aof = engine.Server.GetAof();
+        return (aof.IsComplete && aof.FsyncedOffset >= wait.FileOffset ? 1 : 0, engine.Replication.CountReplicasFsyncedAt(wait.Offset));
+    }
+
+    /// <summary>Replies to a WAITAOF with the current counts.</summary>
+    public void ReplyFsyncs(ClientSession session, BlockedForFsync wait)
+    {
+        (int local, int replicas) = CountFsyncs(wait);
+        session.Reply.Array(2);
+        session.Reply.Integer(local);
+        session.Reply.Integer(replicas);
+    }
+
+    /// <summary>Disconnects blocked clients after a demotion, so that they look for the new master. Redis sends an error first, but that terminates workers that would survive a lost connection. A router gets the error, which shows that nothing was executed, and retries on the new master.</summary>
+    public void DisconnectAll()
+    {
+        for (LinkedListNode<ClientSession>? node = _waiting.First, next; node is not null; node = next)
+        {
+            next = node.Next;
+            ClientSession session = node.Value;
+            if (session.Blocked is HeldBackRequest or BlockedBySuccessor)
+            {
+                continue;
+            }
+
+            if (!session.IsRouted)
+            {
+                engine.Closing.Close(session, "its command was blocked when the server became a replica");
+                continue;
+            }
+
+            session.Reply.Error("UNBLOCKED force unblock from blocking operation, instance state changed (master -> replica?)"u8);
+            engine.Statistics.RecordError(session.Reply.LastErrorCode);
+            Finish(session);
+        }
+    }
+
+    /// <summary>Resumes unblocked sessions, and reruns held requests whose hold has ended.</summary>
+    public void ResumeReady(long nowMs)
+    {
+        if (_resuming || (_ready.Count == 0 && _heldBack == 0))
+        {
+            return;
+        }
+
+        _resuming = true;
+        try
+        {
+            if (_heldBack > 0 && (!engine.Pause.IsActive(nowMs) || _migrationEnded || _slotsDecided))
+            {
+                RunHeldBack(nowMs);
+            }
+
+            while (_ready.TryDequeue(out ClientSession? session))
+            {
+                if (!session.IsClosing)
+                {
+                    session.Host.OutputReady();
+                    session.RaiseUnblocked();
+                }
+            }
+        }
+        finally
+        {
+            _resuming = false;
+        }
+    }
+
+    private void RunHeldBack(long nowMs)
+    {
+        bool isPaused = engine.Pause.IsActive(nowMs);
+        (bool migrationEnded, bool slotsDecided) = (_migrationEnded, _slotsDecided);
+        (_migrationEnded, _slotsDecided) = (false, false);
+        List<ClientSession> heldBack =
+        [
+            .. _waiting.Where(session => (session.Blocked is BlockedByPause && !isPaused)
+                || (session.Blocked is BlockedByMigration && migrationEnded)
+                || (session.Blocked is BlockedByMove && slotsDecided)),
+        ];
+        long begunAt = engine.Server.TimestampNanoseconds;
+        foreach (ClientSession session in heldBack)
+        {
+            if (session.Blocked is not HeldBackRequest request)
+            {
+                // An earlier request in this loop has closed the session.
+                continue;
+            }
+
+            Remove(session);
+            long elapsedMs = (engine.Server.TimestampNanoseconds - begunAt) / 1_000_000;
+            switch (ExecuteHeldBack(session, request, nowMs + elapsedMs))
+            {
+                case ExecutionResult.Continue:
+                    _ready.Enqueue(session);
+                    break;
+                case ExecutionResult.Close:
+                    session.Host.OutputReady();
+                    session.Host.Close("closed by its own command");
+                    break;
+            }
+        }
+    }
+
+    /// <summary>Isolates internal errors in a held request from the other held requests and from the client in whose turn they run.</summary>
+    private ExecutionResult ExecuteHeldBack(ClientSession session, HeldBackRequest request, long nowMs)
+    {
+        try
+        {
+            return engine.Execute(session, request.Request.View, nowMs);
+        }
+        catch (Exception e)
+        {
+            engine.Server.Log(3, $"A request that was held back failed inside the server; its client is disconnected: {e}");
+            engine.Closing.Abort(session, "a defect inside the server");
+            return ExecutionResult.Blocked;
+        }
+    }
+}

@@ -1,0 +1,116 @@
+using AkkaKv.Commands.Sessions;
+using AkkaKv.Commands.Table;
+
+namespace AkkaKv.Commands.Execution;
+
+/// <summary>Disconnects the clients of a demoted master, because most libraries look for the new master only when their connection closes. Redis Sentinel sends CLIENT KILL for this; here it happens on every demotion.</summary>
+/// <remarks>Cluster clients are redirected by MOVED, and would lose a request with their connection. They are disconnected only after a grace period, which clients that found the shard through the sentinels need.</remarks>
+internal sealed class DemotedMasterClients(CommandEngine engine)
+{
+    /// <summary>How long after a demotion clients may still be directed to this server, in milliseconds.</summary>
+    private const long GracePeriodMs = 5_000;
+
+    /// <summary>A client that has been silent for this many milliseconds has no request in flight.</summary>
+    private const long IdleMs = 100;
+
+    private bool _hasFormer;
+    private bool _wasMaster = true;
+    private bool _handsOver;
+    private long _changedAtMs;
+    private long _looksUntilMs;
+    private long _lookedAtMs;
+
+    /// <summary>The client whose command is changing the role. It stays connected to get its reply.</summary>
+    public ClientSession? Ordering { get; set; }
+
+    /// <summary>Checks for a role change. Called outside of any command.</summary>
+    public void CheckRole(long nowMs)
+    {
+        // A failover in progress may still be aborted, leaving this node the master.
+        if (engine.Replication.IsReplica && engine.Replication.IsFailingOver)
+        {
+            _handsOver = true;
+            return;
+        }
+
+        bool ends = _wasMaster && engine.Replication.IsReplica;
+        if (_wasMaster == engine.Replication.IsReplica)
+        {
+            (_wasMaster, _changedAtMs) = (!_wasMaster, nowMs);
+            foreach (ClientSession session in engine.Sessions.All)
+            {
+                session.IsFromFormerTerm = false;
+            }
+        }
+
+        if (ends)
+        {
+            (_looksUntilMs, _lookedAtMs) = (nowMs + GracePeriodMs, nowMs);
+            if (_handsOver && engine.Cluster is null)
+            {
+                engine.SuccessorForwarder.Begin(_looksUntilMs);
+            }
+
+            Disconnect(session => session != Ordering && !TryKeep(session));
+        }
+
+        _handsOver = false;
+        Ordering = null;
+    }
+
+    /// <summary>Disconnects clients that reconnected here before they learned of the new master. Otherwise they would stay, with every write refused.</summary>
+    public void Cron(long nowMs)
+    {
+        engine.SuccessorForwarder.Cron(nowMs);
+        if (nowMs < _looksUntilMs && !_wasMaster)
+        {
+            long idleSinceMs = TakeIdleLimit(nowMs);
+            Disconnect(session => session.WantedMaster || (session.IsFromFormerTerm && engine.Cluster is null && session.LastInteractionMs <= idleSinceMs));
+        }
+        else if (_hasFormer)
+        {
+            _hasFormer = false;
+            Disconnect(session => session.IsFromFormerTerm && !_wasMaster);
+        }
+    }
+
+    /// <summary>Whether a client needs no CLIENT KILL to learn the role: it connected after the promotion, is already being disconnected, or is redirected by MOVED.</summary>
+    public bool KnowsRole(ClientSession session) => session.IsFromFormerTerm || (engine.Cluster is not null && session.Kind == SessionKind.Normal)
+        || session.Blocked is BlockedBySuccessor || (_wasMaster && !engine.Replication.IsReplica && session.CreatedAtMs >= _changedAtMs);
+
+    /// <summary>The time since which a client must have been silent to count as idle. It must be idle at two checks: after a process stall every client seems idle, while its request waits in the socket.</summary>
+    private long TakeIdleLimit(long nowMs)
+    {
+        if (nowMs - _lookedAtMs < IdleMs / 2)
+        {
+            return long.MinValue;
+        }
+
+        long limitMs = _lookedAtMs - (IdleMs / 2);
+        _lookedAtMs = nowMs;
+        return limitMs;
+    }
+
+    private void Disconnect(Func<ClientSession, bool> isChosen)
+    {
+        foreach (ClientSession session in engine.Sessions.All)
+        {
+            if (session.Kind == SessionKind.Normal && !session.FindsMasterItself && isChosen(session) && session.Blocked is not BlockedBySuccessor)
+            {
+                engine.Closing.Close(session, "the server is a master no longer");
+            }
+        }
+    }
+
+    /// <summary>Keeps a client connected until it is idle, if possible, because closing at once could lose a request in flight. Requests held during the handover are rerun, and so are forwarded to the new master.</summary>
+    private bool TryKeep(ClientSession session)
+    {
+        if (engine.Cluster is null
+            && (!engine.SuccessorForwarder.CanForward(session) || session.Blocked is not (null or BlockedByPause) || (session.Blocked is not null && session.LastCommand!.Has(CommandFlags.Blocking))))
+        {
+            return false;
+        }
+
+        return _hasFormer = session.IsFromFormerTerm = true;
+    }
+}

@@ -1,0 +1,146 @@
+using AkkaKv.Commands.Parameters;
+using AkkaKv.Keyspace;
+
+namespace AkkaKv.Commands.Execution.Eviction;
+
+/// <summary>Finds the next key to evict. LRU, LRM and LFU sample <c>maxmemory-samples</c> keys per database and take the best candidate seen so far; the TTL policy knows the next expiring key exactly. Keys of slots that this shard does not own are never evicted.</summary>
+internal sealed class EvictionVictimSearch(CommandEngine engine)
+{
+    /// <summary>After this many keys of other shards in a row, a database counts as having no key to evict.</summary>
+    private const int DrawsMax = 256;
+
+    private readonly EvictionPool _pool = new();
+    private readonly EvictionCandidate _single = new();
+    private EvictionPolicy _policy = EvictionPolicy.NoEviction;
+    private int _nextDatabase;
+
+    /// <summary>The next victim; null if no key may be evicted. Valid until the next search.</summary>
+    public EvictionCandidate? Find(long nowMs)
+    {
+        EvictionPolicy policy = engine.Settings.MaxMemoryPolicy;
+        if (policy != _policy)
+        {
+            _policy = policy;
+            _pool.Clear();
+        }
+
+        return policy.Order switch
+        {
+            EvictionOrder.None => null,
+            EvictionOrder.Random => FindAny(),
+            EvictionOrder.EarliestExpiry => FindEarliest(),
+            _ => FindBest(nowMs),
+        };
+    }
+
+    /// <summary>Candidates are copies of key names, so keys that were removed or used since sampling are skipped.</summary>
+    private EvictionCandidate? FindBest(long nowMs)
+    {
+        while (Sample(nowMs))
+        {
+            while (_pool.TryTake(out EvictionCandidate? candidate))
+            {
+                Entry entry = engine.Store[candidate.Database].Find(candidate.Key);
+                if (entry.Exists && IsEvictable(entry) && Score(entry, nowMs) >= candidate.Score)
+                {
+                    return candidate;
+                }
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>Offers a sample of each database to the pool. False: there is no key to evict in any.</summary>
+    private bool Sample(long nowMs)
+    {
+        bool found = false;
+        for (int i = 0; i < engine.Store.DatabaseCount; i++)
+        {
+            Database database = engine.Store[i];
+            for (long sample = Math.Min(engine.Settings.MaxMemorySamples, CountOf(database)); sample > 0 && RandomOf(database) is { Exists: true } entry; sample--)
+            {
+                found = true;
+                _pool.Offer(i, entry.Key, Score(entry, nowMs));
+            }
+        }
+
+        return found;
+    }
+
+    /// <summary>Takes the databases in turn, so that each loses keys at the same pace.</summary>
+    private EvictionCandidate? FindAny()
+    {
+        for (int i = 0; i < engine.Store.DatabaseCount; i++)
+        {
+            _nextDatabase = (_nextDatabase + 1) % engine.Store.DatabaseCount;
+            Database database = engine.Store[_nextDatabase];
+            if (CountOf(database) > 0 && RandomOf(database) is { Exists: true } entry)
+            {
+                _single.Set(_nextDatabase, entry.Key, score: 0);
+                return _single;
+            }
+        }
+
+        return null;
+    }
+
+    private EvictionCandidate? FindEarliest()
+    {
+        Database? earliest = null;
+        for (int i = 0; i < engine.Store.DatabaseCount; i++)
+        {
+            Database database = engine.Store[i];
+            DeferForeignKeys(database);
+            if (database.ExpiringCount > 0 && (earliest is null || database.NextExpireAtMs < earliest.NextExpireAtMs))
+            {
+                earliest = database;
+            }
+        }
+
+        if (earliest is null)
+        {
+            return null;
+        }
+
+        if (!engine.Owns(earliest.NextExpiringEntry.Key))
+        {
+            return FindAny();
+        }
+
+        _single.Set(earliest.Index, earliest.NextExpiringEntry.Key, score: 0);
+        return _single;
+    }
+
+    /// <summary>Moves keys of other shards away from the front of the expiry order, a bounded number at a time.</summary>
+    private void DeferForeignKeys(Database database)
+    {
+        for (int i = 0; i < DrawsMax && database.NextExpiringEntry is { Exists: true } entry && !engine.Owns(entry.Key); i++)
+        {
+            database.DeferExpiry(entry);
+        }
+    }
+
+    private long Score(Entry entry, long nowMs) =>
+        _policy.CountsUses
+            ? byte.MaxValue - LfuCounter.At(entry.AccessClock, nowMs, engine.Settings.LfuDecayMinutes)
+            : AccessClock.IdleSeconds(entry.AccessClock, nowMs);
+
+    private bool IsEvictable(Entry entry) => (!_policy.OnlyExpiring || entry.ExpireAtMs != Database.NoExpiry) && engine.Owns(entry.Key);
+
+    private long CountOf(Database database) => _policy.OnlyExpiring ? database.ExpiringCount : database.Count;
+
+    private Entry RandomOf(Database database)
+    {
+        for (int i = 0; i < DrawsMax; i++)
+        {
+            Entry entry = _policy.OnlyExpiring ? database.RandomExpiringEntry(engine.Random.Next()) : database.RandomEntry(engine.Random.Next());
+            if (engine.Owns(entry.Key))
+            {
+                return entry;
+            }
+        }
+
+        return default;
+    }
+}

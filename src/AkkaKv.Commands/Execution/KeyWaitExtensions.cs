@@ -1,0 +1,107 @@
+using AkkaKv.Commands.Sessions;
+using AkkaKv.Commands.Text;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Commands.Execution;
+
+/// <summary>Helpers for handlers of commands that block on keys. See <see cref="KeyWait"/>.</summary>
+public static class KeyWaitExtensions
+{
+    // Timeouts with more digits than this skip the integer fast path, because they may overflow.
+    private const int PlainDigitsMax = 12;
+
+    /// <summary>Blocks the session until one of the keys starting at argument <paramref name="firstKey"/> has data for <paramref name="wait"/>; the handler then writes no reply. Returns false where blocking is not allowed (in a transaction or script, or on the link from a master); the handler then sends its empty reply.</summary>
+    /// <param name="context">The command that found nothing.</param>
+    /// <param name="wait">How the command resumes.</param>
+    /// <param name="firstKey">The argument that is the first key.</param>
+    /// <param name="keyCount">The number of keys; duplicates are allowed.</param>
+    /// <param name="deadlineMs">When waiting ends, Unix milliseconds, or <see cref="long.MaxValue"/>.</param>
+    public static bool TryWaitForKeys(this CommandContext context, KeyWait wait, int firstKey, int keyCount, long deadlineMs)
+    {
+        if (!context.MayWait)
+        {
+            return false;
+        }
+
+        var blocked = new BlockedOnKeys(new OwnedArguments(context.Args), context.Row, context.Database.Index, wait) { DeadlineMs = deadlineMs };
+        for (int i = firstKey; i < firstKey + keyCount; i++)
+        {
+            context.Engine.AwaitedKeys.Add(context.Session, blocked, context.Args[i]);
+        }
+
+        context.Engine.Block(context.Session, blocked);
+        return true;
+    }
+
+    /// <summary>As <see cref="TryWaitForKeys"/>, but where blocking is not allowed it replies with a null array, as on a timeout.</summary>
+    public static void WaitForKeys(this CommandContext context, KeyWait wait, int firstKey, int keyCount, long deadlineMs)
+    {
+        if (!context.TryWaitForKeys(wait, firstKey, keyCount, deadlineMs))
+        {
+            context.Reply.NullArray();
+        }
+    }
+
+    /// <summary>
+    /// Reads a timeout in seconds, which may have a fraction; 0 means to wait for ever. On failure the error is written and false returned.
+    /// </summary>
+    /// <param name="context">The command.</param>
+    /// <param name="index">The argument.</param>
+    /// <param name="deadlineMs">When the time is over, Unix milliseconds, or <see cref="long.MaxValue"/>.</param>
+    public static bool TryReadTimeoutSeconds(this CommandContext context, int index, out long deadlineMs)
+    {
+        deadlineMs = long.MaxValue;
+        ReadOnlySpan<byte> text = context.Args[index];
+        if (text.Length > PlainDigitsMax || !DecimalNumber.TryParse(text, out long seconds))
+        {
+            if (!ExtendedFloatReader.TryParse(text, out ExtendedFloat value))
+            {
+                context.Reply.Error("ERR timeout is not a float or out of range"u8);
+                return false;
+            }
+
+            // In Redis 7.0, a timeout that overflows 64-bit milliseconds becomes negative.
+            long overflow = context.Settings.RepliesAsRedis8 && text[0] != '-' ? long.MaxValue : -1;
+            return TryAddTimeout(context, value.TryGetThousandfoldCeiling(out long ms) ? ms : overflow, out deadlineMs);
+        }
+
+        return TryAddTimeout(context, seconds * 1000, out deadlineMs);
+    }
+
+    /// <summary>As <see cref="TryReadTimeoutSeconds"/>, of an integer number of milliseconds (XREAD BLOCK).</summary>
+    public static bool TryReadTimeoutMilliseconds(this CommandContext context, int index, out long deadlineMs)
+    {
+        deadlineMs = long.MaxValue;
+        if (DecimalNumber.TryParse(context.Args[index], out long timeoutMs))
+        {
+            return TryAddTimeout(context, timeoutMs, out deadlineMs);
+        }
+
+        context.Reply.Error("ERR timeout is not an integer or out of range"u8);
+        return false;
+    }
+
+    /// <summary>Redis 8.8 refuses a timeout whose deadline overflows 64 bits. Returns true if that error was written.</summary>
+    internal static bool RefusesAsTooLong(this CommandContext context, long timeoutMs)
+    {
+        bool refuses = context.Settings.RepliesAsRedis8 && timeoutMs > long.MaxValue - context.NowMs;
+        if (refuses)
+        {
+            context.Reply.Error("ERR timeout is out of range"u8);
+        }
+
+        return refuses;
+    }
+
+    private static bool TryAddTimeout(CommandContext context, long timeoutMs, out long deadlineMs)
+    {
+        deadlineMs = timeoutMs == 0 || timeoutMs > long.MaxValue - context.NowMs ? long.MaxValue : context.NowMs + timeoutMs;
+        if (timeoutMs >= 0)
+        {
+            return !context.RefusesAsTooLong(timeoutMs);
+        }
+
+        context.Reply.Error("ERR timeout is negative"u8);
+        return false;
+    }
+}

@@ -1,0 +1,63 @@
+namespace AkkaKv.Commands.Execution;
+
+/// <summary>The 24-bit access clock under an LFU policy, as in Redis: the minute of the last decay (16 bits, wrapping after 45 days) and a counter (8 bits). The counter grows with the logarithm of the uses, and drops by one every <c>lfu-decay-time</c> minutes.</summary>
+public static class LfuCounter
+{
+    /// <summary>A new key's counter, high enough that the key is not evicted before it can be used.</summary>
+    public const byte Initial = 5;
+
+    private const uint MinuteMask = 0xFFFF;
+    private const int MillisecondsPerMinute = 60_000;
+    private const int MinutesPerDay = 24 * 60;
+
+    /// <summary>The clock of a key that is created at <paramref name="nowMs"/>.</summary>
+    public static uint New(long nowMs) => Clock(nowMs, Initial);
+
+    /// <summary>The access clock for a key with a given counter.</summary>
+    public static uint With(byte counter, long nowMs) => Clock(nowMs, counter);
+
+    /// <summary>The counter as it is at <paramref name="nowMs"/>.</summary>
+    /// <param name="clock">The entry's access clock.</param>
+    /// <param name="nowMs">Unix milliseconds.</param>
+    /// <param name="decayMinutes"><c>lfu-decay-time</c>; 0: it is never lowered.</param>
+    public static byte At(uint clock, long nowMs, int decayMinutes)
+    {
+        uint counter = clock & byte.MaxValue;
+        if (decayMinutes == 0)
+        {
+            return (byte)counter;
+        }
+
+        uint minutes = (Minute(nowMs) - (clock >> 8)) & MinuteMask;
+        uint lowered = minutes / (uint)decayMinutes;
+        return (byte)(counter > lowered ? counter - lowered : 0);
+    }
+
+    /// <summary>The access clock after one more use. The counter grows by one with a probability of one in (counter - <see cref="Initial"/>) * <paramref name="logFactor"/> + 1 (Morris's approximate counting).</summary>
+    /// <param name="clock">The entry's access clock.</param>
+    /// <param name="nowMs">Unix milliseconds.</param>
+    /// <param name="decayMinutes"><c>lfu-decay-time</c>.</param>
+    /// <param name="logFactor"><c>lfu-log-factor</c>.</param>
+    /// <param name="random">64 random bits.</param>
+    public static uint Used(uint clock, long nowMs, int decayMinutes, int logFactor, ulong random)
+    {
+        byte counter = At(clock, nowMs, decayMinutes);
+        if (counter < byte.MaxValue)
+        {
+            ulong oneIn = ((ulong)Math.Max(counter - Initial, 0) * (uint)logFactor) + 1;
+            if (Math.BigMul(random, oneIn, out _) == 0)
+            {
+                counter++;
+            }
+        }
+
+        return Clock(nowMs, counter);
+    }
+
+    /// <summary>The clock with its minute set back to <paramref name="nowMs"/>, if that minute is up to a day ahead.</summary>
+    internal static uint NotAfter(uint clock, long nowMs) => (((clock >> 8) - Minute(nowMs)) & MinuteMask) <= MinutesPerDay ? Clock(nowMs, (byte)clock) : clock;
+
+    private static uint Clock(long nowMs, byte counter) => (Minute(nowMs) << 8) | counter;
+
+    private static uint Minute(long nowMs) => (uint)(nowMs / MillisecondsPerMinute) & MinuteMask;
+}

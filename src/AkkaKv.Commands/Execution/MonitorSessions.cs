@@ -1,0 +1,60 @@
+using System.Globalization;
+using System.Text;
+using AkkaKv.Commands.Sessions;
+using AkkaKv.Commands.Table;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Commands.Execution;
+
+/// <summary>The sessions in MONITOR mode.</summary>
+public sealed class MonitorSessions
+{
+    private readonly List<ClientSession> _sessions = [];
+
+    internal MonitorSessions()
+    {
+    }
+
+    /// <summary>Whether any session is in MONITOR mode.</summary>
+    public bool Any => _sessions.Count > 0;
+
+    internal void Add(ClientSession session)
+    {
+        session.IsMonitor = true;
+        _sessions.Add(session);
+    }
+
+    internal void Remove(ClientSession session)
+    {
+        session.IsMonitor = false;
+        _sessions.Remove(session);
+    }
+
+    /// <summary>Shows one executed command, in Redis's form: <c>1339518083.107412 [0 127.0.0.1:60866] "get" "x"</c>.</summary>
+    internal void Show(ClientSession source, CommandRow row, in Arguments request, long unixTimeMicroseconds)
+    {
+        if (row.Has(CommandFlags.Admin))
+        {
+            return;
+        }
+
+        var line = new StringBuilder();
+        line.Append(CultureInfo.InvariantCulture, $"{unixTimeMicroseconds / 1_000_000}.{unixTimeMicroseconds % 1_000_000:000000}");
+        line.Append(CultureInfo.InvariantCulture, $" [{source.DatabaseIndex} {AddressOf(source)}]");
+        for (int i = 0; i < request.Count; i++)
+        {
+            line.Append(' ');
+            QuotedWords.Append(line, SecretArguments.Contain(row, request, i) ? SecretArguments.Shown : request[i]);
+        }
+
+        byte[] text = Encoding.ASCII.GetBytes(line.ToString());
+        foreach (ClientSession session in _sessions)
+        {
+            session.Reply.SimpleString(text);
+            session.Host.OutputReady();
+        }
+    }
+
+    /// <summary>Redis names a Unix socket here without the port 0 that CLIENT LIST gives it.</summary>
+    private static string AddressOf(ClientSession source) => source.IsUnix ? $"unix:{source.Address[..source.Address.LastIndexOf(':')]}" : source.Address;
+}

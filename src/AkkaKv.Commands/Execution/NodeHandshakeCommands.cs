@@ -1,0 +1,34 @@
+using System.Text;
+using AkkaKv.Commands.Sessions;
+using AkkaKv.Commands.Table;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Commands.Execution;
+
+/// <summary>The handshake commands of other nodes: PING, AUTH, REPLCONF and PSYNC from replicas, CLIENT ROUTED from routers. Those nodes do not know this node's <c>rename-command</c>, so these commands always keep their original names too, and no other command may take those names.</summary>
+public static class NodeHandshakeCommands
+{
+    private static readonly string[] Names = ["ping", "auth", "replconf", "psync", "client"];
+
+    /// <summary>Whether the name is reserved, so that no command may be renamed to it.</summary>
+    public static bool IsReserved(string name) => Names.Contains(name, StringComparer.OrdinalIgnoreCase);
+
+    /// <summary>The top-level row of a handshake command that was sent by its original name although renamed; null for any other request.</summary>
+    internal static CommandRow? Find(ClientSession session, in Arguments request)
+    {
+        if (session.Commands == CommandTable.Default)
+        {
+            return null;
+        }
+
+        ReadOnlySpan<byte> name = request[0];
+        bool isOne = Is(name, "ping"u8) || Is(name, "auth"u8) || Is(name, "replconf"u8) || Is(name, "psync"u8) || (request.Count > 1 && Is(name, "client"u8) && Is(request[1], "routed"u8));
+        return isOne ? CommandTable.Default.Find(name) : null;
+    }
+
+    /// <summary>The row of a handshake command sent by its original name, or of its subcommand if it has one.</summary>
+    internal static CommandRow? FindForCall(ClientSession session, in Arguments request) =>
+        Find(session, request) is null ? null : CommandTable.Default.FindForCall(request);
+
+    private static bool Is(ReadOnlySpan<byte> name, ReadOnlySpan<byte> known) => Ascii.EqualsIgnoreCase(name, known);
+}

@@ -1,0 +1,167 @@
+using System.Runtime.CompilerServices;
+using AkkaKv.Commands.Table;
+using AkkaKv.Keyspace;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Commands.Execution;
+
+/// <summary>Prefetches the memory that upcoming requests will touch: their keys or, if they all use one large value, its elements. It changes nothing, so a wrong guess only costs a little time.</summary>
+internal sealed class RequestPrefetcher(CommandEngine engine)
+{
+    private readonly KeyPrefetch _keys = new();
+    private readonly ElementPrefetch _elements = new();
+    private readonly ulong[] _draws = new ulong[ElementPrefetch.ElementsMax];
+
+    /// <summary>Prefetches from request <paramref name="first"/> on. Returns the index of the request before which to prefetch again.</summary>
+    public int At(Database database, CommandTable commands, RequestBatch batch, int first)
+    {
+        int end = Math.Min(batch.Count, first + KeyPrefetch.KeysMax);
+        if (end - first < 2)
+        {
+            return end;
+        }
+
+        CommandRow? row = commands.Find(batch[first][0]);
+        if (row is { Touches: not TouchedElements.Unknown } && AreSame(batch[first], batch[first + 1]))
+        {
+            return first + AtSeveral(database, commands, batch, first, end - first);
+        }
+
+        if (KeyPrefetch.IsWorthwhile(database))
+        {
+            int position = KeyPosition(row);
+            for (int i = first; i < end; i++)
+            {
+                AddKey(database, batch[i], position);
+            }
+
+            _keys.Load(database);
+        }
+
+        return end;
+    }
+
+    /// <summary>Prefetches for up to <see cref="KeyPrefetch.KeysMax"/> requests. Returns how many it covered.</summary>
+    public int At(Database database, CommandTable commands, ReadOnlySpan<Arguments> requests)
+    {
+        if (requests.Length < 2)
+        {
+            return requests.Length;
+        }
+
+        CommandRow? row = commands.Find(requests[0][0]);
+        if (row is { Touches: not TouchedElements.Unknown } && CountSame(requests) is > 1 and int same && TryElements(database, row.Touches, requests[..same]))
+        {
+            return same;
+        }
+
+        if (!KeyPrefetch.IsWorthwhile(database))
+        {
+            return requests.Length;
+        }
+
+        int position = KeyPosition(row);
+        foreach (ref readonly Arguments request in requests)
+        {
+            AddKey(database, request, position);
+        }
+
+        _keys.Load(database);
+        return requests.Length;
+    }
+
+    /// <summary>Prefetches the keys of one request: argument <paramref name="first"/> and every <paramref name="step"/> arguments after it. Returns the argument before which to prefetch again.</summary>
+    public int AtKeys(Database database, in Arguments request, int first, int step)
+    {
+        if (request.Count - first <= step || !KeyPrefetch.IsWorthwhile(database))
+        {
+            return request.Count;
+        }
+
+        int next = first;
+        while (next < request.Count && _keys.TryAdd(database, request[next]))
+        {
+            next += step;
+        }
+
+        _keys.Load(database);
+        return next;
+    }
+
+    /// <summary>Guesses the first key's argument position: 1 for most commands, 3 for scripts. A wrong guess only loads a cache line needlessly.</summary>
+    private static int KeyPosition(CommandRow? row) => row is not null && row.Has(CommandFlags.RunsScript) ? 3 : 1;
+
+    private static bool AreSame(in Arguments first, in Arguments other) =>
+        first.Count > 1 && other.Count > 1 && other[1].SequenceEqual(first[1]) && other[0].SequenceEqual(first[0]);
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private void AddKey(Database database, in Arguments request, int position)
+    {
+        if (request.Count > position)
+        {
+            _keys.TryAdd(database, request[position]);
+        }
+    }
+
+    /// <summary>How many consecutive requests share the first request's command and first argument.</summary>
+    private static int CountSame(ReadOnlySpan<Arguments> requests)
+    {
+        ref readonly Arguments first = ref requests[0];
+        int count = 0;
+        while (count < requests.Length && AreSame(first, requests[count]))
+        {
+            count++;
+        }
+
+        return count;
+    }
+
+    /// <summary>A separate method, so that a single request does not pay for zeroing the stack buffer.</summary>
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private int AtSeveral(Database database, CommandTable commands, RequestBatch batch, int first, int count)
+    {
+        var requests = new UpcomingRequests();
+        for (int i = 0; i < count; i++)
+        {
+            requests[i] = batch[first + i];
+        }
+
+        return At(database, commands, requests[..count]);
+    }
+
+    /// <summary>Prefetches elements for requests with the same command and key. False if the value is not large.</summary>
+    private bool TryElements(Database database, TouchedElements touched, ReadOnlySpan<Arguments> requests)
+    {
+        Entry entry = database.Find(requests[0][1]);
+        if (!ElementPrefetch.IsWorthwhile(entry))
+        {
+            return false;
+        }
+
+        switch (touched)
+        {
+            case TouchedElements.Lowest or TouchedElements.Highest:
+                ElementPrefetch.LoadEnd(database, entry, requests.Length, touched == TouchedElements.Highest);
+                break;
+            case TouchedElements.Random:
+                Span<ulong> draws = _draws.AsSpan(0, requests.Length);
+                for (int i = 0; i < draws.Length; i++)
+                {
+                    draws[i] = engine.Random.Peek(i + 1);
+                }
+
+                ElementPrefetch.LoadRandom(database, entry, draws);
+                break;
+            default:
+                foreach (ref readonly Arguments request in requests)
+                {
+                    _elements.TryAdd(database, entry, request[touched == TouchedElements.Named ? Math.Min(2, request.Count - 1) : request.Count - 1]);
+                }
+
+                _elements.Load(database, entry);
+                break;
+        }
+
+        return true;
+    }
+}

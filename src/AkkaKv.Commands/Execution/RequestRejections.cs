@@ -1,0 +1,87 @@
+using System.Text;
+using AkkaKv.Commands.Cluster;
+using AkkaKv.Commands.Sessions;
+using AkkaKv.Commands.Table;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Commands.Execution;
+
+/// <summary>Redis's error replies for rejected requests. Each rejection counts as an error and marks an open transaction as failed, so that EXEC discards it.</summary>
+internal sealed class RequestRejections(CommandEngine engine)
+{
+    /// <summary>There is no such command, or it is not served.</summary>
+    public ExecutionResult Unknown(ClientSession session, in Arguments request)
+    {
+        if (HttpRequestDetector.Begins(request[0]))
+        {
+            session.IsClosing = true;
+            return ExecutionResult.Close;
+        }
+
+        var arguments = new StringBuilder();
+        for (int i = 1; i < request.Count && arguments.Length < ErrorText.ShownMax; i++)
+        {
+            string shown = ErrorText.Shown(request[i], ErrorText.ShownMax - arguments.Length);
+            arguments.Append('\'').Append(shown).Append("' ");
+        }
+
+        string error = $"ERR unknown command '{ErrorText.Shown(request[0])}'";
+        return Reject(session, null, request.Count == 1 && engine.Settings.RepliesAsRedis8 ? error : $"{error}, with args beginning with: {arguments}");
+    }
+
+    /// <summary>The command has no such subcommand.</summary>
+    public ExecutionResult UnknownSubcommand(ClientSession session, in Arguments request)
+    {
+        return Reject(session, null, $"ERR unknown subcommand '{ErrorText.Shown(request[1])}'. Try {ErrorText.Container(request)} HELP.");
+    }
+
+    /// <summary>Rejects a request with the wrong number of arguments.</summary>
+    public ExecutionResult WrongArgumentCount(ClientSession session, CommandRow row) =>
+        Reject(session, row, $"ERR wrong number of arguments for '{row.FullName}' command");
+
+    /// <summary>The command may not run now, for the reason that <paramref name="error"/> gives.</summary>
+    public ExecutionResult Reject(ClientSession session, CommandRow? row, ReadOnlySpan<byte> error)
+    {
+        if (row is not null)
+        {
+            engine.Statistics.RecordRejected(row);
+        }
+
+        if (session.Transaction is { } transaction)
+        {
+            transaction.IsBroken = true;
+        }
+
+        if (row == engine.ExecRow)
+        {
+            // A rejected EXEC discards its transaction, and replies EXECABORT even if none was open.
+            session.Transaction = null;
+            engine.WatchedKeys.Unwatch(session);
+            if (engine.Cluster is null ? error.StartsWith("REDIRECT "u8) : SlotCheck.IsRedirection(error))
+            {
+                session.Reply.Error(error);
+            }
+            else
+            {
+                // Redis omits the generic ERR prefix from an embedded error.
+                ReadOnlySpan<byte> reason = error.StartsWith("ERR "u8) ? error["ERR ".Length..] : error;
+                session.Reply.Error("EXECABORT Transaction discarded because of: " + Encoding.Latin1.GetString(reason));
+            }
+        }
+        else
+        {
+            session.Reply.Error(error);
+        }
+
+        // CLIENT CACHING applied to this command, and must not carry over to the next.
+        if (session is { Transaction: null, Tracking: { } tracking } && row?.Parent?.Name != "client")
+        {
+            tracking.IsCachingGiven = false;
+        }
+
+        engine.Statistics.RecordError(session.Reply.LastErrorCode);
+        return ExecutionResult.Continue;
+    }
+
+    private ExecutionResult Reject(ClientSession session, CommandRow? row, string error) => Reject(session, row, Encoding.Latin1.GetBytes(error));
+}

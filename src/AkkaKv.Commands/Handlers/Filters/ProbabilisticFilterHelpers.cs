@@ -1,0 +1,74 @@
+using AkkaKv.Keyspace;
+using AkkaKv.Keyspace.Values.Filters;
+
+namespace AkkaKv.Commands.Handlers.Filters;
+
+/// <summary>Helpers shared by the Bloom and cuckoo filter commands. As in RedisBloom, several errors lack the ERR prefix.</summary>
+internal static class ProbabilisticFilterHelpers
+{
+    public static ReadOnlySpan<byte> NotFound => "ERR not found"u8;
+
+    public static ReadOnlySpan<byte> KeyExists => "ERR item exists"u8;
+
+    public static ReadOnlySpan<byte> UnknownArgument => "Unknown argument received"u8;
+
+    /// <summary>The filter of the command's key, for reading. False: there is none, and the error is written.</summary>
+    public static bool TryReadExisting(CommandContext context, DataType type, out Entry entry) =>
+        context.TryRead(context.Args[1], type, out entry) && (entry.Exists || Refuse(context, NotFound));
+
+    /// <summary>Whether the command's key is missing, so that it can be created. If not, the error is written.</summary>
+    public static bool IsKeyFree(CommandContext context, DataType type) =>
+        context.TryWrite(context.Args[1], type, out Entry entry) && (!entry.Exists || Refuse(context, KeyExists));
+
+    /// <summary>Writes an error and returns false.</summary>
+    public static bool Refuse(CommandContext context, ReadOnlySpan<byte> error)
+    {
+        context.Reply.Error(error);
+        return false;
+    }
+
+    /// <summary>Signals a new filter and propagates its header. The original command takes some parameters from settings, which may differ on replicas.</summary>
+    public static void Created(CommandContext context, ReadOnlySpan<byte> loadCommand, ReadOnlySpan<byte> header)
+    {
+        context.SignalModified(context.Args[1]);
+        context.PropagateInstead(4);
+        context.PropagateArgument(loadCommand);
+        context.PropagateArgument(context.Args[1]);
+        context.PropagateArgument(1);
+        context.PropagateArgument(header);
+    }
+
+    /// <summary>Propagates the items from argument <paramref name="first"/> to before <paramref name="end"/> instead of the running command.</summary>
+    public static void PropagateItems(CommandContext context, ReadOnlySpan<byte> insertCommand, int first, int end)
+    {
+        context.PropagateInstead(4 + end - first);
+        context.PropagateArgument(insertCommand);
+        context.PropagateArgument(context.Args[1]);
+        context.PropagateArgument("NOCREATE"u8);
+        context.PropagateArgument("ITEMS"u8);
+        for (int i = first; i < end; i++)
+        {
+            context.PropagateArgument(context.Args[i]);
+        }
+    }
+
+    /// <summary>Replies to SCANDUMP with the first chunk of <paramref name="rest"/>. Positions count bytes from 1, and each chunk is sent with the position after it.</summary>
+    public static void ReplyChunk(CommandContext context, long position, ReadOnlySpan<byte> rest)
+    {
+        ReadOnlySpan<byte> chunk = rest[..Math.Min(rest.Length, FilterLimits.ChunkBytesMax)];
+        context.Reply.Array(2);
+        context.Reply.Integer(chunk.IsEmpty ? 0 : position + chunk.Length);
+        context.Reply.Bulk(chunk);
+    }
+
+    /// <summary>Answers SCANDUMP of position 0.</summary>
+    public static void ReplyHeader(CommandContext context, ReadOnlySpan<byte> header)
+    {
+        context.Reply.Array(2);
+        context.Reply.Integer(1);
+        context.Reply.Bulk(header);
+    }
+
+    /// <summary>A letter of an option of INSERT in lower case. Redis tells these options apart by single letters, and its replication stream has them as they were sent.</summary>
+    public static char LetterOf(ReadOnlySpan<byte> option, int index) => index < option.Length ? char.ToLowerInvariant((char)option[index]) : '\0';
+}

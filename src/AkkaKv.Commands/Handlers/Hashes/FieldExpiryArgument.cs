@@ -1,0 +1,43 @@
+using AkkaKv.Commands.Handlers.Strings;
+
+namespace AkkaKv.Commands.Handlers.Hashes;
+
+/// <summary>Reads the time at which fields expire.</summary>
+internal static class FieldExpiryArgument
+{
+    // The latest expiry time for a field. Redis reserves two of its 48 bits.
+    private const long LatestMs = (1L << 46) - 1;
+
+    /// <summary>Reads argument <paramref name="argument"/> as Unix milliseconds. On failure the error is written and false returned.</summary>
+    public static bool TryRead(CommandContext context, int argument, bool inSeconds, bool absolute, out long expireAtMs)
+    {
+        if (!context.TryReadInteger(argument, out expireAtMs))
+        {
+            return false;
+        }
+
+        if (expireAtMs < 0)
+        {
+            context.Reply.Error("ERR invalid expire time, must be >= 0"u8);
+            return false;
+        }
+
+        long unit = inSeconds ? 1000 : 1;
+        long start = absolute ? 0 : context.NowMs;
+        if (expireAtMs <= LatestMs / unit && expireAtMs * unit <= LatestMs - start)
+        {
+            expireAtMs = (expireAtMs * unit) + start;
+            return true;
+        }
+
+        // Valkey allows times after the year 4199. A write from a Valkey master must not be refused for that.
+        if (context.IsReplicated)
+        {
+            expireAtMs = LatestMs;
+            return true;
+        }
+
+        context.ReplyInvalidExpiry();
+        return false;
+    }
+}

@@ -1,0 +1,43 @@
+namespace AkkaKv.Commands.Handlers.Information;
+
+/// <summary>COMMAND and its subcommands on a data node. <see cref="CommandReplies"/> writes the replies.</summary>
+internal static class CommandIntrospectionCommands
+{
+    public static void All(CommandContext context) => CommandReplies.All(context.Session.Commands, context.Reply, context.Settings.RedisVersion);
+
+    public static void Count(CommandContext context) => CommandReplies.Count(context.Session.Commands, context.Reply);
+
+    public static void Info(CommandContext context) => CommandReplies.Info(context.Session.Commands, context.Args, context.Reply, context.Settings.RedisVersion);
+
+    public static void Docs(CommandContext context) => CommandReplies.Docs(context.Session.Commands, context.Args, context.Reply);
+
+    public static void List(CommandContext context) => CommandReplies.List(context.Session.Commands, context.Args, context.Reply, context.Settings.RedisVersion);
+
+    public static void GetKeys(CommandContext context)
+    {
+        if (!RefusesBareName(context))
+        {
+            CommandReplies.GetKeys(context.Session.Commands, context.Args, context.Reply);
+        }
+    }
+
+    public static void GetKeysAndFlags(CommandContext context)
+    {
+        if (!RefusesBareName(context))
+        {
+            CommandReplies.GetKeysAndFlags(context.Session.Commands, context.Args, context.Reply);
+        }
+    }
+
+    /// <summary>Refuses a key query for a command without arguments: with an arity error as in Redis 7.0, or with the errors of later versions.</summary>
+    private static bool RefusesBareName(CommandContext context)
+    {
+        bool refuses = context.Args.Count == 3 && !context.Settings.RepliesAsRedis8;
+        if (refuses)
+        {
+            context.WrongArgumentCount();
+        }
+
+        return refuses;
+    }
+}

@@ -1,0 +1,40 @@
+using AkkaKv.Commands.Execution;
+using AkkaKv.Commands.Parameters;
+
+namespace AkkaKv.Commands.Handlers;
+
+/// <summary>The check of maxmemory for a short request that can ask for gigabytes. The gate before each command sees only the memory that is in use.</summary>
+internal static class LargeAllocationCheck
+{
+    // Any write may end a little above maxmemory.
+    private const long ToleratedExcessBytes = 64 * 1024;
+
+    /// <summary>
+    /// Whether a value of <paramref name="bytes"/> may take <paramref name="addedBytes"/> more. Where keys are evicted they make room afterwards, so only the value itself must fit.
+    /// The same holds inside a transaction or a script, which was admitted as a whole and should not be cut short.
+    /// </summary>
+    public static bool Fits(CommandContext context, long bytes, long addedBytes)
+    {
+        ServerSettings settings = context.Settings;
+        if (settings.MaxMemory == 0 || context.IsReplicated)
+        {
+            return true;
+        }
+
+        bool countsOnlyValue = settings.MaxMemoryPolicy.Order != EvictionOrder.None || context.IsInTransaction || context.IsInScript;
+        long staying = countsOnlyValue ? bytes : context.Engine.MemoryLimit.CountedBytes - context.Store.ReclaimBytes;
+        return staying + addedBytes - ToleratedExcessBytes <= settings.MaxMemory;
+    }
+
+    /// <summary>As <see cref="Fits"/> for new data. False: the error is written.</summary>
+    public static bool Allows(CommandContext context, long bytes)
+    {
+        if (Fits(context, 0, bytes))
+        {
+            return true;
+        }
+
+        context.Reply.Error(ErrorText.OutOfMemory);
+        return false;
+    }
+}

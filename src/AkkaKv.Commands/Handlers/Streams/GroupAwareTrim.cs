@@ -1,0 +1,93 @@
+using AkkaKv.Keyspace.Values.Streams;
+
+namespace AkkaKv.Commands.Handlers.Streams;
+
+/// <summary>A trim with options that Redis 7.0 does not have, propagated as the XACK, XDEL and XTRIM that have the same effect.</summary>
+internal ref struct GroupAwareTrim : ITrimFilter
+{
+    private readonly CommandContext _context;
+    private readonly StreamEditor _stream;
+    private readonly ReferencePolicy _policy;
+    private bool _hasKept;
+
+    // The number of entries removed after an entry that is kept.
+    private long _gapCount;
+    private StreamId _lastGap;
+
+    private GroupAwareTrim(CommandContext context, in StreamEditor stream, ReferencePolicy policy)
+    {
+        _context = context;
+        _stream = stream;
+        _policy = policy;
+    }
+
+    /// <summary>Trims, and returns how many entries were removed.</summary>
+    public static long Run(CommandContext context, in StreamEditor stream, in TrimOptions options)
+    {
+        GroupAwareTrim filter = new(context, stream, options.Policy);
+        long deleted = options.Policy is ReferencePolicy.None or ReferencePolicy.Keep ? stream.Trim(options.Trim) : stream.Trim(options.Trim, ref filter);
+        if (deleted > filter._gapCount)
+        {
+            context.PropagateInstead(4);
+            context.PropagateArgument("XTRIM"u8);
+            context.PropagateArgument(context.Args[1]);
+            context.PropagateArgument("MAXLEN"u8);
+            context.PropagateArgument(stream.View.Length);
+        }
+
+        if (filter._lastGap > stream.View.MaxDeletedId)
+        {
+            KeepMaxDeletedId(context, stream);
+        }
+
+        return deleted;
+    }
+
+    /// <inheritdoc/>
+    public TrimDecision Decide(StreamId id)
+    {
+        if (_policy == ReferencePolicy.Delete)
+        {
+            _context.AcknowledgeEverywhere(_stream, id);
+            return TrimDecision.Remove;
+        }
+
+        if (_stream.View.IsUnread(id))
+        {
+            return TrimDecision.Stop;
+        }
+
+        if (_stream.View.IsPending(id))
+        {
+            _hasKept = true;
+            return TrimDecision.Keep;
+        }
+
+        if (_hasKept)
+        {
+            _gapCount++;
+            _lastGap = id;
+            _context.PropagateDeletion(id);
+        }
+
+        return TrimDecision.Remove;
+    }
+
+    /// <summary>XDEL raises the largest deleted id on replicas and a trim does not, so XSETID resets it. XSETID cannot set 0-0, so the master and its replicas use 0-1 instead, which gives the same lags.</summary>
+    private static void KeepMaxDeletedId(CommandContext context, in StreamEditor stream)
+    {
+        StreamView view = stream.View;
+        StreamId kept = view.MaxDeletedId == StreamId.Min ? new StreamId(0, 1) : view.MaxDeletedId;
+        if (!context.IsReplicated)
+        {
+            stream.SetState(view.LastId, entriesAdded: null, kept);
+        }
+
+        context.PropagateInstead(5);
+        context.PropagateArgument("XSETID"u8);
+        context.PropagateArgument(context.Args[1]);
+        context.PropagateId(view.LastId);
+        context.PropagateArgument("MAXDELETEDID"u8);
+        context.PropagateId(kept);
+    }
+}

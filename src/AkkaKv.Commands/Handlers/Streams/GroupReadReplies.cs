@@ -1,0 +1,126 @@
+using AkkaKv.Keyspace.Values.Streams;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Commands.Handlers.Streams;
+
+/// <summary>Writes XREADGROUP's reply for one stream.</summary>
+internal static class GroupReadReplies
+{
+    /// <summary>The delivery count, incremented if the entry is delivered. It saturates at the maximum, which XNACK FATAL sets.</summary>
+    public static long Counted(long deliveries, bool isDelivered = true) => isDelivered && deliveries < long.MaxValue ? deliveries + 1 : deliveries;
+
+    /// <summary>Whether CLAIM finds an entry that was last delivered at a time or before.</summary>
+    public static bool HasIdle(in StreamEditor stream, StreamGroup group, long deliveredByMs)
+    {
+        for (IdlePendingEntries idle = stream.Groups.DeliveredBy(group, deliveredByMs); idle.MoveNext();)
+        {
+            if (stream.View.Contains(idle.Current.Id))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    /// <summary>With CLAIM the idle entries, then those that the group has not seen; from now on they are pending at the consumer.</summary>
+    public static void ReplyNew(
+        CommandContext context, in ReadRequest request, ReadOnlySpan<byte> key, in StreamEditor stream, StreamGroup group, StreamConsumer consumer, long count)
+    {
+        StreamView view = stream.View;
+        OpenAggregate array = context.Reply.BeginArray();
+        long written = request.Claims ? ReplyIdle(context, key, stream, group, consumer, request.MinIdleMs, count) : 0;
+        long claimed = written;
+        bool hasMore = group.LastId.TryNext(out StreamId start);
+        StreamRange range = view.Range(start, StreamId.Max);
+        while (hasMore && (count == 0 || written < count) && range.MoveNext())
+        {
+            StreamEntry entry = range.Current;
+            stream.Groups.SetPosition(group, entry.Id, context.EntriesReadWith(view, group, entry.Id));
+            if (request.Claims)
+            {
+                context.Reply.ClaimedEntry(entry, idleMs: 0, deliveries: 0);
+            }
+            else
+            {
+                context.Reply.StreamEntry(entry);
+            }
+
+            if (!request.NoAck)
+            {
+                stream.Groups.SetPending(group, consumer, entry.Id, context.NowMs, deliveries: 1);
+                context.PropagatePending(key, group, consumer.Name, entry.Id, context.NowMs, deliveries: 1);
+            }
+
+            written++;
+        }
+
+        if ((request.NoAck ? claimed : written) > 0)
+        {
+            stream.Groups.SetActive(group, consumer, context.NowMs);
+        }
+
+        // XCLAIM moves the group's position too, but a Redis replica would lose count of the entries read.
+        if (written > claimed)
+        {
+            context.PropagatePosition(key, group);
+        }
+
+        context.Reply.EndArray(array, written);
+    }
+
+    /// <summary>Delivers the consumer's pending entries again. A deleted entry has null instead of its fields.</summary>
+    public static void ReplyHistory(
+        CommandContext context, ReadOnlySpan<byte> key, in StreamEditor stream, StreamGroup group, StreamConsumer consumer, StreamId start, long count)
+    {
+        StreamView view = stream.View;
+        OpenAggregate array = context.Reply.BeginArray();
+        long written = 0;
+        for (PendingEntry pending = consumer.SeekPending(start); pending.Exists && (count == 0 || written < count); pending = pending.Next)
+        {
+            if (view.TryGetEntry(pending.Id, out StreamEntry entry))
+            {
+                context.Reply.StreamEntry(entry);
+                stream.Groups.SetPending(group, consumer, pending.Id, context.NowMs, Counted(pending.Deliveries));
+                if (context.Settings.RepliesAsRedis8)
+                {
+                    // Redis does not propagate this, so its replicas count too few deliveries. At version 7.0 we propagate what Redis does.
+                    context.PropagatePending(key, group, consumer.Name, pending.Id, context.NowMs, pending.Deliveries);
+                }
+            }
+            else
+            {
+                context.Reply.Array(2);
+                context.Reply.Id(pending.Id);
+                context.Reply.NullArray();
+            }
+
+            written++;
+        }
+
+        context.Reply.EndArray(array, written);
+    }
+
+    /// <summary>Claims idle entries and returns how many. Deleted entries are skipped and stay pending.</summary>
+    private static long ReplyIdle(
+        CommandContext context, ReadOnlySpan<byte> key, in StreamEditor stream, StreamGroup group, StreamConsumer consumer, long minIdleMs, long count)
+    {
+        long written = 0;
+        for (IdlePendingEntries idle = stream.Groups.DeliveredBy(group, context.NowMs - minIdleMs); (count == 0 || written < count) && idle.MoveNext();)
+        {
+            PendingEntry pending = idle.Current;
+            if (!stream.View.TryGetEntry(pending.Id, out StreamEntry entry))
+            {
+                continue;
+            }
+
+            long deliveries = Counted(pending.Deliveries);
+            context.Reply.ClaimedEntry(entry, context.NowMs - pending.DeliveredAtMs, pending.Deliveries);
+            stream.Groups.SetPending(group, consumer, entry.Id, context.NowMs, deliveries);
+            context.PropagatePending(key, group, consumer.Name, entry.Id, context.NowMs, deliveries);
+            written++;
+        }
+
+        return written;
+    }
+}

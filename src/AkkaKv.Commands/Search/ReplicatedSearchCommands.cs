@@ -1,0 +1,51 @@
+using System.Text;
+using AkkaKv.Commands.Execution;
+using AkkaKv.Commands.Sessions;
+using AkkaKv.Persistence.Rdb;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Commands.Search;
+
+/// <summary>Handles search commands in a replication stream or AOF that are not in the command table. Redis 8 writes all of them with a leading underscore. An unsupported one is logged and skipped, because an unknown command would discard the other writes of its transaction.</summary>
+public sealed class ReplicatedSearchCommands
+{
+    internal const string NotServed = "The command is not served";
+
+    /// <summary>Limits the log lines, because FT.SUGADD may come for any number of keys.</summary>
+    private const int LinesMax = 1_000;
+
+    private readonly CommandEngine _engine;
+    private readonly HashSet<string> _logged = [];
+
+    internal ReplicatedSearchCommands(CommandEngine engine) => _engine = engine;
+
+    /// <summary>Whether a command with this name is one of a search module.</summary>
+    public static bool IsCommand(ReadOnlySpan<byte> name) => name is [(byte)'_', .. var rest] ? HasPrefix(rest) : HasPrefix(name);
+
+    /// <summary>The sentence for a command that a master has executed and this server has not. It names the command's index, alias, dictionary or key.</summary>
+    internal static string DescribeLoss(in Arguments command, string reason) =>
+        $"The search command {IncompatibleKey.Quote(command[0])} for {IncompatibleKey.Quote(command.Count > 1 ? command[1] : [])} is left out: {reason.ReplaceLineEndings(" ")}";
+
+    internal ExecutionResult Dispatch(Dispatcher dispatcher, ClientSession session, in Arguments request, long nowMs)
+    {
+        if (request[0] is [(byte)'_', .. var name] && session.Commands.Find(name) is not null)
+        {
+            byte[][] words = new byte[request.Count][];
+            for (int i = 0; i < words.Length; i++)
+            {
+                words[i] = (i == 0 ? name : request[i]).ToArray();
+            }
+
+            return dispatcher.Dispatch(session, new OwnedArguments(words).View, nowMs);
+        }
+
+        if (_logged.Count < LinesMax && DescribeLoss(request, NotServed) is var line && _logged.Add(line))
+        {
+            _engine.Server.Log(3, _logged.Count < LinesMax ? line : $"{line}. Further such commands are not logged");
+        }
+
+        return ExecutionResult.Continue;
+    }
+
+    private static bool HasPrefix(ReadOnlySpan<byte> name) => name.Length > 3 && Ascii.EqualsIgnoreCase(name[..3], "FT."u8);
+}

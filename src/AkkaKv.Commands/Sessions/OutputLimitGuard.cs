@@ -1,0 +1,35 @@
+using AkkaKv.Commands.Parameters;
+
+namespace AkkaKv.Commands.Sessions;
+
+/// <summary>Applies client-output-buffer-limit to one client's unsent output. Exceeding the hard limit disconnects at once; exceeding the soft limit does after a continuous period. Times are monotonic milliseconds.</summary>
+public struct OutputLimitGuard
+{
+    /// <summary>Output up to this size does not count, like Redis's fixed reply buffer. So even tiny limits never disconnect a client with short replies.</summary>
+    private const long FreeBytes = 16 * 1024;
+
+    private long? _overSoftSinceMs;
+
+    /// <summary>Whether the hard limit is exceeded, so that the client must be disconnected.</summary>
+    /// <param name="limit">The limit of its class.</param>
+    /// <param name="unsentBytes">The client's unsent bytes, measured before any are handed to the network.</param>
+    public static bool IsBeyondHardLimit(in ClientOutputLimit limit, long unsentBytes) => limit.HardBytes > 0 && unsentBytes - FreeBytes > limit.HardBytes;
+
+    /// <summary>Whether the soft limit is exceeded, so that its timer runs.</summary>
+    public static bool IsBeyondSoftLimit(in ClientOutputLimit limit, long unsentBytes) => limit.SoftBytes > 0 && unsentBytes - FreeBytes > limit.SoftBytes;
+
+    /// <summary>Whether the client must be disconnected. Call several times a second while it exceeds a limit, even if nothing is sent to it.</summary>
+    public bool MustDisconnect(in ClientOutputLimit limit, long unsentBytes, long nowMs)
+    {
+        if (IsBeyondHardLimit(limit, unsentBytes))
+            return true;
+        if (!IsBeyondSoftLimit(limit, unsentBytes))
+        {
+            _overSoftSinceMs = null;
+            return false;
+        }
+
+        _overSoftSinceMs ??= nowMs;
+        return nowMs - _overSoftSinceMs > limit.SoftSeconds * 1000L;
+    }
+}

@@ -1,0 +1,83 @@
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Commands.Table;
+
+/// <summary>Finds the keys for COMMAND GETKEYS, whose request is not executed and may be malformed. If a key specification does not fit, Redis falls back to parsing the key count like C's atoi, so <c>SINTERCARD 1.5 a</c> has one key.</summary>
+internal static class GetKeysExtraction
+{
+    /// <summary>The specification for keys whose access flags are unknown.</summary>
+    private static readonly KeySpec Unflagged = KeySpec.Range("", 0);
+
+    /// <summary>Adds the positions of the keys, each with the specification that found it; none if the request makes no sense.</summary>
+    public static void Find(CommandRow row, in Arguments request, List<(int Position, KeySpec Spec)> keys)
+    {
+        int arguments = request.Count;
+        if (KeyExtraction.TryFind(row, request, keys) && !HasEmptyCount(row, request) && !row.Keys.Any(spec => spec.Begin is KeyStartAtPosition index && index.Position >= arguments))
+        {
+            return;
+        }
+
+        keys.Clear();
+        if (row.Keys.FirstOrDefault(spec => spec.Find is KeyCount) is { Begin: KeyStartAtPosition begin, Find: KeyCount count })
+        {
+            CountLoosely(request, begin.Position + count.NumberIndex, begin.Position + count.FirstKey, keys);
+
+            // ZUNIONSTORE and similar commands have their destination before the key count.
+            if (keys.Count > 0 && row.Keys[0].Find is KeyRange)
+            {
+                keys.Add((1, Unflagged));
+            }
+        }
+    }
+
+    private static bool HasEmptyCount(CommandRow row, in Arguments request)
+    {
+        foreach (KeySpec spec in row.Keys)
+        {
+            if (spec is { Begin: KeyStartAtPosition begin, Find: KeyCount count } && request[begin.Position + count.NumberIndex].SequenceEqual("0"u8))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    private static void CountLoosely(in Arguments request, int numberAt, int first, List<(int Position, KeySpec Spec)> keys)
+    {
+        int number = numberAt < request.Count ? LeadingNumber(request[numberAt]) : 0;
+        if (number < 1 || number > request.Count - first)
+        {
+            return;
+        }
+
+        for (int i = 0; i < number; i++)
+        {
+            keys.Add((first + i, Unflagged));
+        }
+    }
+
+    /// <summary>The number at the beginning of a text, its lower 32 bits; 0 if there is none.</summary>
+    private static int LeadingNumber(ReadOnlySpan<byte> text)
+    {
+        text = text.TrimStart(" \t\n\v\f\r"u8);
+        bool isNegative = text is [(byte)'-', ..];
+        if (text is [(byte)'-' or (byte)'+', ..])
+        {
+            text = text[1..];
+        }
+
+        Int128 number = 0;
+        foreach (byte digit in text)
+        {
+            if (digit is < (byte)'0' or > (byte)'9')
+            {
+                break;
+            }
+
+            number = Int128.Min((number * 10) + (digit - '0'), (Int128)long.MaxValue + (isNegative ? 1 : 0));
+        }
+
+        return unchecked((int)(long)(isNegative ? -number : number));
+    }
+}

@@ -1,0 +1,35 @@
+using AkkaKv.Actors.Composition;
+using AkkaKv.Node.LifeCycle;
+using AkkaKv.Settings;
+using Microsoft.Extensions.Logging;
+
+namespace AkkaKv.Configuration;
+
+/// <summary>The environment of a <see cref="NodeProcess"/>: the command line and the operating system, or the simulator. Calls come one at a time.</summary>
+internal interface INodeProcessEnvironment
+{
+    /// <summary>Reads the configuration, before each run of the node. Returns null if it is invalid, after reporting why.</summary>
+    LoadedConfiguration? LoadConfiguration();
+
+    /// <summary>Opens the log for one run of the node, after which it is disposed.</summary>
+    ILoggerFactory OpenLog(NodeSettings settings);
+
+    /// <summary>Creates the provider of actor systems for one run of the node.</summary>
+    IActorSystems CreateActorSystems(LoadedConfiguration configuration, ILoggerFactory loggers);
+
+    /// <summary>Opens the HTTP port for one run of the node. This happens before the node starts, so that liveness probes succeed during a long load. Returns null if there is none.</summary>
+    /// <exception cref="NodeStartException">The port cannot be opened.</exception>
+    IDisposable? OpenOperationsPort(NodeSettings settings, RunningNode node);
+
+    /// <summary>The node's ports are open and its data are loaded. Called once in each run of the node.</summary>
+    void OnServing();
+
+    /// <summary>The node keeps serving after a signal, because data would be lost.</summary>
+    void OnStopRefused();
+
+    /// <summary>Tells the user why the node cannot start.</summary>
+    void ReportError(string message);
+
+    /// <summary>The process is to exit. This is the last call.</summary>
+    void OnExited(ProcessExit exit);
+}

@@ -1,0 +1,34 @@
+using AkkaKv.Platform;
+
+namespace AkkaKv.Configuration;
+
+/// <summary>Where the settings of a HOCON file and of its included files are given, as <c>file:line</c>.</summary>
+internal sealed class SettingLocations(IDisk disk)
+{
+    /// <summary>The location of each setting and section, by path.</summary>
+    public Dictionary<string, string> Lines { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>The unquoted values that run into a comment without a space.</summary>
+    public List<(string Path, string Where)> CutByComment { get; } = [];
+
+    /// <summary>Adds the locations in a text that the parser has accepted.</summary>
+    public void Locate(string file, string text, string prefix = "")
+    {
+        var cut = HoconLocator.Locate(text, (path, line) => Add(Join(prefix, path), $"{file}:{line}"), (at, name) =>
+        {
+            string included = Path.Combine(Path.GetDirectoryName(file) ?? "", name);
+            Locate(included, disk.ReadAllText(included), Join(prefix, at));
+        });
+        CutByComment.AddRange(cut.Select(value => (Join(prefix, value.Path), $"{file}:{value.Line}")));
+    }
+
+    private static string Join(string prefix, string path) => prefix.Length == 0 ? path : path.Length == 0 ? prefix : $"{prefix}.{path}";
+
+    private void Add(string path, string where)
+    {
+        // a.b.c { … } also defines a and a.b on this line. A later explicit definition of them replaces that location.
+        for (int dot = path.IndexOf('.'); dot >= 0; dot = path.IndexOf('.', dot + 1))
+            Lines.TryAdd(path[..dot], where);
+        Lines[path] = where;
+    }
+}

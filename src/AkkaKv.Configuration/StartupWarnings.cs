@@ -1,0 +1,28 @@
+using AkkaKv.Scripting.Native;
+using AkkaKv.Settings;
+using Microsoft.Extensions.Logging;
+
+namespace AkkaKv.Configuration;
+
+/// <summary>The log lines about the configuration before a node starts: settings that are valid but may be unintended.</summary>
+internal static class StartupWarnings
+{
+    /// <summary>The warnings that <c>akkakv check</c> prints too.</summary>
+    public static IReadOnlyList<string> ListWarnings(LoadedConfiguration loaded)
+    {
+        NodeSettings settings = loaded.Settings!;
+        return [.. SecretWarnings.Of(loaded), .. PasswordWarnings.Of(settings), .. settings.Has(RoleSet.Data) ? ReplicationSettings.ListWarnings(settings.Values) : []];
+    }
+
+    /// <summary>Logs the warnings.</summary>
+    public static void Write(LoadedConfiguration loaded, ILogger log)
+    {
+        NodeSettings settings = loaded.Settings!;
+        foreach (string path in loaded.Overruled)
+            NodeLog.RewriteOverruled(log, path);
+        foreach (string doubt in ListWarnings(loaded))
+            NodeLog.Doubt(log, doubt);
+        if (settings.Has(RoleSet.Data) && LuaLibrary.Problem is { } problem)
+            NodeLog.NoScripts(log, problem["ERR ".Length..]);
+    }
+}

@@ -1,0 +1,89 @@
+using AkkaKv.Commands.Parameters;
+using AkkaKv.Node.LifeCycle;
+using AkkaKv.Persistence.Files;
+using AkkaKv.Platform;
+using AkkaKv.Settings;
+using Microsoft.Extensions.Logging;
+
+namespace AkkaKv.Configuration.State;
+
+/// <summary>Finds data files outside the node's own directory: a backup that was put directly into <c>data-dir</c>, where Redis would keep its files, or the files of another node. They are adopted if they cannot be meant for any other node, and otherwise logged.</summary>
+internal static class MisplacedDataFiles
+{
+    private const string Unfinished = ".copying";
+
+    /// <summary>Looks for misplaced data files, before the node loads its own. Its directory must be locked.</summary>
+    /// <exception cref="NodeStartException">They are meant for this node, and cannot be copied.</exception>
+    public static void AdoptOrReport(IDisk disk, NodeSettings settings, ILogger log)
+    {
+        if (!settings.Has(RoleSet.Data))
+            return;
+        // The directory comes from CONFIG SET dir and CONFIG REWRITE. An unmounted disk must not look like a node without data.
+        if (settings.Parameters.FirstOrDefault(parameter => parameter.Name == "dir").Value is { } elsewhere)
+        {
+            if (!disk.DirectoryExists(elsewhere))
+                throw new NodeStartException($"akkakv.parameters.dir: there is no directory {elsewhere}");
+            return;
+        }
+
+        string directory = settings.StateDirectory;
+        IReadOnlyList<string> own = StateFiles.Data(disk, directory, settings);
+        IReadOnlyList<string> given = settings.OwnsDataDir ? [] : StateFiles.Data(disk, settings.DataDir, settings);
+        string[] others =
+        [
+            .. NodeDirectoryInfo.All(disk, settings.DataDir, path => StateFiles.Data(disk, path, settings).Count > 0)
+                .Select(home => home.Folder)
+                .Where(folder => folder != settings.StateFolder),
+        ];
+        if (given.Count > 0 && own.Count == 0 && others.Length == 0 && settings.Replication.ReplicaOf is null && !settings.Cluster.Enabled)
+        {
+            // Copy the file that will be loaded first, so that the next start finds it if the copy is interrupted.
+            Copy(disk, settings.DataDir, directory, given.OrderBy(name => name == settings.Get(Setting.DbFileName) == settings.Get(Setting.AppendOnly)));
+            NodeLog.DataTaken(log, string.Join(", ", given), settings.DataDir, directory);
+            own = given;
+        }
+        else if (given.Count > 0)
+        {
+            NodeLog.DataNotLoaded(log, string.Join(", ", given), settings.DataDir, directory);
+        }
+
+        if (own.Count == 0 && others.Length > 0)
+            NodeLog.DataOfOthers(log, directory, settings.DataDir, string.Join(", ", others));
+        if (!settings.Get(Setting.AppendOnly) && own.Any(name => name != settings.Get(Setting.DbFileName)))
+            NodeLog.AppendOnlyNotLoaded(log, directory);
+    }
+
+    /// <summary>Copies rather than moves, because the operator may need the originals. A copy gets its final name only when it is complete.</summary>
+    private static void Copy(IDisk disk, string from, string to, IEnumerable<string> names)
+    {
+        try
+        {
+            foreach (string name in names)
+            {
+                string source = Path.Combine(from, name);
+                string target = Path.Combine(to, name);
+                if (disk.FileExists(source))
+                {
+                    DurableFiles.Copy(disk, source, target + Unfinished);
+                    DurableFiles.Replace(disk, target + Unfinished, target);
+                    continue;
+                }
+
+                if (disk.DirectoryExists(target + Unfinished))
+                    disk.DeleteDirectory(target + Unfinished, recursive: true);
+                disk.CreateDirectory(target + Unfinished);
+                foreach (string file in disk.ListFiles(source))
+                    DurableFiles.Copy(disk, file, Path.Combine(target + Unfinished, Path.GetFileName(file)));
+                disk.SyncDirectory(target + Unfinished);
+                if (disk.DirectoryExists(target))
+                    disk.DeleteDirectory(target);
+                disk.MoveDirectory(target + Unfinished, target);
+                disk.SyncDirectory(to);
+            }
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw new NodeStartException($"akkakv.data-dir: {string.Join(", ", names)} in {from} cannot be copied to {to}, where this node keeps its files: {e.Message}", e);
+        }
+    }
+}

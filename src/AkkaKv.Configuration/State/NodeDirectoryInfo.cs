@@ -1,0 +1,66 @@
+using System.Net;
+using System.Text.Json;
+using System.Text.RegularExpressions;
+using AkkaKv.Persistence.Files;
+using AkkaKv.Platform;
+using AkkaKv.Settings;
+
+namespace AkkaKv.Configuration.State;
+
+/// <summary>A directory below <c>data-dir</c> with the files of one process. An unnamed process is identified by its address, which may change, so the directory records the last one.</summary>
+/// <param name="Folder">Its name.</param>
+/// <param name="Address">HOST-PORT of the unnamed process that used it last; null: it belongs to the process that is named like the directory.</param>
+internal sealed partial record NodeDirectoryInfo(string Folder, string? Address)
+{
+    private const string FileName = "address.json";
+
+    /// <summary>The port of <see cref="Address"/>.</summary>
+    public string? Port => Address is null ? null : PortOf(Address);
+
+    /// <summary>All directories below <paramref name="dataDir"/> that contain files of a process.</summary>
+    public static IReadOnlyList<NodeDirectoryInfo> All(IDisk disk, string dataDir, Func<string, bool> hasFiles)
+    {
+        try
+        {
+            return [.. disk.ListDirectories(dataDir).Where(hasFiles).Select(directory => Of(disk, directory)).OrderBy(home => home.Folder, StringComparer.Ordinal)];
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // The directory does not exist yet. Any other problem is reported when it is first written.
+            return [];
+        }
+    }
+
+    /// <summary>The port at the end of an address.</summary>
+    public static string PortOf(string address) => address[(address.LastIndexOf('-') + 1)..];
+
+    /// <summary>Records the address of the process that now uses a directory.</summary>
+    /// <exception cref="IOException">It cannot be written.</exception>
+    public static void RecordAddress(IDisk disk, string directory, string address)
+    {
+        if (Of(disk, directory).Address != address)
+            DurableFiles.Write(disk, Path.Combine(directory, FileName), JsonSerializer.SerializeToUtf8Bytes(new Dictionary<string, string> { ["format"] = "1", ["address"] = address }));
+    }
+
+    /// <summary>Reads which process a directory belongs to. Without an address file, the directory's name is the process's name, or its address if it looks like one.</summary>
+    public static NodeDirectoryInfo Of(IDisk disk, string directory)
+    {
+        var folder = Path.GetFileName(directory);
+        try
+        {
+            using var note = JsonDocument.Parse(disk.ReadAllBytes(Path.Combine(directory, FileName)));
+            return new NodeDirectoryInfo(folder, note.RootElement.GetProperty("address").GetString());
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or JsonException or KeyNotFoundException or InvalidOperationException)
+        {
+            return new NodeDirectoryInfo(folder, IsAddress(folder) ? folder : null);
+        }
+    }
+
+    private static bool IsAddress(string folder) =>
+        HostAndPort().Match(folder) is { Success: true } match
+        && (match.Groups[1].Value == "localhost" || IPAddress.TryParse(match.Groups[1].Value.Replace('_', ':'), out _));
+
+    [GeneratedRegex(@"^(.+)-\d{1,5}$")]
+    private static partial Regex HostAndPort();
+}

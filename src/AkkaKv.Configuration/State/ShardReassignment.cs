@@ -1,0 +1,38 @@
+using AkkaKv.Node.LifeCycle;
+using AkkaKv.Platform;
+using AkkaKv.Settings;
+
+namespace AkkaKv.Configuration.State;
+
+/// <summary>Writes a node's new shard or cluster to its files between two runs of the node, while no actor uses its directory.</summary>
+internal static class ShardReassignment
+{
+    /// <summary>Records the cluster or the shard for which the node has stopped, and returns their names for the log; null if it stopped for another reason.</summary>
+    public static (string Node, string Shard)? Record(IDisk disk, NodeStopResult outcome, NodeSettings settings)
+    {
+        if (outcome.Membership is { } membership)
+        {
+            membership.Write(disk, settings.AwaitedCluster!.File);
+            return ($"{membership.Self}", membership.InitialShard!.Name);
+        }
+
+        if (outcome.AssignmentChange is not { } change)
+            return null;
+        new ShardAssignmentFile(disk, settings.StateDirectory).Change(change.Shard, settings.Values);
+
+        // As after CLUSTER RESET in Redis, which redis-cli sends to a node that it has removed. A voter stays, because the cluster needs its sentinels.
+        if (change is { Shard: null, IsByOperator: true } && settings.Membership is { IsVoter: false } left)
+            disk.Delete(left.Path);
+        return (settings.Name, change.Shard?.Name ?? "no shard");
+    }
+
+    /// <summary>Moves the shard assignment that a node got at bootstrap into its <see cref="ShardAssignmentFile"/>; from then on the sentinels decide. Returns false if there is none.</summary>
+    public static bool TakeFirstShard(IDisk disk, NodeSettings settings)
+    {
+        if (settings.Membership is not { InitialShard: { } place } member)
+            return false;
+        new ShardAssignmentFile(disk, settings.StateDirectory).Change(new DeclaredShard(place.Name, [.. place.Nodes.Select(node => node.Address)]), settings.Values);
+        (member with { InitialShard = null }).Write(disk, member.Path);
+        return true;
+    }
+}

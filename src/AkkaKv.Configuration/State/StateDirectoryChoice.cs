@@ -1,0 +1,43 @@
+using AkkaKv.Platform;
+using AkkaKv.Settings;
+
+namespace AkkaKv.Configuration.State;
+
+/// <summary>Which directory below <c>data-dir</c> a process keeps its files in.</summary>
+/// <remarks>A named process uses the directory of that name. An unnamed one is identified by its address, and must find its files when that changes: a container gets a new address at every start, and a port may be reconfigured. Several processes may share <c>data-dir</c>, and must never open each other's files. So a directory passes to another address only if it is the only candidate, no process has it open, and the process is not configured as a replica, whose master's data would replace the files.</remarks>
+/// <param name="Folder">The directory's name.</param>
+/// <param name="Before">The address of the process that used it last, if that was another one.</param>
+internal sealed record StateDirectoryChoice(string Folder, string? Before = null)
+{
+    /// <summary>Whether the directory was last used with another port. That process may be about to start, too.</summary>
+    public bool HasOtherPort(NodeSettings settings) => Before is not null && NodeDirectoryInfo.PortOf(Before) != NodeDirectoryInfo.PortOf(settings.Name);
+
+    /// <summary>Chooses the directory for a process, without changing anything on the disk.</summary>
+    public static StateDirectoryChoice Of(IDisk disk, NodeSettings settings)
+    {
+        if (settings.OwnsDataDir)
+            return new StateDirectoryChoice("");
+        if (settings.IsNamed)
+            return new StateDirectoryChoice(settings.Name);
+        var homes = NodeDirectoryInfo.All(disk, settings.DataDir, directory => StateFiles.HasAny(disk, directory, settings));
+        if (homes.FirstOrDefault(home => home.Address == settings.Name) is { } own)
+            return new StateDirectoryChoice(own.Folder);
+        var unnamed = homes.Where(home => home.Address is not null).ToList();
+        if (unnamed is [var only] && MayTake(only, settings) && !StateDirectory.IsInUse(disk, Path.Combine(settings.DataDir, only.Folder)))
+            return new StateDirectoryChoice(only.Folder, only.Address);
+        return new StateDirectoryChoice(FreeFolder(settings, homes));
+    }
+
+    private static bool MayTake(NodeDirectoryInfo home, NodeSettings settings) =>
+        settings.AutoShards is null
+        && (home.Port == NodeDirectoryInfo.PortOf(settings.Name) || (settings.Replication.ReplicaOf is null && !settings.Cluster.Enabled));
+
+    /// <summary>The directory named after the address, with a number appended if a process with another address now uses that one.</summary>
+    private static string FreeFolder(NodeSettings settings, IReadOnlyList<NodeDirectoryInfo> homes)
+    {
+        var folder = settings.Name;
+        for (var number = 2; homes.Any(home => home.Folder == folder); number++)
+            folder = $"{settings.Name}-{number}";
+        return folder;
+    }
+}

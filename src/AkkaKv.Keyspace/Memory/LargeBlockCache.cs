@@ -1,0 +1,124 @@
+using System.Numerics;
+
+namespace AkkaKv.Keyspace.Memory;
+
+/// <summary>Caches freed large blocks for reuse at about the same size. A fresh block costs a page fault for each system page, which in a virtual machine takes ten times as long as filling it. Unused blocks return to the system within seconds (<see cref="ReleaseSome"/>). Thread-safe.</summary>
+internal sealed unsafe class LargeBlockCache(MemorySource source)
+{
+    /// <summary>Smaller blocks are cached by malloc itself.</summary>
+    private const nuint SizeMin = 64 * 1024;
+
+    /// <summary>Larger blocks are not cached.</summary>
+    private const nuint SizeMax = 16 * 1024 * 1024;
+
+    /// <summary>The most bytes that the cache holds.</summary>
+    private const nuint BytesMax = 64 * 1024 * 1024;
+
+    /// <summary>Block sizes are a power of two plus zero to seven eighths of it.</summary>
+    private const int StepsPerPower = 8;
+
+    private readonly Lock _gate = new();
+    private readonly SortedDictionary<nuint, Stack<nint>> _blocks = [];
+    private nuint _bytes;
+
+    /// <summary>The low-water mark of cached bytes since the last release. That amount was not needed.</summary>
+    private nuint _leastBytes;
+
+    /// <summary>The actual block size for a request of <paramref name="size"/> bytes. Untouched pages take no memory.</summary>
+    public static nuint RoundUp(nuint size)
+    {
+        if (size < SizeMin)
+            return size;
+        var step = (nuint)1 << (BitOperations.Log2(size) - BitOperations.Log2(StepsPerPower));
+        return (size + step - 1) & ~(step - 1);
+    }
+
+    /// <summary>A block of a rounded size, with any content; null if there is none.</summary>
+    public byte* Take(nuint size)
+    {
+        if (size is < SizeMin or > SizeMax || _bytes == 0)
+            return null;
+        lock (_gate)
+        {
+            if (!_blocks.TryGetValue(size, out var stack) || !stack.TryPop(out var block))
+                return null;
+            _bytes -= size;
+            _leastBytes = Math.Min(_leastBytes, _bytes);
+            return (byte*)block;
+        }
+    }
+
+    /// <summary>Caches a freed block of a rounded size; false if it is not cached.</summary>
+    public bool TryPut(byte* block, nuint size)
+    {
+        if (size is < SizeMin or > SizeMax)
+            return false;
+        lock (_gate)
+        {
+            if (_bytes + size > BytesMax)
+                return false;
+            if (!_blocks.TryGetValue(size, out var stack))
+                _blocks.Add(size, stack = new Stack<nint>());
+            stack.Push((nint)block);
+            _bytes += size;
+            return true;
+        }
+    }
+
+    /// <summary>Frees a block that is not cached. Its pages are released first, because malloc would keep them resident while a later block is in use.</summary>
+    public void Discard(byte* block, nuint size)
+    {
+        if (size is >= SizeMin and < LargeBlock.MappedFrom)
+        {
+            var mask = (nuint)Environment.SystemPageSize - 1;
+            var (first, end) = (((nuint)block + mask) & ~mask, ((nuint)block + size) & ~mask);
+            if (first < end)
+                source.Release((byte*)first, end - first);
+        }
+
+        source.Free(block);
+    }
+
+    /// <summary>Releases an eighth of the bytes unused since the last call, largest blocks first. Call a few times a second. The thread pool does the freeing.</summary>
+    public void ReleaseSome()
+    {
+        if (_bytes == 0)
+            return;
+        lock (_gate)
+        {
+            Release((_leastBytes + 7) / 8);
+            _leastBytes = _bytes;
+        }
+    }
+
+    /// <summary>Returns all cached blocks to the system.</summary>
+    public void ReleaseAll()
+    {
+        lock (_gate)
+            Release(_bytes);
+    }
+
+    private void Release(nuint bytes)
+    {
+        List<(nint Block, nuint Size)>? released = null;
+        foreach (var (size, stack) in _blocks.Reverse())
+        {
+            while (bytes > 0 && stack.TryPop(out var block))
+            {
+                (released ??= []).Add((block, size));
+                _bytes -= size;
+                bytes -= Math.Min(bytes, size);
+            }
+        }
+
+        if (released is null)
+            return;
+        ThreadPool.UnsafeQueueUserWorkItem(
+            blocks =>
+            {
+                foreach (var (block, size) in blocks)
+                    Discard((byte*)block, size);
+            },
+            released, preferLocal: false);
+    }
+}

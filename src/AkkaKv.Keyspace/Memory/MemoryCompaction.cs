@@ -1,0 +1,148 @@
+using AkkaKv.Keyspace.Table;
+using AkkaKv.Keyspace.Values.Hashes;
+using AkkaKv.Keyspace.Values.SortedSets;
+using AkkaKv.Keyspace.Values.Types;
+
+namespace AkkaKv.Keyspace.Memory;
+
+/// <summary>Incrementally moves the keys of a database out of sparse pages. After many scattered deletions every page holds a few keys, and none can be returned to the system. Compaction walks the table like SCAN and moves the blocks of keys, hash fields and set members where that helps to empty a page. Snapshots, expiry indexes and walks are updated as for any other block move.</summary>
+/// <remarks>Blocks that other blocks point to are not moved: list nodes, sorted set members, stream entries and overflow buckets.</remarks>
+internal sealed unsafe class MemoryCompaction(Database database)
+{
+    // A value with fewer elements is compacted together with its key; a larger one in separate steps.
+    private const long MovedAtOnce = 256;
+
+    private readonly Queue<byte[]> _largeValues = new();
+    private DatabaseContents? _contents;
+    private ulong _cursor;
+    private ulong _elementCursor;
+
+    // The expiry tree of the hash being compacted, which points to its expiring fields.
+    private TreeRoot* _expiries;
+
+    /// <summary>Blocks that were moved.</summary>
+    public long Moved { get; private set; }
+
+    /// <summary>Blocks that were looked at and stay.</summary>
+    public long Kept { get; private set; }
+
+    /// <summary>Looks at some more blocks, about as many as <paramref name="budget"/>. True: one pass through the database is complete.</summary>
+    public bool Continue(ref int budget)
+    {
+        if (database.Contents != _contents || (_cursor == 0 && _largeValues.Count == 0))
+            Begin();
+        while (budget > 0)
+        {
+            if (_largeValues.TryPeek(out var key))
+            {
+                ContinueElements(key, ref budget);
+            }
+            else
+            {
+                var before = Moved + Kept;
+                var pass = new Pass { Compaction = this };
+                _cursor = TableIteration.Scan(_contents!.Table, _cursor, ref pass, static (ref Pass it, Entry entry) => it.Compaction.Consider(entry));
+                budget -= (int)Math.Max(Moved + Kept - before, 1);
+            }
+
+            if (_cursor == 0 && _largeValues.Count == 0)
+                return true;
+        }
+
+        return false;
+    }
+
+    private void Begin()
+    {
+        _contents = database.Contents;
+        _cursor = _elementCursor = 0;
+        _largeValues.Clear();
+        _contents.Heap.BeginMoving();
+    }
+
+    private void Consider(Entry entry)
+    {
+        var location = database.LocationOf(entry);
+        var block = location.Block;
+        if (location.Heap.ShouldMove(block.Address, block.SizeClass))
+        {
+            location.Relocate();
+            block = location.Block;
+            Moved++;
+        }
+        else
+        {
+            Kept++;
+        }
+
+        var table = MovableElements(block);
+        if (table == null)
+            return;
+        if (table->Count >= MovedAtOnce)
+        {
+            _largeValues.Enqueue(block.Key.ToArray());
+            return;
+        }
+
+        _expiries = ExpiriesOf(block);
+        var cursor = 0ul;
+        do
+            cursor = ConsiderElements(table, cursor);
+        while (cursor != 0);
+    }
+
+    private void ContinueElements(byte[] key, ref int budget)
+    {
+        var entry = database.Find(key);
+        var table = entry.Exists ? MovableElements(entry.Block) : null;
+        if (table != null)
+        {
+            var before = Moved + Kept;
+            _expiries = ExpiriesOf(entry.Block);
+            _elementCursor = ConsiderElements(table, _elementCursor);
+            budget -= (int)Math.Max(Moved + Kept - before, 1);
+        }
+
+        if (table != null && _elementCursor != 0)
+            return;
+        _elementCursor = 0;
+        _largeValues.Dequeue();
+    }
+
+    private ulong ConsiderElements(TableRoot* root, ulong cursor)
+    {
+        var pass = new Pass { Compaction = this };
+        var table = new HashTable(root, _contents!.Heap, _contents.Hasher);
+        return TableIteration.Scan(table, cursor, ref pass, static (ref Pass it, Entry element) => it.Compaction.ConsiderElement(element.Slot));
+    }
+
+    private void ConsiderElement(Slot slot)
+    {
+        var heap = _contents!.Heap;
+        var element = slot.Entry;
+        if (!heap.ShouldMove(element.Address, element.SizeClass))
+        {
+            Kept++;
+            return;
+        }
+
+        var expiry = _expiries == null ? Database.NoExpiry : element.ExpireAtMs;
+        if (expiry != Database.NoExpiry)
+            new CountedTree(_expiries, heap).Remove(expiry, element);
+        slot.Bucket->SetAddress(slot.Index, heap.Move(element.Address, element.SizeClass));
+        if (expiry != Database.NoExpiry)
+            new CountedTree(_expiries, heap).Insert(expiry, slot.Entry);
+        Moved++;
+    }
+
+    private static TreeRoot* ExpiriesOf(EntryBlock entry) =>
+        entry.HasExpiringFields && entry.IsStructured ? &((ExpiringHashRoot*)entry.ValueAddress)->Expiries : null;
+
+    /// <summary>The table of a value whose elements nothing else points at; null if it has none.</summary>
+    private static TableRoot* MovableElements(EntryBlock entry) => entry.IsStructured ? ValueTypes.StructureOf(entry).MovableElementsOf(entry) : null;
+
+    private ref struct Pass
+    {
+        public MemoryCompaction Compaction;
+    }
+}

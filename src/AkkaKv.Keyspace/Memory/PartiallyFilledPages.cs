@@ -1,0 +1,51 @@
+using System.Diagnostics;
+
+namespace AkkaKv.Keyspace.Memory;
+
+/// <summary>A heap's slab pages that have free blocks, grouped by size class into bands of fullness. New blocks come from the fullest page, so that sparse pages empty and return to the system. Blocks of a page in a band are only freed, never allocated, so the page only moves to lower bands.</summary>
+internal sealed unsafe class PartiallyFilledPages
+{
+    /// <summary>Number of fullness bands in each size class.</summary>
+    public const int Bands = 8;
+
+    private readonly nint[] _heads = new nint[SizeClasses.Count * Bands];
+
+    /// <summary>Puts a page into the band that it belongs to.</summary>
+    public void Add(SlabPage* page, int sizeClass)
+    {
+        page->EnterBand();
+        ref var head = ref _heads[(sizeClass * Bands) + page->Band];
+        page->Previous = null;
+        page->Next = (SlabPage*)head;
+        if (head != 0)
+            ((SlabPage*)head)->Previous = page;
+        head = (nint)page;
+    }
+
+    /// <summary>Takes a page out.</summary>
+    public void Remove(SlabPage* page, int sizeClass)
+    {
+        if (page->Previous != null)
+            page->Previous->Next = page->Next;
+        else
+            _heads[(sizeClass * Bands) + page->Band] = (nint)page->Next;
+        if (page->Next != null)
+            page->Next->Previous = page->Previous;
+    }
+
+    /// <summary>A page of the fullest band, without removing it; null if there is none.</summary>
+    public SlabPage* Fullest(int sizeClass)
+    {
+        for (var band = Bands - 1; band >= 0; band--)
+        {
+            var head = _heads[(sizeClass * Bands) + band];
+            if (head != 0)
+                return (SlabPage*)head;
+        }
+
+        return null;
+    }
+
+    /// <summary>Forgets all pages.</summary>
+    public void Clear() => Array.Clear(_heads);
+}

@@ -1,0 +1,17 @@
+namespace AkkaKv.Keyspace.Values.Filters;
+
+/// <summary>The outcome of adding an item to a filter. Only <see cref="Added"/> has changed it.</summary>
+public enum FilterInsertResult
+{
+    /// <summary>The item was added.</summary>
+    Added,
+
+    /// <summary>The filter seems to have the item already.</summary>
+    Present,
+
+    /// <summary>There is no room, and the filter was created not to grow.</summary>
+    Full,
+
+    /// <summary>There is no room until the filter has grown. The caller decides whether it may.</summary>
+    NeedsLayer,
+}

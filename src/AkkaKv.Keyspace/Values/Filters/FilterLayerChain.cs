@@ -1,0 +1,108 @@
+using System.Runtime.InteropServices;
+using AkkaKv.Keyspace.Memory;
+
+namespace AkkaKv.Keyspace.Values.Filters;
+
+/// <summary>One layer of a filter: a block of bits or buckets, with its type-specific parameters.</summary>
+internal unsafe struct FilterLayer<TShape>
+    where TShape : unmanaged
+{
+    public byte* Data;
+    public int Length;
+    public byte SizeClass;
+    public TShape Shape;
+
+    public readonly Span<byte> Bytes => new(Data, Length);
+}
+
+/// <summary>The layers of a filter, oldest first. Each has a block of its own, so growing copies no data.</summary>
+internal unsafe struct FilterLayerChain<TShape>
+    where TShape : unmanaged
+{
+    public FilterLayer<TShape>* Layers;
+
+    /// <summary>The sum of the layers' lengths.</summary>
+    public long DataBytes;
+
+    /// <summary>Bytes of native memory that the blocks take.</summary>
+    public long Cost;
+    public int Count;
+    private byte _sizeClass;
+
+    public readonly FilterLayer<TShape>* Newest => Layers + Count - 1;
+
+    /// <summary>Adds a layer of zeros. The content stays as it was if there is no memory.</summary>
+    public void Append(NativeHeap heap, int length, in TShape shape) => NativeMemory.Clear(AppendUndefined(heap, length, shape), (nuint)length);
+
+    /// <summary>Adds a layer with a copy of <paramref name="data"/>.</summary>
+    public void Append(NativeHeap heap, ReadOnlySpan<byte> data, in TShape shape) => data.CopyTo(new Span<byte>(AppendUndefined(heap, data.Length, shape), data.Length));
+
+    public void RemoveNewest(NativeHeap heap)
+    {
+        var layer = Newest;
+        DataBytes -= layer->Length;
+        Release(heap, layer->Data, layer->SizeClass);
+        Count--;
+    }
+
+    public void Free(NativeHeap heap)
+    {
+        while (Count > 0)
+            RemoveNewest(heap);
+        if (Layers != null)
+            Release(heap, (byte*)Layers, _sizeClass);
+        Layers = null;
+    }
+
+    /// <summary>The bytes from <paramref name="offset"/>, counted across all layers, to the end of that layer; empty if the offset is out of range.</summary>
+    public readonly Span<byte> From(long offset)
+    {
+        for (var index = 0; index < Count && offset >= 0; offset -= Layers[index++].Length)
+        {
+            if (offset < Layers[index].Length)
+                return Layers[index].Bytes[(int)offset..];
+        }
+
+        return default;
+    }
+
+    private byte* AppendUndefined(NativeHeap heap, int length, in TShape shape)
+    {
+        MakeRoom(heap);
+        var data = Take(heap, length, out var sizeClass);
+        Layers[Count++] = new FilterLayer<TShape> { Data = data, Length = length, SizeClass = sizeClass, Shape = shape };
+        DataBytes += length;
+        return data;
+    }
+
+    private void MakeRoom(NativeHeap heap)
+    {
+        long used = Count * sizeof(FilterLayer<TShape>);
+        if (Layers != null && used + sizeof(FilterLayer<TShape>) <= NativeHeap.CapacityOf((byte*)Layers, _sizeClass))
+            return;
+        var larger = Take(heap, Math.Max(2 * used, sizeof(FilterLayer<TShape>)), out var sizeClass);
+        if (Layers != null)
+        {
+            Buffer.MemoryCopy(Layers, larger, used, used);
+            Release(heap, (byte*)Layers, _sizeClass);
+        }
+
+        Layers = (FilterLayer<TShape>*)larger;
+        _sizeClass = sizeClass;
+    }
+
+    private byte* Take(NativeHeap heap, long size, out byte sizeClass)
+    {
+        var before = heap.UsedBytes;
+        var block = heap.Allocate(size, out sizeClass);
+        Cost += heap.UsedBytes - before;
+        return block;
+    }
+
+    private void Release(NativeHeap heap, byte* block, byte sizeClass)
+    {
+        var before = heap.UsedBytes;
+        heap.Free(block, sizeClass);
+        Cost += heap.UsedBytes - before;
+    }
+}

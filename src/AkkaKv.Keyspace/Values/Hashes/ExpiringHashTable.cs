@@ -1,0 +1,125 @@
+using AkkaKv.Keyspace.Memory;
+using AkkaKv.Keyspace.Table;
+using AkkaKv.Keyspace.Values.SortedSets;
+
+namespace AkkaKv.Keyspace.Values.Hashes;
+
+/// <summary>
+/// A large hash with expiring fields: a table of all fields, and a tree of those that expire in the order of time. The struct is a stateless handle to a root.
+/// </summary>
+/// <param name="root">The root.</param>
+/// <param name="heap">The heap that holds the blocks; may be null for one that is only read.</param>
+/// <param name="hasher">The hash function; may be null for one that is only walked.</param>
+internal readonly unsafe struct ExpiringHashTable(ExpiringHashRoot* root, NativeHeap? heap, KeyHasher? hasher)
+{
+    /// <summary>When the next field expires, or <see cref="Database.NoExpiry"/>.</summary>
+    public long NextExpiryMs => root->Expiries.Count == 0 ? Database.NoExpiry : (long)Expiries.At(0).Score;
+
+    /// <summary>The field that expires next; there must be one.</summary>
+    public EntryBlock NextExpiring => Expiries.At(0).Element;
+
+    private ElementTable Fields => new(&root->Hash.Fields, heap, hasher);
+
+    private CountedTree Expiries => new(&root->Expiries, heap!);
+
+    /// <summary>Makes an ordinary large hash one in which fields may expire.</summary>
+    public static void Begin(ValueLocation location)
+    {
+        var root = new ExpiringHashRoot { Hash = *(HashRoot*)location.Address };
+        location.Convert(ValueLayout.ExpiringStructured, new ReadOnlySpan<byte>(&root, sizeof(ExpiringHashRoot)));
+    }
+
+    /// <summary>Converts the value back to an ordinary large hash, once no field has an expiry.</summary>
+    public static void End(ValueLocation location)
+    {
+        var root = ((ExpiringHashRoot*)location.Address)->Hash;
+        location.Convert(ValueLayout.Structured, new ReadOnlySpan<byte>(&root, sizeof(HashRoot)));
+    }
+
+    /// <summary>Converts a compact hash with expiring fields to this form.</summary>
+    public static void Convert(ValueLocation location)
+    {
+        var heap = location.Heap;
+        var before = heap.UsedBytes;
+        var root = default(ExpiringHashRoot);
+        var table = new ExpiringHashTable(&root, heap, location.Hasher);
+        var view = new HashView(location.Block, location.Hasher);
+        table.Fields.Table.Reserve(view.Count + 1);
+        Span<byte> fieldScratch = stackalloc byte[Element.ScratchSize];
+        Span<byte> valueScratch = stackalloc byte[Element.ScratchSize];
+        foreach (var field in view)
+        {
+            var name = field.Name.AsBytes(fieldScratch);
+            table.Fields.Set(name, field.Value.AsBytes(valueScratch));
+            if (field.ExpireAtMs != Database.NoExpiry)
+                table.SetExpiry(name, field.ExpireAtMs);
+        }
+
+        root.Hash.Bytes = heap.UsedBytes - before;
+        location.Convert(ValueLayout.ExpiringStructured, new ReadOnlySpan<byte>(&root, sizeof(ExpiringHashRoot)));
+    }
+
+    /// <summary>How many fields have expired and are still there.</summary>
+    public long CountExpired(long nowMs) => nowMs <= 0 ? 0 : Expiries.Rank(new ScoreBound(nowMs, behind: false));
+
+    /// <summary>Gives a field a value. Returns whether the field is new.</summary>
+    public bool Set(ReadOnlySpan<byte> field, ReadOnlySpan<byte> value, bool keepsExpiry)
+    {
+        var before = heap!.UsedBytes;
+        var expireAtMs = EndExpiry(field);
+        var added = Fields.Set(field, value);
+        root->Hash.Bytes += heap.UsedBytes - before;
+        if (keepsExpiry && expireAtMs != Database.NoExpiry)
+            SetExpiry(field, expireAtMs);
+        return added;
+    }
+
+    /// <summary>Removes a field. False if there is none.</summary>
+    public bool Remove(ReadOnlySpan<byte> field)
+    {
+        var before = heap!.UsedBytes;
+        EndExpiry(field);
+        var removed = Fields.Remove(field);
+        root->Hash.Bytes += heap.UsedBytes - before;
+        return removed;
+    }
+
+    /// <summary>Sets when a field expires, which must be there.</summary>
+    public void SetExpiry(ReadOnlySpan<byte> field, long expireAtMs)
+    {
+        var before = heap!.UsedBytes;
+        EndExpiry(field);
+        if (expireAtMs != Database.NoExpiry)
+        {
+            var table = Fields.Table;
+            var slot = table.Find(field, table.Hash(field));
+            var element = slot.Entry;
+            table.BeforeChange(element);
+            if (!element.HasExpirySpace)
+            {
+                element = element.Successor(heap, heap, field, expirySpace: true);
+                var old = slot.Entry;
+                slot.Bucket->SetAddress(slot.Index, element.Address);
+                old.FreeHead(heap);
+            }
+
+            element.ExpireAtMs = expireAtMs;
+            Expiries.Insert(expireAtMs, element);
+        }
+
+        root->Hash.Bytes += heap.UsedBytes - before;
+    }
+
+    /// <summary>Removes a field's expiry, if it has one, and returns the old expiry.</summary>
+    private long EndExpiry(ReadOnlySpan<byte> field)
+    {
+        var element = Fields.Find(field);
+        if (element.IsNull || !element.HasExpiry)
+            return Database.NoExpiry;
+        var expireAtMs = element.ExpireAtMs;
+        Fields.Table.BeforeChange(element);
+        Expiries.Remove(expireAtMs, element);
+        element.ExpireAtMs = Database.NoExpiry;
+        return expireAtMs;
+    }
+}

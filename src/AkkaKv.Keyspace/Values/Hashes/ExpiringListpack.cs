@@ -1,0 +1,160 @@
+using System.Buffers;
+using AkkaKv.Keyspace.Values.Packed;
+
+namespace AkkaKv.Keyspace.Values.Hashes;
+
+/// <summary>A compact hash with expiring fields, as in Redis 7.4: a listpack of (field, value, expiry) triples, ordered by expiry. Fields without an expiry have 0 and come last, in insertion order, so expired fields are always a prefix. Fields are identified by their offset.</summary>
+/// <param name="location">The value's location. The caller has already called BeginChange.</param>
+internal readonly ref struct ExpiringListpack(ValueLocation location)
+{
+    /// <summary>Entries of one field.</summary>
+    public const int EntriesPerField = 3;
+
+    private const long Never = 0;
+
+    // Size of the listpack entry for expiry 0: one byte, and one for its length.
+    private const int NeverSize = 2;
+
+    private PackedEditor Packed => new(location);
+
+    /// <summary>The offset of a field, or -1.</summary>
+    public static int Find(ReadOnlySpan<byte> pack, Element field) => Listpack.Find(pack, field, Listpack.First(pack), EntriesPerField - 1);
+
+    /// <summary>When the field at an offset expires, or <see cref="Database.NoExpiry"/>.</summary>
+    public static long ExpiryOf(ReadOnlySpan<byte> pack, int at)
+    {
+        var expireAtMs = Listpack.Get(pack, ExpiryAt(pack, at)).Integer;
+        return expireAtMs == Never ? Database.NoExpiry : expireAtMs;
+    }
+
+    /// <summary>When the next field expires, or <see cref="Database.NoExpiry"/>.</summary>
+    public static long NextExpiryOf(ReadOnlySpan<byte> pack)
+    {
+        var first = Listpack.First(pack);
+        return first < 0 ? Database.NoExpiry : ExpiryOf(pack, first);
+    }
+
+    /// <summary>Whether a listpack of fields, values and expiries from outside is in the right order, and some field expires.</summary>
+    public static bool IsInOrder(ReadOnlySpan<byte> pack)
+    {
+        var last = NextExpiryOf(pack);
+        if (last == Database.NoExpiry)
+            return false;
+        for (var at = Listpack.First(pack); at >= 0; at = Listpack.Next(pack, ExpiryAt(pack, at)))
+        {
+            var expireAtMs = ExpiryOf(pack, at);
+            if (expireAtMs != Database.NoExpiry && (last == Database.NoExpiry || expireAtMs < last))
+                return false;
+            last = expireAtMs;
+        }
+
+        return true;
+    }
+
+    /// <summary>The offset of the first unexpired field, or the end; <paramref name="expired"/> is the number of fields before it.</summary>
+    public static int FirstUnexpired(ReadOnlySpan<byte> pack, long nowMs, out int expired)
+    {
+        expired = 0;
+        var at = Listpack.HeadSize;
+        for (var end = Listpack.TotalBytes(pack) - 1; at < end; expired++)
+        {
+            var expiryAt = ExpiryAt(pack, at);
+            var expireAtMs = Listpack.Get(pack, expiryAt).Integer;
+            if (expireAtMs == Never || nowMs <= expireAtMs)
+                break;
+            at = Listpack.Behind(pack, expiryAt);
+        }
+
+        return at;
+    }
+
+    /// <summary>Makes an ordinary compact hash one in which fields may expire.</summary>
+    public static void Begin(ValueLocation location) => Rewrite(location, ValueLayout.ExpiringPacked, 2);
+
+    /// <summary>Converts the value back to an ordinary compact hash.</summary>
+    public static void End(ValueLocation location) => Rewrite(location, ValueLayout.Packed, EntriesPerField);
+
+    /// <summary>Gives a field a value. Returns whether the field is new.</summary>
+    public bool Set(Element field, Element value, bool keepsExpiry)
+    {
+        var packed = Packed;
+        var at = Find(packed.Pack, field);
+        if (at < 0)
+        {
+            packed.AppendPair(field, value);
+            packed.Append(new Element(Never));
+            return true;
+        }
+
+        packed.Replace(Listpack.Behind(packed.Pack, at), value);
+        if (!keepsExpiry && ExpiryOf(packed.Pack, at) != Database.NoExpiry)
+            SetExpiry(at, Database.NoExpiry);
+        return false;
+    }
+
+    /// <summary>Removes fields from an offset on.</summary>
+    public void Remove(int at, int count) => Packed.Delete(at, count * EntriesPerField);
+
+    /// <summary>Sets when the field at an offset expires, and puts it where it then belongs.</summary>
+    public void SetExpiry(int at, long expireAtMs)
+    {
+        var packed = Packed;
+        var expiry = expireAtMs == Database.NoExpiry ? Never : expireAtMs;
+        packed.Replace(ExpiryAt(packed.Pack, at), new Element(expiry));
+        var pack = location.Bytes;
+        var behind = Listpack.Behind(pack, ExpiryAt(pack, at));
+        var target = InsertionOffset(pack, expiry, except: at);
+        if (target > behind)
+            Rotate(pack[at..target], behind - at);
+        else if (target < at)
+            Rotate(pack[target..behind], at - target);
+    }
+
+    private static int ExpiryAt(ReadOnlySpan<byte> pack, int at) => Listpack.Behind(pack, Listpack.Behind(pack, at));
+
+    /// <summary>The first field that expires later, or the end.</summary>
+    private static int InsertionOffset(ReadOnlySpan<byte> pack, long expiry, int except)
+    {
+        var end = Listpack.TotalBytes(pack) - 1;
+        if (expiry == Never)
+            return end;
+        for (var at = Listpack.HeadSize; at < end;)
+        {
+            var expiryAt = ExpiryAt(pack, at);
+            var other = Listpack.Get(pack, expiryAt).Integer;
+            if (at != except && (other == Never || other > expiry))
+                return at;
+            at = Listpack.Behind(pack, expiryAt);
+        }
+
+        return end;
+    }
+
+    /// <summary>Exchanges the first <paramref name="middle"/> bytes with those after them.</summary>
+    private static void Rotate(Span<byte> bytes, int middle)
+    {
+        bytes[..middle].Reverse();
+        bytes[middle..].Reverse();
+        bytes.Reverse();
+    }
+
+    private static void Rewrite(ValueLocation location, ValueLayout layout, int entriesPerField)
+    {
+        ReadOnlySpan<byte> old = location.Bytes;
+        var buffer = ArrayPool<byte>.Shared.Rent(Listpack.TotalBytes(old) + (Listpack.Count(old) / 2 * NeverSize));
+        Listpack.Initialize(buffer);
+        var rewritten = new ListpackAppender(buffer);
+        for (var at = Listpack.First(old); at >= 0;)
+        {
+            var value = Listpack.Behind(old, at);
+            rewritten.Add(Listpack.Get(old, at));
+            rewritten.Add(Listpack.Get(old, value));
+            if (layout == ValueLayout.ExpiringPacked)
+                rewritten.Add(Never);
+            at = Listpack.Next(old, entriesPerField == 2 ? value : Listpack.Behind(old, value));
+        }
+
+        location.Convert(layout, buffer.AsSpan(0, rewritten.Finish()));
+        ArrayPool<byte>.Shared.Return(buffer);
+    }
+}

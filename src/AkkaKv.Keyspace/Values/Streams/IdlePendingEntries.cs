@@ -1,0 +1,39 @@
+namespace AkkaKv.Keyspace.Values.Streams;
+
+/// <summary>
+/// Enumerates the pending entries of a group in the order in which XREADGROUP CLAIM takes them: nacked entries as they were released, then the others from
+/// the longest idle on. Entries may be claimed meanwhile, and do not come again.
+/// </summary>
+public unsafe struct IdlePendingEntries
+{
+    private readonly GroupState* _group;
+    private readonly long _deliveredByMs;
+    private readonly ulong _serialEnd;
+    private StreamId _next;
+    private bool _isPastNacked;
+
+    internal IdlePendingEntries(GroupState* group, long deliveredByMs)
+    {
+        _group = group;
+        _deliveredByMs = deliveredByMs;
+        _serialEnd = group->NextSerial;
+    }
+
+    /// <summary>The entry at the enumerator's position.</summary>
+    public PendingEntry Current { get; private set; }
+
+    /// <summary>Finds the next entry; false at the end.</summary>
+    public bool MoveNext()
+    {
+        var position = _isPastNacked ? default : new IdTree(&_group->Nacked, null).Seek(_next);
+        if (!position.Exists)
+        {
+            _next = _isPastNacked ? _next : StreamId.Min;
+            _isPastNacked = true;
+            position = new IdTree(&_group->ByTime, null).Seek(_next);
+        }
+
+        Current = new PendingEntry(position);
+        return position.Exists && Current.DeliveredAtMs <= _deliveredByMs && Current.State->Serial < _serialEnd && position.Id.TryNext(out _next);
+    }
+}

@@ -1,0 +1,152 @@
+using System.Diagnostics;
+using AkkaKv.Keyspace.Memory;
+using AkkaKv.Keyspace.Table;
+
+namespace AkkaKv.Keyspace.Values;
+
+/// <summary>The location of a key's value, through which editors read its bytes, resize it and change its layout. Each of these may move the key's block and update the table, which invalidates earlier spans and addresses. Valid until the table itself changes.</summary>
+internal readonly unsafe struct ValueLocation(DatabaseContents contents, Slot slot)
+{
+    // As Redis's sds: a string that grows gets twice what it needs, but at most a megabyte more.
+    private const int MaxHeadroom = 1024 * 1024;
+
+    // A value may shrink in place as long as it wastes no more than half of its room, or no more than this.
+    private const int NegligibleRoom = 128;
+
+    // A packed value that outgrows a slab block gets its length divided by this as headroom.
+    private const int PackedHeadroomShare = 8;
+
+    /// <summary>The key's block as it is now.</summary>
+    public EntryBlock Block => slot.Entry;
+
+    /// <summary>The key's entry as it is now.</summary>
+    public Entry Entry => new(slot);
+
+    /// <summary>Where blocks of a structure come from.</summary>
+    public NativeHeap Heap => contents.Heap;
+
+    /// <summary>Frees large values incrementally.</summary>
+    public ValueReclaimer Reclaimer => contents.Reclaimer;
+
+    /// <summary>The hash function of tables.</summary>
+    public KeyHasher Hasher => contents.Hasher;
+
+    /// <summary>The limits of compact encodings.</summary>
+    public EncodingLimits Limits => contents.Limits;
+
+    /// <summary>The index of hashes with expiring fields.</summary>
+    public Expiry.ExpiringHashes ExpiringHashes => contents.ExpiringHashes;
+
+    /// <summary>The index of streams with idempotent ids.</summary>
+    public Expiry.ExpiringHashes ExpiringProducers => contents.ExpiringProducers;
+
+    /// <summary>The value's memory layout.</summary>
+    public ValueLayout Layout => Block.Layout;
+
+    /// <summary>The packed bytes, or the root of the structure.</summary>
+    public Span<byte> Bytes => Block.Value;
+
+    /// <summary>Where the packed bytes or the root start.</summary>
+    public byte* Address => Block.ValueAddress;
+
+    /// <summary>Call before each change: saves the current value for snapshots that have not visited it. Only afterwards is the value's memory safe to write.</summary>
+    public void BeginChange() => contents.Marks.BeforeChange(Block);
+
+    /// <summary>
+    /// Makes the value <paramref name="length"/> bytes long and returns it; what was there stays up to that length, what is added is undefined. Strings get room to
+    /// grow as Redis gives it, packed values only what the allocator rounds to.
+    /// </summary>
+    public Span<byte> Resize(int length)
+    {
+        var entry = Block;
+        var oldLength = entry.ValueLength;
+        if (length == oldLength || (length <= entry.ValueCapacity && (length > oldLength || IsWorthKeeping(entry, length))))
+        {
+            entry.SetValueLength(length);
+            return entry.Value;
+        }
+
+        // A value of maximum length gets no headroom, but field expiries may take a compact hash slightly beyond the maximum.
+        var capacity = length < oldLength ? length : Math.Max(length, Math.Min(length + Headroom(entry, length), EntryBlock.MaxLength));
+        if (entry.IsOutlined && capacity > SizeClasses.MaxSize)
+        {
+            entry.ResizeOutlined(Heap, capacity);
+            entry.SetValueLength(length);
+            return entry.Value;
+        }
+
+        var successor = EntryBlock.Create(Heap, entry.Key, length, capacity, entry.HasExpiry);
+        successor.CopyMetadataFrom(entry);
+        entry.Value[..Math.Min(oldLength, length)].CopyTo(successor.Value);
+        Replace(successor);
+        entry.FreeBlocks(Heap);
+        return successor.Value;
+    }
+
+    /// <summary>
+    /// Gives the value another layout and content. The old bytes are freed, but nothing that a root among them points to: that is the caller's to hand over or free.
+    /// </summary>
+    /// <param name="layout">The new layout.</param>
+    /// <param name="content">The new bytes; not of this value.</param>
+    public void Convert(ValueLayout layout, ReadOnlySpan<byte> content)
+    {
+        var entry = Block;
+        var successor = EntryBlock.Create(Heap, entry.Key, content.Length, content.Length, entry.HasExpiry);
+        successor.CopyMetadataFrom(entry);
+        successor.SetTypeAndLayout(entry.Type, layout);
+        content.CopyTo(successor.Value);
+        Replace(successor);
+        entry.FreeBlocks(Heap);
+    }
+
+    /// <summary>Replaces the key's block. The expiry is kept if the successor has room for one, and removed otherwise.</summary>
+    public void Replace(EntryBlock successor)
+    {
+        var old = Block;
+        if (old.HasExpiry)
+        {
+            if (successor.HasExpirySpace)
+                contents.Expiry.Replace(old, successor);
+            else
+                contents.Expiry.Remove(old);
+        }
+
+        slot.Bucket->SetAddress(slot.Index, successor.Address);
+        if (successor.IsStructured)
+            Heap.Walks.Moved(successor);
+    }
+
+    /// <summary>Moves the key's block, unchanged, to a fuller page of the heap.</summary>
+    public void Relocate()
+    {
+        var old = Block;
+        var (expireAtMs, sizeClass) = (old.ExpireAtMs, old.SizeClass);
+        if (expireAtMs == Database.NoExpiry)
+        {
+            slot.Bucket->SetAddress(slot.Index, Heap.Move(old.Address, sizeClass));
+        }
+        else
+        {
+            var position = old.ExpiryPosition;
+            slot.Bucket->SetAddress(slot.Index, Heap.Move(old.Address, sizeClass));
+            contents.Expiry.Moved(position, Block);
+        }
+
+        if (Block.IsStructured)
+            Heap.Walks.Moved(Block);
+    }
+
+    /// <summary>Whether a shorter value may stay where the longer one was.</summary>
+    public static bool IsWorthKeeping(EntryBlock entry, int length)
+    {
+        var room = entry.ValueCapacity;
+        return length <= room && (room <= NegligibleRoom || length >= room / 2);
+    }
+
+    private static long Headroom(EntryBlock entry, int length)
+    {
+        if (entry.Type == DataType.String)
+            return Math.Min(length, MaxHeadroom);
+        return length <= SizeClasses.MaxSize ? 0 : length / PackedHeadroomShare;
+    }
+}

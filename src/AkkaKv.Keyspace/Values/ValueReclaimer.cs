@@ -1,0 +1,62 @@
+using AkkaKv.Keyspace.Memory;
+using AkkaKv.Keyspace.Values.Types;
+
+namespace AkkaKv.Keyspace.Values;
+
+/// <summary>Frees removed large values incrementally, so that removing, overwriting or expiring a value of millions of elements is as fast as for a small one. Their memory counts as used until it is freed.</summary>
+internal sealed unsafe class ValueReclaimer(NativeHeap heap)
+{
+    // This many elements are freed at once; Redis frees that many in the foreground as well (LAZYFREE_THRESHOLD in lazyfree.c).
+    private const int AtOnce = 64;
+
+    private readonly Queue<nint> _waiting = new();
+
+    /// <summary>Number of values waiting to be freed.</summary>
+    public int Count => _waiting.Count;
+
+    /// <summary>Bytes of the values waiting to be freed.</summary>
+    public long WaitingBytes { get; private set; }
+
+    /// <summary>Frees the value and the block of a key that was taken out of the table, at once or incrementally.</summary>
+    public void Free(EntryBlock entry)
+    {
+        if (entry.IsStructured)
+        {
+            if (heap.Walks.Keep(entry))
+                return;
+            var budget = AtOnce;
+            if (!ValueTypes.StructureOf(entry).FreeSome(entry, heap, ref budget))
+            {
+                _waiting.Enqueue((nint)entry.Address);
+                heap.CountReclaims(1);
+                WaitingBytes += entry.Cost + ValueTypes.StructureOf(entry).CostOf(entry);
+                return;
+            }
+        }
+
+        entry.FreeBlocks(heap);
+    }
+
+    /// <summary>Frees waiting values until <paramref name="budget"/>, about one per element, is used up. Returns whether nothing is left.</summary>
+    public bool FreeSome(ref int budget)
+    {
+        while (budget > 0 && _waiting.TryPeek(out var address))
+        {
+            var entry = new EntryBlock((byte*)address);
+            budget--;
+            var before = heap.UsedBytes;
+            if (ValueTypes.StructureOf(entry).FreeSome(entry, heap, ref budget))
+            {
+                _waiting.Dequeue();
+                heap.CountReclaims(-1);
+                entry.FreeBlocks(heap);
+            }
+
+            WaitingBytes -= before - heap.UsedBytes;
+        }
+
+        if (_waiting.Count == 0)
+            WaitingBytes = 0;
+        return _waiting.Count == 0;
+    }
+}

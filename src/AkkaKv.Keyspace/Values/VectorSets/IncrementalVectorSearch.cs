@@ -1,0 +1,81 @@
+using AkkaKv.Keyspace.Vectors;
+
+namespace AkkaKv.Keyspace.Values.VectorSets;
+
+/// <summary>The limits of a vector set search.</summary>
+/// <param name="Count">How many elements are wanted.</param>
+/// <param name="Ef">How many the search of the graph keeps; at least <paramref name="Count"/>.</param>
+/// <param name="Effort">The most elements whose links it follows.</param>
+/// <param name="IsExact">All elements are compared.</param>
+public readonly record struct SearchLimits(int Count, int Ef, long Effort, bool IsExact);
+
+/// <summary>Gets the elements that a <see cref="IncrementalVectorSearch"/> meets.</summary>
+public interface IMatchCollector
+{
+    /// <summary>Whether an element of this rank could be among the results. A lower rank is a nearer element.</summary>
+    bool Wants(long rank);
+
+    /// <summary>Takes an element that has passed the filter. If the set changes, the same one may come again.</summary>
+    void Add(VectorElement element, float distance, long rank);
+}
+
+/// <summary>An incremental search of a vector set. It holds no addresses, so the set may change or move between steps. An exact search visits every element that stays unchanged.</summary>
+public sealed unsafe class IncrementalVectorSearch : INodeLabels
+{
+    // The query in the form of a node.
+    private readonly byte[] _query;
+    private readonly VectorFormat _format;
+    private readonly IAttributeFilter? _filter;
+    private readonly IMatchCollector _collector;
+
+    // Null if all elements are compared.
+    private readonly GraphWalk? _walk;
+
+    // The ids below this are still to be compared. They are taken from the top, because a removal only ever gives a node a lower id.
+    private int _idsLeft = int.MaxValue;
+
+    /// <summary>Begins a search. The query has the set's <see cref="VectorSetShape.Dimensions"/>.</summary>
+    public IncrementalVectorSearch(VectorSetView set, ReadOnlySpan<float> query, SearchLimits limits, IAttributeFilter? filter, IMatchCollector collector)
+    {
+        (_format, _filter, _collector) = (set.Graph->Format, filter, collector);
+        _query = new ReadOnlySpan<byte>(GraphSearch.Current.QueryOf(_format, query), sizeof(GraphNode) + _format.Bytes).ToArray();
+        if (limits.IsExact || set.Count <= Math.Min(limits.Ef, limits.Effort))
+            return;
+        _walk = new GraphWalk();
+        _walk.Begin(set.Graph->Entry, layer: 0, limits.Ef, effort: limits.Effort);
+    }
+
+    /// <summary>Compares about this many more elements of the set in which the search began. True when the search has ended.</summary>
+    public bool Advance(VectorSetView set, int comparisons)
+    {
+        var graph = set.Graph;
+        if (graph->Format != _format)
+            throw new ArgumentException("The search began in another set.", nameof(set));
+        fixed (byte* query = _query)
+        {
+            if (_walk is not null)
+                return _walk.Advance(graph, (GraphNode*)query, this, ref comparisons);
+            for (_idsLeft = Math.Min(_idsLeft, graph->Count); _idsLeft > 0 && comparisons > 0; comparisons--)
+            {
+                var node = graph->Nodes[--_idsLeft];
+                var distance = graph->Distance((GraphNode*)query, node);
+                if (_collector.Wants(GraphCandidate.Of(distance, node->Id)))
+                    TryCollect(graph, node, distance);
+            }
+
+            return _idsLeft == 0;
+        }
+    }
+
+    int INodeLabels.LabelOf(GraphRoot* graph, GraphNode* node, float distance) => TryCollect(graph, node, distance) ? node->Id : -1;
+
+    private bool TryCollect(GraphRoot* graph, GraphNode* node, float distance)
+    {
+        if (_filter is not null && !new VectorSetView.ByAttributes(_filter).Accepts(node))
+            return false;
+        var rank = GraphCandidate.Of(distance, node->Id);
+        if (_collector.Wants(rank))
+            _collector.Add(new VectorElement(graph, node), distance, rank);
+        return true;
+    }
+}

@@ -1,0 +1,36 @@
+using System.Numerics;
+using System.Runtime.CompilerServices;
+
+namespace AkkaKv.Keyspace.Values.VectorSets;
+
+/// <summary>The projection matrix of REDUCE: the first rows of a Hadamard matrix, scaled as in Redis. Its size determines it, so no set stores it.</summary>
+public static class VectorProjection
+{
+    /// <summary>Projects a vector to the length of <paramref name="output"/>, which must not overlap it.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    public static void Apply(ReadOnlySpan<float> input, Span<float> output)
+    {
+        var scale = ScaleFor(input.Length);
+        for (var row = 0; row < output.Length; row++)
+        {
+            var sum = 0f;
+            for (var column = 0; column < input.Length; column++)
+                sum += Cell(row, column, scale) * input[column];
+            output[row] = sum;
+        }
+    }
+
+    /// <summary>Writes the matrix row by row, as files have it.</summary>
+    internal static void WriteMatrix(int columns, Span<float> matrix)
+    {
+        var scale = ScaleFor(columns);
+        for (var index = 0; index < matrix.Length; index++)
+            matrix[index] = Cell(index / columns, index % columns, scale);
+    }
+
+    private static float ScaleFor(int columns) => (float)(1 / Math.Sqrt(columns));
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static float Cell(int row, int column, float scale) =>
+        BitConverter.Int32BitsToSingle(BitConverter.SingleToInt32Bits(scale) | (BitOperations.PopCount((uint)(row & column)) << 31));
+}

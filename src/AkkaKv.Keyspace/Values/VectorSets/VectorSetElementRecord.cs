@@ -1,0 +1,95 @@
+using System.Runtime.InteropServices;
+using AkkaKv.Keyspace.Vectors;
+
+namespace AkkaKv.Keyspace.Values.VectorSets;
+
+/// <summary>
+/// One element of a set that is too large for RESTORE, as VLOAD carries it: a header, the stored vector, and a layer and an id for each link.
+/// Elements come in the order of their ids and name only links to earlier ones, so the graph is valid after each and need not be built again.
+/// </summary>
+internal readonly unsafe ref struct VectorSetElementRecord(ReadOnlySpan<byte> bytes)
+{
+    private const int Version = 1;
+
+    private readonly ReadOnlySpan<byte> _bytes = bytes;
+
+    /// <summary>The shape of the set; not a valid one if the record has no header.</summary>
+    public VectorSetShape Shape => _bytes.Length >= sizeof(RecordHead) && Head is { Version: Version } head
+        ? new VectorSetShape(head.Dimensions, head.Quantization, head.M, head.ProjectedFrom)
+        : default;
+
+    private RecordHead Head => MemoryMarshal.Read<RecordHead>(_bytes);
+
+    private VectorFormat Format => new(Head.Dimensions, Head.Quantization);
+
+    private ReadOnlySpan<byte> Vector => _bytes.Slice(sizeof(RecordHead), Format.Bytes);
+
+    private ReadOnlySpan<RecordLink> Links => MemoryMarshal.Cast<byte, RecordLink>(_bytes[(sizeof(RecordHead) + Format.Bytes)..]);
+
+    /// <summary>Bytes that are enough for any record of a format.</summary>
+    public static int BytesMax(VectorFormat format) => sizeof(RecordHead) + format.Bytes + ((GraphRoot.LevelMax + 1) * GraphRoot.LinksMax * sizeof(RecordLink));
+
+    /// <summary>Writes the record of a node, and returns its length.</summary>
+    public static int Write(VectorSetRoot* set, GraphNode* node, Span<byte> record)
+    {
+        var shape = set->Shape;
+        MemoryMarshal.Write(record, new RecordHead(
+            Version, shape.Quantization, node->Level, shape.Dimensions, shape.ProjectedFrom, shape.M, node->Id, node->BaseRoom, node->UpperRoom, node->Scale));
+        set->Graph.VectorOf(node).CopyTo(record[sizeof(RecordHead)..]);
+        var length = sizeof(RecordHead) + set->Graph.Format.Bytes;
+        for (var layer = 0; layer <= node->Level; layer++)
+        {
+            foreach (var id in node->Links(layer).Ids)
+            {
+                if (id > node->Id)
+                    break;
+                MemoryMarshal.Write(record[length..], new RecordLink((byte)layer, id));
+                length += sizeof(RecordLink);
+            }
+        }
+
+        return length;
+    }
+
+    /// <summary>Whether the record is well formed and is the next one for a set, whose shape is valid.</summary>
+    public bool Fits(VectorSetRoot* set)
+    {
+        if (Shape != set->Shape || Head.Id != set->Graph.Count || Head.Level > GraphRoot.LevelMax)
+            return false;
+        var linkBytes = _bytes.Length - sizeof(RecordHead) - Format.Bytes;
+        if (linkBytes < 0 || linkBytes % sizeof(RecordLink) != 0 || !Format.Accepts(Vector))
+            return false;
+        var previous = new RecordLink(0, -1);
+        foreach (var link in Links)
+        {
+            var isInOrder = link.Layer > previous.Layer || (link.Layer == previous.Layer && link.Id > previous.Id);
+            if (!isInOrder || link.Layer > Head.Level || (uint)link.Id >= (uint)set->Graph.Count || link.Layer > set->Graph.Nodes[link.Id]->Level)
+                return false;
+            previous = link;
+        }
+
+        return true;
+    }
+
+    /// <summary>A node with the vector, which is not yet part of the graph.</summary>
+    public GraphNode* Allocate(GraphRoot* graph, GraphEditor editor)
+    {
+        var node = editor.Allocate(Head.Level, Head.BaseRoom, Head.UpperRoom);
+        node->Scale = Head.Scale;
+        Vector.CopyTo(graph->VectorOf(node));
+        return node;
+    }
+
+    public void Link(GraphRoot* graph, GraphNode* node)
+    {
+        foreach (var link in Links)
+            graph->ConnectIfRoom(node, graph->Nodes[link.Id], link.Layer);
+    }
+
+    [StructLayout(LayoutKind.Sequential, Pack = 1)]
+    private readonly record struct RecordHead(
+        byte Version, Quantization Quantization, byte Level, int Dimensions, int ProjectedFrom, int M, int Id, ushort BaseRoom, ushort UpperRoom, VectorScale Scale);
+
+    [StructLayout(LayoutKind.Sequential, Pack = 1)]
+    private readonly record struct RecordLink(byte Layer, int Id);
+}

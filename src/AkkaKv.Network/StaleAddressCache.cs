@@ -1,0 +1,81 @@
+using System.Collections.Concurrent;
+using System.Net;
+using System.Net.Sockets;
+
+namespace AkkaKv.Network;
+
+/// <summary>Stands in for a name server that is silent or failing, with its last answer for each name (as in RFC 8767). A name server that answers always wins.</summary>
+/// <param name="lookups">Asks the name server.</param>
+/// <param name="patience">How long to wait for a fresh answer when an earlier one is known.</param>
+internal sealed class StaleAddressCache(HostLookups lookups, TimeSpan patience)
+{
+    /// <summary>Clients can name hosts, as in MIGRATE. Beyond this many names all are dropped, and those in use are learned again.</summary>
+    private const int CountMax = 10_000;
+
+    private readonly ConcurrentDictionary<string, IPAddress[]> _known = new(StringComparer.OrdinalIgnoreCase);
+
+    /// <summary>The instance that this process shares.</summary>
+    public static StaleAddressCache Shared { get; } = new(new HostLookups(SystemResolver.AskAsync, TimeProvider.System), TimeSpan.FromMilliseconds(200));
+
+    /// <inheritdoc cref="HostLookups.FindAsync"/>
+    public async Task<IPAddress[]> FindAsync(string host, CancellationToken cancel)
+    {
+        if (IPAddress.TryParse(host, out var literal))
+            return [literal];
+        if (!_known.TryGetValue(host, out var known))
+            return await LearnAsync(host, cancel).ConfigureAwait(false);
+        try
+        {
+            // The lookup outlives the wait, so that a slow name server still corrects what is known.
+            return await LearnAsync(host, CancellationToken.None).WaitAsync(patience, CancellationToken.None).ConfigureAwait(false);
+        }
+        catch (Exception e) when (e is TimeoutException || (e is ConnectException failure && !IsDenial(failure)))
+        {
+            return known;
+        }
+    }
+
+    /// <summary>Looks hosts up one at a time, and stops at the first one for which the name server fails.</summary>
+    public async Task PrefetchAsync(IEnumerable<string> hosts)
+    {
+        foreach (var host in hosts)
+        {
+            try
+            {
+                await LearnAsync(host, CancellationToken.None).ConfigureAwait(false);
+            }
+            catch (ConnectException e)
+            {
+                if (!IsDenial(e))
+                    return;
+            }
+        }
+    }
+
+    /// <summary>No connection could be made to a host. A refusal shows that it is still there; otherwise its address may soon be given to another machine.</summary>
+    public void OnConnectFailed(string host, SocketError error)
+    {
+        lookups.Forget(host);
+        if (error != SocketError.ConnectionRefused)
+            _known.TryRemove(host, out _);
+    }
+
+    /// <summary>Whether the name server has answered that the name has no address.</summary>
+    private static bool IsDenial(ConnectException e) => e.SocketErrorCode is SocketError.HostNotFound or SocketError.NoData;
+
+    private async Task<IPAddress[]> LearnAsync(string host, CancellationToken cancel)
+    {
+        try
+        {
+            var addresses = await lookups.FindAsync(host, cancel).ConfigureAwait(false);
+            if (_known.Count >= CountMax)
+                _known.Clear();
+            return _known[host] = addresses;
+        }
+        catch (ConnectException e) when (IsDenial(e))
+        {
+            _known.TryRemove(host, out _);
+            throw;
+        }
+    }
+}

@@ -1,0 +1,38 @@
+namespace AkkaKv.Node.Cluster;
+
+/// <summary>Limits each recurring log line to once a minute.</summary>
+internal sealed class LogThrottle
+{
+    /// <summary>How long a repeated line is suppressed.</summary>
+    public const long SilenceMs = 60_000;
+
+    /// <summary>The most distinct lines tracked. Further lines are dropped until old ones expire, so that unknown peers cannot fill the log or the memory.</summary>
+    private const int CountMax = 256;
+
+    private readonly Lock _gate = new();
+    private readonly Dictionary<string, long> _saidAt = [];
+
+    /// <summary>Whether the line should be logged now. If so, records it as logged.</summary>
+    /// <param name="line">The line without its variable parts.</param>
+    /// <param name="now">Monotonic milliseconds.</param>
+    public bool IsDue(string line, long now)
+    {
+        lock (_gate)
+        {
+            if (_saidAt.TryGetValue(line, out var at) && now - at < SilenceMs)
+                return false;
+            if (_saidAt.Count >= CountMax)
+            {
+                foreach (var (old, saidAt) in _saidAt.ToArray())
+                {
+                    if (now - saidAt >= SilenceMs)
+                        _saidAt.Remove(old);
+                }
+                if (_saidAt.Count >= CountMax)
+                    return false;
+            }
+            _saidAt[line] = now;
+            return true;
+        }
+    }
+}

@@ -1,0 +1,15 @@
+using AkkaKv.Protocol;
+using AkkaKv.Settings;
+using AkkaKv.Slots;
+
+namespace AkkaKv.Node.Cluster;
+
+/// <summary>The state that a node keeps when it rejoins the cluster with a new actor system. Each property has one writer, which stops before its successor reads it.</summary>
+public sealed class RejoinState
+{
+    /// <summary>The view last sent to the keyspace and the router. It keeps a lagging sentinel from reverting them to an older map or master.</summary>
+    public ClusterView Shards { get; set; } = ClusterView.Unknown;
+
+    /// <summary>Nodes through which to join if no seed node can be reached.</summary>
+    public IReadOnlyList<HostPort> Contacts { get; set; } = [];
+}

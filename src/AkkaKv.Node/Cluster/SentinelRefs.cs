@@ -1,0 +1,33 @@
+using AkkaKv.Protocol;
+using AkkaKv.Settings;
+
+namespace AkkaKv.Node.Cluster;
+
+/// <summary>The sentinels that a data node talks to: those among the members, and the seed nodes.</summary>
+/// <remarks>A node that was killed and restarted becomes a member only after the others agree that its former process is gone. That can take ten seconds, and the node may be master long before then. A seed node that is not a sentinel has no sentinel actor and drops the messages.</remarks>
+internal sealed class SentinelRefs(IClusterLinks links)
+{
+    private readonly Dictionary<HostPort, IMailbox> _sentinels = links.Seeds.Distinct().ToDictionary(seed => seed, seed => links.At(seed, ActorNames.Sentinel));
+
+    /// <summary>The mailboxes of all sentinels.</summary>
+    public IEnumerable<IMailbox> All => _sentinels.Values;
+
+    /// <summary>A member's status has changed. Returns true if it is a sentinel that was not known.</summary>
+    public bool Observe(HostPort node, IReadOnlyList<string> roles, ClusterMemberStatus status)
+    {
+        if (status is ClusterMemberStatus.Removed or ClusterMemberStatus.Exiting or ClusterMemberStatus.Leaving)
+        {
+            if (!links.Seeds.Contains(node))
+                _sentinels.Remove(node);
+            return false;
+        }
+        return roles.Contains(RoleNames.Sentinel) && _sentinels.TryAdd(node, links.At(node, ActorNames.Sentinel));
+    }
+
+    /// <summary>Sends a message to every sentinel.</summary>
+    public void TellAll(object message)
+    {
+        foreach (var sentinel in _sentinels.Values)
+            sentinel.Post(message);
+    }
+}

@@ -1,0 +1,35 @@
+using AkkaKv.Node.ReplicaLinks;
+using AkkaKv.Settings;
+
+namespace AkkaKv.Node.DataNode;
+
+/// <summary>The services that a data node needs from its host actor. Used on the keyspace's turn; the mailboxes are safe from any thread.</summary>
+internal interface IDataNodeHost
+{
+    /// <summary>The data node's own mailbox.</summary>
+    IMailbox Keyspace { get; }
+
+    /// <summary>Passes messages on to the sentinels and to other nodes.</summary>
+    IMailbox Announcer { get; }
+
+    /// <summary>Changes the shard that this node belongs to.</summary>
+    IMailbox Placement { get; }
+
+    /// <summary>The sender of the current message.</summary>
+    IMailbox Sender { get; }
+
+    /// <summary>Starts the actors of replication.</summary>
+    IReplicationActors ReplicationActors { get; }
+
+    /// <summary>Posts <see cref="KeyspaceCron"/> at this interval from now on.</summary>
+    void SetCronInterval(TimeSpan interval);
+
+    /// <summary>Sets the level of the whole node's log.</summary>
+    void SetLogLevel(LogThreshold level);
+
+    /// <summary>Ends the node, after SHUTDOWN has saved its data.</summary>
+    void EndNode();
+
+    /// <summary>Restarts the node as a member of a manually created cluster.</summary>
+    void Join(ClusterMembership membership);
+}

@@ -1,0 +1,11 @@
+namespace AkkaKv.Node.DataNode;
+
+/// <summary>Lets a message that spans several turns run each of them on the keyspace.</summary>
+internal interface ITurnRunner
+{
+    /// <summary>Handles a message in a turn of its own. Returns false if it is of no known type.</summary>
+    bool Receive(object message);
+
+    /// <summary>Logs an unexpected exception.</summary>
+    void ReportDefect(Exception defect, object message);
+}

@@ -1,0 +1,32 @@
+using System.Net;
+using AkkaKv.Commands.Cluster;
+using AkkaKv.Sentinel;
+using AkkaKv.Settings;
+using AkkaKv.Slots;
+
+namespace AkkaKv.Node.DataNode;
+
+/// <summary>Builds a data node's initial cluster state.</summary>
+internal static class InitialClusterState
+{
+    /// <summary>Creates the state from the settings.</summary>
+    public static ClusterState Of(NodeSettings settings, long nowMs)
+    {
+        var gateway = settings.Gateway;
+        var isAnnounced = gateway.AnnounceHost.Length > 0;
+
+        // A node that waits to be added to a cluster learns its address from its clients' connections.
+        var host = settings.AwaitedCluster is not null && !isAnnounced ? IPAddress.Loopback.ToString() : gateway.ReachableHost;
+        var self = new ShardNode(host, gateway.ReachablePort);
+        var cluster = new ClusterState(settings.Replication.MasterName, self, new SentinelTimings().LeaseMaxMs)
+        {
+            IsAssignedBySentinels = settings.AutoShards is not null || settings.AwaitedCluster is not null,
+            Bootstrap = settings.AwaitedCluster is { } awaited ? new ClusterBootstrap(self, awaited.BusPort, nowMs) { IsAnnounced = isAnnounced } : null,
+            SettingsWait = settings.AwaitedCluster is null ? new ClusterSettingsWait() : null,
+            Bootstrapped = settings.Membership?.Cluster,
+        };
+        if (cluster.Bootstrap is { } gathering)
+            cluster.Learn(gathering.View());
+        return cluster;
+    }
+}

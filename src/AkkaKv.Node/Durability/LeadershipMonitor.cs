@@ -1,0 +1,45 @@
+using AkkaKv.Replication;
+
+namespace AkkaKv.Node.Durability;
+
+/// <summary>Ticks a master's <see cref="QuorumLeadership"/>, requests a newer epoch when it needs one, and logs why it cannot serve. Used on the keyspace's turn.</summary>
+internal sealed class LeadershipMonitor
+{
+    /// <summary>Members usually connect within this time, so no warning is logged earlier.</summary>
+    private const long QuietMs = 5_000;
+
+    private bool _wasCutOff;
+    private long? _unprovenSince;
+    private bool _isUnprovenLogged;
+
+    /// <summary>To be called several times a second.</summary>
+    /// <param name="leadership">Null on a replica.</param>
+    /// <param name="fence">The master's lease.</param>
+    /// <param name="log">Where to report.</param>
+    /// <param name="now">Monotonic milliseconds.</param>
+    public void Tick(QuorumLeadership? leadership, WriteFence? fence, ILog log, long now)
+    {
+        leadership?.Tick(now);
+        if (leadership is { EpochNeeded: > 0 and var needed } && fence?.Current is { IsMaster: true } term && term.Epoch < needed)
+        {
+            log.Warning("The sentinels granted epoch {0}, which the data nodes may have used already. This master asks for epoch {1}", leadership.Epoch, needed);
+            fence.BeginTerm(term.RunId, isMaster: true, needed);
+        }
+
+        var isCutOff = leadership is { IsCutOff: true };
+        if (isCutOff && !_wasCutOff)
+            log.Warning("This master does not hear from a majority of its data nodes. The sentinels replace it if the others can serve without it. Check those nodes and the network to them");
+        _wasCutOff = isCutOff;
+
+        _unprovenSince = leadership is { IsMarked: false, IsPastForgotten: true } ? _unprovenSince ?? now : null;
+        var isUnproven = now - _unprovenSince >= QuietMs;
+        if (isUnproven && !_isUnprovenLogged)
+        {
+            log.Warning(
+                "The data nodes have a history that the sentinels do not remember. This master waits for a majority that has all its files, or for all data nodes. "
+                + "Start the missing nodes; if they are gone for good, see SENTINEL ACCEPT-DATA-LOSS <master-name> DRYRUN");
+        }
+
+        _isUnprovenLogged = isUnproven;
+    }
+}

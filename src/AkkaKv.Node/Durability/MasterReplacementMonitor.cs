@@ -1,0 +1,52 @@
+using AkkaKv.Replication;
+
+namespace AkkaKv.Node.Durability;
+
+/// <summary>Logs why a master cannot serve, and asks the sentinels to replace it if another node could. Used on the keyspace's turn.</summary>
+internal sealed class MasterReplacementMonitor(WriteFence? fence, ILog log)
+{
+    /// <summary>The time that a sentinel gets to have another node promoted.</summary>
+    private const long RequestIntervalMs = 1_000;
+
+    /// <summary>How long a master may be unable to serve before it logs the reason or asks to be replaced. Also the interval between repetitions.</summary>
+    private const long TroubleMs = 5_000;
+
+    private long _madeRoomAt;
+    private string? _superior;
+    private long? _troubledSince;
+    private string? _loggedProblem;
+
+    /// <summary>To be called several times a second.</summary>
+    /// <param name="problem">The reason why this master cannot serve; null if there is none, or the node is a replica.</param>
+    /// <param name="isBlocked">Whether the problem is this node's own disk.</param>
+    /// <param name="nowMs">Monotonic milliseconds.</param>
+    public void CheckProblem(string? problem, bool isBlocked, long nowMs)
+    {
+        if (problem is null)
+        {
+            (_troubledSince, _loggedProblem) = (null, null);
+            return;
+        }
+
+        if (nowMs - (_troubledSince ??= nowMs) < TroubleMs)
+            return;
+        _troubledSince = nowMs;
+        if (problem != _loggedProblem)
+            log.Warning("This master {0}.{1}", problem, isBlocked ? " It asks the sentinels to promote another node." : "");
+        _loggedProblem = problem;
+        if (isBlocked)
+            fence?.RequestReplacement();
+    }
+
+    /// <summary>To be called several times a second: a master that does not lead yet gives way to a member that has more data.</summary>
+    public void CheckForMemberAhead(QuorumLeadership? leadership, long nowMs)
+    {
+        if (leadership is not { IsMarked: false, MemberAhead: { } superior } || nowMs - _madeRoomAt < RequestIntervalMs)
+            return;
+        _madeRoomAt = nowMs;
+        if (superior != _superior)
+            log.Warning("{0} has more data than this master, which asks the sentinels to promote another node", superior);
+        _superior = superior;
+        fence?.RequestReplacement();
+    }
+}

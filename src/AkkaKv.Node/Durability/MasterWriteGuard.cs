@@ -1,0 +1,66 @@
+using AkkaKv.Commands;
+using AkkaKv.Commands.Execution;
+using AkkaKv.Commands.Host;
+
+namespace AkkaKv.Node.Durability;
+
+/// <summary>Decides whether this master may serve clients, and passes the result to the engine. The master needs a lease from the sentinels and, with a quorum, proof that it has every acknowledged write. Used on the keyspace's turn.</summary>
+/// <param name="fence">The lease; null: the node needs none.</param>
+/// <param name="quorum">The node's part in the quorum of its shard.</param>
+/// <param name="engine">The engine that serves the clients.</param>
+/// <param name="dropReplicas">See <see cref="ShardQuorum.GetWriteRight"/>.</param>
+internal sealed class MasterWriteGuard(WriteFence? fence, ShardQuorum quorum, Func<CommandEngine> engine, Action dropReplicas)
+{
+    private WriteRight _right;
+    private bool _hasChanged;
+
+    /// <summary>Whether writes are executed.</summary>
+    public bool IsGranted => _right == WriteRight.Granted;
+
+    /// <summary>Whether writes are refused.</summary>
+    public bool IsRefused => _right == WriteRight.Refused;
+
+    /// <summary>The node has become a master or a replica, which voids any earlier lease.</summary>
+    public void RoleChanged(bool isMaster)
+    {
+        quorum.RoleChanged(isMaster);
+        fence?.BeginTerm(engine().Server.Facts.RunId, isMaster, quorum.NextEpoch);
+    }
+
+    /// <summary>Returns the lease, so that the next master need not wait for it to expire. This node stops writing.</summary>
+    public void ReturnLease() => fence?.BeginTerm(engine().Server.Facts.RunId, isMaster: false, epoch: 0);
+
+    /// <summary>Checks the lease at the start of a turn. A process that was paused finds out here that its lease has expired.</summary>
+    /// <param name="isReplica">Whether the node is a replica.</param>
+    /// <param name="isReady">Whether the node has loaded its data and is known to be the master.</param>
+    public void Refresh(bool isReplica, bool isReady)
+    {
+        if (fence is null)
+            return;
+        var right = isReplica ? WriteRight.Granted : quorum.GetWriteRight(fence.GetWriteRight(), isReady, dropReplicas);
+        if (quorum.IsOn)
+            ShowQuorum(fence, right, isReplica);
+        if (right == _right)
+            return;
+        _right = right;
+        _hasChanged = true;
+        engine().Pause.AwaitsLease = right == WriteRight.Awaited;
+    }
+
+    /// <summary>Whether the right to write has changed since the last call.</summary>
+    public bool TakeChange()
+    {
+        var hasChanged = _hasChanged;
+        _hasChanged = false;
+        return hasChanged;
+    }
+
+    /// <summary>With a quorum, reads need the lease too, and writes need a majority of the members to be present.</summary>
+    private void ShowQuorum(WriteFence lease, WriteRight right, bool isReplica)
+    {
+        var access = engine().Shard;
+        access.ReadsWait = right == WriteRight.Awaited;
+        access.Refusal = right != WriteRight.Refused ? null : lease.Holds() ? quorum.Refusal : QuorumAccessState.NoLease;
+        access.WriteRefusal = !isReplica && quorum.LacksMajority ? QuorumAccessState.NoMajority : null;
+    }
+}

@@ -1,0 +1,238 @@
+using AkkaKv.Persistence.Files;
+using AkkaKv.Replication;
+
+namespace AkkaKv.Node.Durability;
+
+/// <summary>
+/// Keeps a data node's <see cref="QuorumMemberState"/> in quorum.json, so that the node knows after a start whether it still has every write that it confirmed. Used on the keyspace's turn, except
+/// <see cref="MayConfirm"/>.
+/// </summary>
+/// <remarks>
+/// The file must be true whenever the process or the machine stops. So a weaker claim is fsynced before the node acts on it, and a stronger one is written only when the data files have caught up.
+/// While the file claims too much and cannot be replaced, the node confirms nothing.
+/// </remarks>
+/// <param name="standing">The member state to persist.</param>
+/// <param name="history">The node's replication history.</param>
+/// <param name="file">The file quorum.json.</param>
+/// <param name="boot">The machine's boot id. If it is empty, a node that was killed counts again only when a master has readmitted it.</param>
+/// <param name="text">Builds the log messages.</param>
+/// <param name="log">The log.</param>
+internal sealed class MemberStateJournal(QuorumMemberState standing, ReplicationHistory history, QuorumFile file, string boot, MemberStateMessages text, ILog log)
+{
+    private const long RetryEveryMs = 1_000;
+    private const int EarlierMax = 8;
+
+    /// <summary>Longer than a restart or a reboot takes.</summary>
+    private static readonly TimeSpan OldFilesAge = TimeSpan.FromMinutes(10);
+
+    private readonly QuorumFileContent? _memory = file.Read();
+    private readonly List<MemberStateAtMark> _earlier = [];
+    private LoadedFiles _files;
+    private MemberStateAtMark? _current;
+    private ReplicationId _currentId;
+
+    /// <summary>When the append-only file reaches this offset, it has the current mark and replication id.</summary>
+    private long _settlesAt;
+    private DurabilityLevel _keptBy;
+    private long _keptUntil;
+    private (DurabilityLevel By, long At)? _upgrade;
+    private (long Offset, int StreamDatabase)? _end;
+    private long _retriedAt;
+    private string? _problem;
+    private volatile bool _isBlocked;
+    private volatile bool _hasEnded;
+
+    private enum Change
+    {
+        /// <summary>The node has a newer mark or replication id, so the file is out of date until it is rewritten.</summary>
+        Advances,
+
+        /// <summary>The node's claim becomes weaker, so the file claims too much until it is rewritten.</summary>
+        Weakens,
+
+        /// <summary>The node's claim becomes stronger, so the file stays true even if it is not rewritten.</summary>
+        Strengthens,
+    }
+
+    /// <summary>Whether quorum.json is no longer true and cannot be replaced.</summary>
+    public bool IsBlocked => _isBlocked;
+
+    /// <summary>Whether a replica may confirm the stream. A replica that is shutting down may not: it still applies the stream, but its files no longer grow. Safe from any thread.</summary>
+    public bool MayConfirm => !_isBlocked && !_hasEnded;
+
+    /// <summary>Whether quorum.json was written since this machine started.</summary>
+    public bool IsSameBoot => boot.Length > 0 && _memory?.Boot == boot;
+
+    /// <summary>Why the node confirms nothing; null: it is not blocked.</summary>
+    public string? Problem => _isBlocked ? $"confirms no writes, because quorum.json cannot be written: {_problem}" : null;
+
+    /// <summary>Restores only the list of members, before the data are loaded. Nothing is written before <see cref="Loaded"/>, so an interrupted start changes nothing.</summary>
+    public void Begin()
+    {
+        if (_memory is { } memory)
+            standing.Restore(0, memory.Members, isWhole: false);
+    }
+
+    /// <summary>Compares the loaded files with quorum.json.</summary>
+    public StartupDataVerdict Examine(LoadedFiles files)
+    {
+        _files = files;
+        return StartupDataVerdict.Of(_memory, files, boot);
+    }
+
+    /// <summary>Called once the data and their replication history are loaded. Revokes the file's record of the last shutdown.</summary>
+    public void Loaded()
+    {
+        var verdict = Examine(_files);
+        standing.Restore(verdict.MemberState?.Epoch ?? 0, verdict.MemberState?.Members ?? _memory?.Members ?? [], verdict.Kind == StartupDataState.Whole);
+        standing.Loaded(history.Offset);
+        if (_files.IsAppendOnly && verdict.KeepsHistory)
+            (_keptBy, _keptUntil) = (_memory!.KeptBy == DurabilityLevel.Disk ? DurabilityLevel.Disk : DurabilityLevel.System, history.Offset);
+
+        var line = text.Start(verdict.Kind, standing.Epoch, history.Offset);
+        if (verdict.Kind is StartupDataState.FirstStart or StartupDataState.Whole)
+            log.Info("{0}", line);
+        else
+            log.Warning("{0}", line);
+        if (standing.IsWhole && _files.Age >= OldFilesAge)
+            log.Warning("{0}", text.OldFiles(_files.Age));
+        CaptureMemberState(verdict.KeepsHistory ? verdict.MemberState!.MarkedAt : history.Offset);
+        Write(Change.Weakens);
+    }
+
+    /// <summary>Records the durability level. Must be called before the node confirms any write at that level.</summary>
+    /// <param name="offset">The replication offset that the append-only file has reached; null without such a file.</param>
+    /// <param name="by">The durability level of the writes that the node confirms from now on.</param>
+    public void SetKept(long? offset, DurabilityLevel by)
+    {
+        // A master that still waits to learn its role keeps no stream. It confirms nothing, and its files stay as they were loaded.
+        if (_current is null || !history.Buffer.IsActive)
+            return;
+        _keptUntil = offset ?? 0;
+        if (offset >= _settlesAt && !_hasEnded)
+            _earlier.Clear();
+        if (by > _keptBy)
+        {
+            // Writes confirmed at the weaker durability level must first reach the stronger one.
+            if (_upgrade?.By != by)
+                _upgrade = (by, history.Offset);
+            if (_keptUntil < _upgrade.Value.At)
+                return;
+        }
+
+        _upgrade = null;
+        if (by == _keptBy)
+            return;
+        var change = by < _keptBy ? Change.Weakens : Change.Strengthens;
+        _keptBy = by;
+        Write(change);
+    }
+
+    /// <summary>A quorum mark has just been appended to the node's stream. The append-only file gets it later.</summary>
+    public void Marked() => Advance(history.Offset, settlesAt: history.Offset);
+
+    /// <summary>If the replication id has changed, records the current member state under the new id.</summary>
+    public void FollowHistory()
+    {
+        if (_current is { } current && history.Id != _currentId)
+            Advance(current.MarkedAt, settlesAt: history.Offset + 1);
+    }
+
+    /// <summary>A full resynchronisation has replaced the data in memory. The files still have the old data.</summary>
+    public void DataReplaced()
+    {
+        _earlier.Clear();
+        (_keptBy, _keptUntil, _upgrade, _end) = (DurabilityLevel.Memory, 0, null, null);
+        CaptureMemberState(history.Offset);
+        Write(Change.Weakens);
+    }
+
+    /// <summary>Records a clean shutdown, after the node's final save.</summary>
+    public void Ended(int streamDatabase)
+    {
+        if (_current is null || _hasEnded)
+            return;
+        _hasEnded = true;
+        _end = (history.Offset, streamDatabase);
+        Write(Change.Strengthens);
+    }
+
+    /// <summary>To be called now and then: repeats a write that has failed.</summary>
+    public void Retry(long nowMs)
+    {
+        if (_problem is null || nowMs - _retriedAt < RetryEveryMs)
+            return;
+        _retriedAt = nowMs;
+        Write(_isBlocked ? Change.Weakens : Change.Strengthens);
+    }
+
+    private void Advance(long markedAt, long settlesAt)
+    {
+        if (_current is not { } former)
+            return;
+        if (_earlier.Count == EarlierMax)
+            _earlier.RemoveAt(0);
+        _earlier.Add(former);
+        _settlesAt = settlesAt;
+        CaptureMemberState(markedAt);
+        Write(Change.Advances);
+    }
+
+    private void CaptureMemberState(long markedAt)
+    {
+        _currentId = history.Id;
+        _current = new MemberStateAtMark(standing.Epoch, standing.Members, standing.IsWhole, history.Id.ToString(), markedAt);
+    }
+
+    private void Write(Change change)
+    {
+        var (epoch, members, isWhole, id, markedAt) = _current!;
+        var memory = new QuorumFileContent(
+            QuorumFileContent.CurrentFormat, epoch, members, isWhole, id, markedAt, _end?.Offset, _end?.StreamDatabase ?? 0, _keptBy, boot, _keptUntil, [.. _earlier]);
+
+        // Skip the fsync if the file on the disk already makes no claim after a loss of power, so that a failover does not wait for it.
+        var isDurable = change != Change.Advances || _keptBy == DurabilityLevel.Disk || _end is not null || _problem is not null;
+        try
+        {
+            file.Write(memory, isDurable);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            Failed(DurableFiles.Reason(e), isStillTrue: change == Change.Strengthens && !_isBlocked);
+            return;
+        }
+
+        if (_problem is not null)
+            log.Warning("{0} can be written again, and this node confirms writes as usual.", file.FilePath);
+        (_problem, _isBlocked) = (null, false);
+    }
+
+    private void Failed(string reason, bool isStillTrue)
+    {
+        // A missing file makes no claim, so deleting it is safe. But a node with an append-only file keeps the file and waits: disks often fill up together, and if all nodes of a shard deleted it, none would count after a restart.
+        var isBlocked = !isStillTrue && !((_keptBy == DurabilityLevel.Memory || !file.Exists) && TryRemove());
+        if (_problem is null || isBlocked != _isBlocked)
+        {
+            log.Error(
+                "{0} cannot be written: {1}. {2} Free some space, or repair the disk; the node tries again every second.",
+                file.FilePath,
+                reason,
+                isBlocked ? "Until it can, this node confirms no writes, and serves no clients as a master." : "Until it can, this node may not count in the quorum after a restart.");
+        }
+
+        (_problem, _isBlocked) = (reason, isBlocked);
+    }
+
+    private bool TryRemove()
+    {
+        try
+        {
+            file.Remove();
+            return true;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
+    }
+}

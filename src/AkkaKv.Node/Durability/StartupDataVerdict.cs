@@ -1,0 +1,85 @@
+namespace AkkaKv.Node.Durability;
+
+/// <summary>Describes the files that a node loaded at its start. The default value means that it found none.</summary>
+/// <param name="History">The replication id in the files; null if they record no replication position.</param>
+/// <param name="Offset">The replication offset in the files.</param>
+/// <param name="IsAppendOnly">Whether that position comes from an append-only file, not from an RDB file.</param>
+/// <param name="HasKeys">Whether any key was loaded.</param>
+/// <param name="Age">How long ago the files were last written.</param>
+internal readonly record struct LoadedFiles(string? History, long Offset, bool IsAppendOnly, bool HasKeys, TimeSpan Age = default);
+
+/// <summary>How a node's files compare with its quorum.json.</summary>
+internal enum StartupDataState
+{
+    /// <summary>The node has no data and no record of a quorum.</summary>
+    FirstStart,
+
+    /// <summary>The node has every write that it confirmed.</summary>
+    Whole,
+
+    /// <summary>The node has data but no record of a quorum.</summary>
+    NoRecord,
+
+    /// <summary>The node has a record of a quorum but no data.</summary>
+    NoData,
+
+    /// <summary>The files are the node's own, but it did not count in the quorum when it stopped.</summary>
+    NotReadmitted,
+
+    /// <summary>The node confirmed writes that were only in memory, and did not shut down cleanly.</summary>
+    MemoryLost,
+
+    /// <summary>The node confirmed writes before they were fsynced, and the machine has restarted since.</summary>
+    MachineRestarted,
+
+    /// <summary>The files are not known to be the last ones that the node wrote.</summary>
+    OtherFiles,
+
+    /// <summary>The node shut down cleanly with a complete append-only file, and its files were then replaced by others.</summary>
+    Replaced,
+}
+
+/// <summary>The member state of a starting node, decided from its quorum.json and its data files. The replication position always comes from the data files, never from quorum.json.</summary>
+/// <param name="Kind">The result of the comparison.</param>
+/// <param name="MemberState">The recorded member state that applies to the data; null if none does.</param>
+internal sealed record StartupDataVerdict(StartupDataState Kind, MemberStateAtMark? MemberState = null)
+{
+    /// <summary>Whether the data keep their replication id. Other data begin a new history, so that no partial resynchronisation can join them to different data.</summary>
+    public bool KeepsHistory => MemberState is not null && Kind is not (StartupDataState.OtherFiles or StartupDataState.Replaced);
+
+    /// <summary>Compares quorum.json with the loaded files.</summary>
+    /// <param name="memory">The content of quorum.json; null: there is none.</param>
+    /// <param name="files">What was loaded.</param>
+    /// <param name="boot">The machine's current boot id; empty if unknown.</param>
+    public static StartupDataVerdict Of(QuorumFileContent? memory, LoadedFiles files, string boot)
+    {
+        if (memory is null or { Epoch: 0, IsWhole: false, Members.Count: 0 })
+            return new(files.HasKeys ? StartupDataState.NoRecord : StartupDataState.FirstStart);
+        if (files is { History: null, HasKeys: false })
+            return new(StartupDataState.NoData);
+
+        var standing = files.History is { } history ? memory.Find(history, files.Offset) : null;
+        var kind = standing is null ? StartupDataState.OtherFiles : Compare(memory, files, boot);
+        if (kind == StartupDataState.OtherFiles && files.HasKeys && memory is { EndedAt: not null, IsWhole: true, KeptBy: not DurabilityLevel.Memory })
+            kind = StartupDataState.Replaced;
+        if (kind == StartupDataState.Whole && !(memory.IsWhole && standing!.IsWhole))
+            kind = StartupDataState.NotReadmitted;
+        return new(kind, standing);
+    }
+
+    private static StartupDataState Compare(QuorumFileContent memory, LoadedFiles files, string boot)
+    {
+        if (files.Offset >= memory.EndedAt)
+            return StartupDataState.Whole;
+        if (memory.KeptBy == DurabilityLevel.Memory)
+            return memory.EndedAt is null ? StartupDataState.MemoryLost : StartupDataState.OtherFiles;
+        if (!files.IsAppendOnly)
+            return StartupDataState.OtherFiles;
+
+        // After a loss of power the node's own file may be shorter than it was, unless it was fsynced at the stop.
+        var hasLostCache = memory.KeptBy == DurabilityLevel.System && (boot.Length == 0 || memory.Boot != boot);
+        if (files.Offset < (memory.KeptUntil ?? memory.EndedAt) && !(hasLostCache && memory.EndedAt is null))
+            return StartupDataState.OtherFiles;
+        return hasLostCache ? StartupDataState.MachineRestarted : StartupDataState.Whole;
+    }
+}

@@ -1,0 +1,146 @@
+using AkkaKv.Commands.Host;
+using AkkaKv.Platform;
+using AkkaKv.Sentinel;
+
+namespace AkkaKv.Node.Durability;
+
+/// <summary>The master's lease as the keyspace sees it. The keyspace reports role changes here and checks whether it may write. The lease actor renews the lease on another thread, so that a long command does not let it expire.</summary>
+/// <remarks>Times are those of <see cref="IClock.LeaseMs"/>, which the fence reads itself so that no other clock gets mixed in.</remarks>
+internal sealed class WriteFence(IClock clock)
+{
+    private readonly Lock _gate = new();
+    private MasterTerm _reign = new("", 0, IsMaster: false, Epoch: 0);
+    private QuorumLease? _quorum;
+    private long _heldUntil = long.MinValue;
+    private long _refusesFrom = long.MaxValue;
+    private long _slotMapNeeded;
+
+    // A lease granted before the sentinels accepted a newer slot map stays valid until it expires: the new owner of a slot waits for that.
+    private long _formerHeldUntil = long.MinValue;
+    private long _formerSlotMapNeeded;
+    private long _slotMapKnown;
+    private string _clusterId = "";
+
+    /// <summary>Raised when <see cref="Current"/> has changed, on the keyspace's turn.</summary>
+    public event Action? TermChanged;
+
+    /// <summary>Raised by <see cref="NotifyRightChanged"/>.</summary>
+    public event Action? RightChanged;
+
+    /// <summary>Raised by <see cref="Establish"/>.</summary>
+    public event Action? EstablishRequested;
+
+    /// <summary>Raised by <see cref="RequestReplacement"/>.</summary>
+    public event Action? ReplacementRequested;
+
+    /// <summary>The node's current term and role.</summary>
+    public MasterTerm Current
+    {
+        get
+        {
+            lock (_gate)
+                return _reign;
+        }
+    }
+
+    /// <summary>The quorum details of this master's lease; null if it has had no such lease in this term.</summary>
+    public QuorumLease? Quorum => Volatile.Read(ref _quorum);
+
+    /// <summary>The version of the slot map by which the keyspace serves; 0: there are no shards.</summary>
+    public long SlotMapKnown
+    {
+        get => Volatile.Read(ref _slotMapKnown);
+        set => Volatile.Write(ref _slotMapKnown, value);
+    }
+
+    /// <summary>This node's cluster id, which is sent with each lease request.</summary>
+    public string ClusterId
+    {
+        get => Volatile.Read(ref _clusterId);
+        set => Volatile.Write(ref _clusterId, value);
+    }
+
+    /// <summary>The lease and its term as the last lease actor left them. Its successor goes on with the same epoch when the node has rejoined the cluster.</summary>
+    public (int Term, WriteLease? Lease) KeptLease { get; set; }
+
+    /// <summary>How many sentinels currently grant the lease, for INFO.</summary>
+    public int Grants { get; private set; }
+
+    /// <summary>Asks the sentinels to record that the shard acknowledges writes by a quorum from now on. The keyspace calls this until <see cref="QuorumLease.IsEstablished"/> is true.</summary>
+    public void Establish() => EstablishRequested?.Invoke();
+
+    /// <summary>Asks a sentinel to replace this master by a node with more data.</summary>
+    public void RequestReplacement() => ReplacementRequested?.Invoke();
+
+    /// <summary>Notifies the keyspace that waiting writes may proceed, or are refused from now on.</summary>
+    public void NotifyRightChanged() => RightChanged?.Invoke();
+
+    /// <summary>Begins a new term after a role change. Any earlier lease is void from this moment on.</summary>
+    /// <param name="runId">The run id of the node's process.</param>
+    /// <param name="isMaster">Whether the node is now a master.</param>
+    /// <param name="epoch">With a quorum, an epoch that no earlier master has had, as far as this node knows; 0 without a quorum.</param>
+    public void BeginTerm(string runId, bool isMaster, long epoch)
+    {
+        lock (_gate)
+        {
+            _reign = new MasterTerm(runId, _reign.Term + 1, isMaster, epoch);
+            Volatile.Write(ref _quorum, null);
+            Volatile.Write(ref _heldUntil, long.MinValue);
+            Volatile.Write(ref _formerHeldUntil, long.MinValue);
+            Volatile.Write(ref _refusesFrom, long.MaxValue);
+        }
+
+        TermChanged?.Invoke();
+    }
+
+    /// <summary>Stores the renewed lease of a term. Does nothing if that term is over.</summary>
+    public void Renew(int term, long heldUntil, long refusesFrom, int grants, QuorumLease? quorum, long slotMap)
+    {
+        lock (_gate)
+        {
+            if (_reign.Term != term)
+                return;
+            if (slotMap > _slotMapNeeded && SlotMapKnown >= _slotMapNeeded && _heldUntil > long.MinValue)
+            {
+                Volatile.Write(ref _formerSlotMapNeeded, _slotMapNeeded);
+                Volatile.Write(ref _formerHeldUntil, _heldUntil);
+            }
+
+            // Written first, so that a thread that sees the new expiry time also sees its epoch.
+            if (quorum != _quorum)
+                Volatile.Write(ref _quorum, quorum);
+            Volatile.Write(ref _slotMapNeeded, slotMap);
+            Volatile.Write(ref _heldUntil, heldUntil);
+            Volatile.Write(ref _refusesFrom, refusesFrom);
+            Grants = grants;
+        }
+    }
+
+    /// <summary>Whether the master may execute writes now: its lease is valid, and it has the slot map version that the lease requires.</summary>
+    public bool Holds()
+    {
+        var now = clock.LeaseMs;
+        return (now < Volatile.Read(ref _heldUntil) && SlotMapKnown >= Volatile.Read(ref _slotMapNeeded))
+            || (now < Volatile.Read(ref _formerHeldUntil) && SlotMapKnown >= Volatile.Read(ref _formerSlotMapNeeded));
+    }
+
+    /// <summary>Whether writes are executed, delayed or refused at this moment.</summary>
+    public WriteRight GetWriteRight() =>
+        Holds() ? WriteRight.Granted : clock.LeaseMs < Volatile.Read(ref _refusesFrom) ? WriteRight.Awaited : WriteRight.Refused;
+
+    /// <summary>How long the lease lasts if it is not renewed, milliseconds.</summary>
+    public long RemainingMs() => Math.Max(0, Math.Max(0, Volatile.Read(ref _heldUntil)) - clock.LeaseMs);
+
+    /// <summary>A period in which the node keeps one role.</summary>
+    /// <param name="RunId">The run id of the node's process.</param>
+    /// <param name="Term">The term's number, which grows with each role change.</param>
+    /// <param name="IsMaster">Whether the node is a master in this term.</param>
+    /// <param name="Epoch">With a quorum: the epoch to ask for.</param>
+    internal sealed record MasterTerm(string RunId, int Term, bool IsMaster, long Epoch);
+}
+
+/// <summary>The lease of a master with a quorum.</summary>
+/// <param name="Epoch">The lease's epoch, which orders the masters of the shard.</param>
+/// <param name="HasPast">Whether the shard has acknowledged writes by a quorum before.</param>
+/// <param name="IsEstablished">Whether a majority of the sentinels has recorded that the shard uses a quorum.</param>
+internal sealed record QuorumLease(long Epoch, bool HasPast, bool IsEstablished);

@@ -1,0 +1,47 @@
+using AkkaKv.Node.Operations;
+
+namespace AkkaKv.Node.Health;
+
+/// <summary>The failovers and events of all sentinels, newest first.</summary>
+internal static class FailoverHistory
+{
+    /// <summary>The outcome of a failover that has succeeded.</summary>
+    public const string Switched = "switched";
+
+    private const int EntriesMax = 100;
+
+    /// <summary>Identical events within this time count as one event reported by several sentinels.</summary>
+    private const long SameEventMs = 2_000;
+
+    /// <summary>Lists the failovers. All failed attempts of a shard are merged into one entry.</summary>
+    public static FailoverStatus[] Failovers(StatusFacts facts)
+    {
+        var attempts =
+            from view in facts.Views
+            from master in view.Masters
+            from one in master.Failovers
+            select new FailoverStatus(master.Name, one.From, one.To, one.IsManual, one.Outcome, one.Epoch, Ago(facts, view, one.AtUnixMs), 1, one.Steps);
+        return
+        [
+            .. attempts.GroupBy(one => (one.Shard, one.Outcome == Switched ? one.Epoch : -1))
+                .Select(like => like.MaxBy(one => one.Epoch)! with { Count = like.Count() })
+                .OrderBy(one => one.AgoMs).ThenByDescending(one => one.Epoch).Take(EntriesMax),
+        ];
+    }
+
+    public static EventStatus[] Events(StatusFacts facts)
+    {
+        var kept = new List<EventStatus>();
+        var all = facts.Views.SelectMany(view => Enumerable.Reverse(view.Events).Select(one => new EventStatus(Ago(facts, view, one.AtUnixMs), one.Name, one.Text)));
+        foreach (var one in all.OrderBy(one => one.AgoMs))
+        {
+            if (kept.Count < EntriesMax && !kept.Exists(later => later.Name == one.Name && later.Text == one.Text && one.AgoMs - later.AgoMs < SameEventMs))
+                kept.Add(one);
+        }
+
+        return [.. kept];
+    }
+
+    /// <summary>The age of an event, by the sentinel's own clock if it reported its time.</summary>
+    private static long Ago(StatusFacts facts, SentinelOutlook view, long atUnixMs) => Math.Max(0, (view.NowUnixMs > 0 ? view.NowUnixMs : facts.NowUnixMs) - atUnixMs);
+}

@@ -1,0 +1,73 @@
+using AkkaKv.Node.Operations;
+
+namespace AkkaKv.Node.Health;
+
+/// <summary>The views of all sentinels, merged into one.</summary>
+internal sealed class ObservedCluster
+{
+    /// <summary>The longest silence of a peer that counts as up: twice the longest hello interval. <c>down-after</c> may be much longer.</summary>
+    private const long PeerSilenceMaxMs = 4_000;
+
+    public ObservedCluster(StatusFacts facts)
+    {
+        Views = facts.Views.Any(view => view.Self.Id.Length > 0) ? [.. facts.Views.Where(view => view.Self.Id.Length > 0).OrderBy(view => view.Self.Name, StringComparer.Ordinal)] : facts.Views;
+        Newest = Views.MaxBy(view => (view.MapVersion, view.Masters.Length));
+        Shards = Newest is null && facts is { Own.Data: { } data, ShardName: { } name }
+            ? [ObservedShard.OfOwn(name, facts.Address.ToString(), data.Info)]
+            : [.. Views.SelectMany(view => view.Masters).GroupBy(master => master.Name).Select(Choose).OrderBy(shard => shard.Name.Length).ThenBy(shard => shard.Name, StringComparer.Ordinal)];
+        Sentinels = FindSentinels();
+    }
+
+    /// <summary>The sentinels' views. Views from earlier releases are used only if there are no others.</summary>
+    public IReadOnlyList<SentinelOutlook> Views { get; }
+
+    /// <summary>The view with the newest slot map; null if no sentinel has answered.</summary>
+    public SentinelOutlook? Newest { get; }
+
+    public IReadOnlyList<ObservedShard> Shards { get; }
+
+    public IReadOnlyList<ObservedSentinel> Sentinels { get; }
+
+    /// <summary>The address of a running sentinel, for suggested commands.</summary>
+    public string? SentinelAddress => Sentinels.FirstOrDefault(sentinel => sentinel.IsUp)?.Process.Address;
+
+    /// <summary>The sentinels that vote on a shard, including those that are down.</summary>
+    public List<ObservedSentinel> VotersOf(ObservedShard shard) => Sentinels.Any(sentinel => sentinel.IsDeclared)
+        ? [.. Sentinels.Where(sentinel => sentinel.IsDeclared)]
+        : [.. Sentinels.Where(sentinel => shard.Seen.Sentinels.Any(peer => KeyOf(peer) == sentinel.Process.Id))];
+
+    /// <summary>The number of running sentinels beyond what a failover needs, not counting those that <paramref name="isLost"/> selects.</summary>
+    public int CountSpareVotes(ObservedShard shard, Func<ObservedSentinel, bool>? isLost = null)
+    {
+        var voters = VotersOf(shard);
+        return voters.Count(voter => voter.IsUp && isLost?.Invoke(voter) != true) - Math.Max(shard.Seen.Quorum, (voters.Count / 2) + 1);
+    }
+
+    private static string KeyOf(PeerOutlook peer) => peer.Id ?? peer.Address;
+
+    /// <summary>Picks the median of the views with the newest master, or the worse of two, so that one isolated sentinel does not make a shard look dead.</summary>
+    private ObservedShard Choose(IEnumerable<MasterOutlook> views)
+    {
+        var ranked = views.GroupBy(view => view.Epoch).MaxBy(group => group.Key)!.Select(view => new ObservedShard(view))
+            .OrderByDescending(shard => (shard.Master.State == ProcessState.Ok, shard.Nodes.Count(node => node.State == ProcessState.Ok))).ToList();
+        var chosen = ranked[ranked.Count / 2];
+        var slots = (Array.Find(Newest!.Masters, master => master.Name == chosen.Name) ?? chosen.Seen).Slots;
+        chosen.Slots = slots is null ? null : ObservedShard.ParseSlots(slots);
+        return chosen;
+    }
+
+    private List<ObservedSentinel> FindSentinels()
+    {
+        var peers = Views.SelectMany(view => view.Masters).SelectMany(master => master.Sentinels).ToLookup(KeyOf);
+        var answered = Views.Select(view => view.Self).Where(self => self.Id.Length > 0).ToList();
+        var declared = Views.SelectMany(view => view.Voters).OrderByDescending(voter => voter.Address.Length > 0).ToList();
+        var known = answered.Concat(declared).Concat(peers.Select(peer => new ProcessOutlook(peer.Key, peer.First().Address, "", "")));
+        return [.. known.DistinctBy(process => process.Id).OrderBy(process => process.Name, StringComparer.Ordinal).Select(process => new ObservedSentinel(
+            process.Address.Length > 0 ? process : process with { Address = peers[process.Id].FirstOrDefault()?.Address ?? "" },
+            IsUp: answered.Contains(process) || peers[process.Id].Any(peer => peer is { IsDown: false, SilentMs: <= PeerSilenceMaxMs }),
+            IsDeclared: declared.Exists(voter => voter.Id == process.Id)))];
+    }
+}
+
+/// <summary>A sentinel, and whether it is one of <c>sentinel.voters</c>.</summary>
+internal sealed record ObservedSentinel(ProcessOutlook Process, bool IsUp, bool IsDeclared);

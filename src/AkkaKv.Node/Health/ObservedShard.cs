@@ -1,0 +1,114 @@
+using AkkaKv.Node.Operations;
+using AkkaKv.Slots;
+
+namespace AkkaKv.Node.Health;
+
+/// <summary>A master with its replicas, as one sentinel or the data node itself sees them.</summary>
+internal sealed class ObservedShard
+{
+    private readonly AttachedReplica[] _attached;
+
+    public ObservedShard(MasterOutlook seen)
+    {
+        List<ObservedNode> nodes = [.. seen.Nodes.Select(node => new ObservedNode(node))];
+        Seen = seen;
+        Master = nodes.Find(node => node.IsMaster) ?? new ObservedNode(new InstanceOutlook(seen.Address, IsMaster: true, "down", 0));
+        _attached = [.. ObservedNode.ReplicasIn(Master.Info)];
+
+        // A replica that has moved to another shard stays listed here briefly, and reports its new shard's quorum.
+        Members = nodes.Where(node => node.Quorum is not null)
+            .MaxBy(node => (node.IsMaster || node.Quorum!.Members.Contains(Master.MemberName), node.Quorum!.Epoch, node.IsMaster))?.Quorum!.Members ?? [];
+
+        // Sentinels do not list a member that has never run, or that has replica-announced off.
+        var missing = IsWatched ? Members.Except(nodes.SelectMany(node => (string[])[node.MemberName, node.Address])) : [];
+        var replicas = nodes.Where(node => node != Master).Concat(missing.Select(name => new ObservedNode(
+            new InstanceOutlook(name, IsMaster: false, _attached.Any(replica => replica.Address == name && replica.IsOnline) ? "ok" : "down", 0))));
+        Nodes = [Master, .. replicas.OrderBy(node => node.Address, StringComparer.Ordinal)];
+    }
+
+    public MasterOutlook Seen { get; }
+
+    public string Name => Seen.Name;
+
+    public ObservedNode Master { get; }
+
+    /// <summary>The shard's nodes, the master first.</summary>
+    public IReadOnlyList<ObservedNode> Nodes { get; }
+
+    /// <summary>The members of the shard's quorum; empty if it has none.</summary>
+    public IReadOnlyList<string> Members { get; }
+
+    public bool HasQuorum => Members.Count > 0;
+
+    public int Majority => (Members.Count / 2) + 1;
+
+    /// <summary>Whether this is a sentinel's view.</summary>
+    public bool IsWatched => Seen.Sentinels.Length > 0;
+
+    /// <summary>Whether the view has the nodes' INFO, which sentinels of earlier releases do not send.</summary>
+    public bool IsDetailed => Nodes.Any(node => node.Seen.Info is not null);
+
+    /// <summary>The shard's slots in the newest map; null in a cluster without shards.</summary>
+    public int[][]? Slots { get; set; }
+
+    /// <summary>Whether clients depend on the shard. A shard that is joining or leaving has no slots.</summary>
+    public bool IsInUse => Slots is not [];
+
+    /// <summary>How many members the master is in contact with, including itself; null if it does not report that.</summary>
+    public int? Present => int.TryParse(Master.Info["quorum_nodes_present"].Split('/')[0], out var present) ? present : null;
+
+    /// <summary>Parses space-separated slot ranges.</summary>
+    public static int[][] ParseSlots(string text) =>
+        [.. text.Split(' ').Select(word => SlotRange.TryParse(word, out var range) ? new[] { range.First, range.Last } : null).OfType<int[]>()];
+
+    /// <summary>Builds the shard from a data node's own INFO, which names its master or its replicas.</summary>
+    public static ObservedShard OfOwn(string name, string address, string infoText)
+    {
+        var info = new InfoLines(infoText);
+        var isMaster = info["role"] != "slave";
+        var master = isMaster ? address : info.Address("master_host", "master_port").ToString();
+        List<InstanceOutlook> nodes = [new(address, isMaster, "ok", 0) { Info = infoText, IsConnected = true }];
+        if (!isMaster)
+            nodes.Add(new(master, IsMaster: true, info["master_link_status"] == "up" || info["master_sync_in_progress"] == "1" ? "ok" : "down", 0));
+        nodes.AddRange(ObservedNode.ReplicasIn(info).Select(replica => new InstanceOutlook(replica.Address, IsMaster: false, replica.IsOnline ? "ok" : "behind", replica.Offset)));
+        return new ObservedShard(new MasterOutlook(name, null, "ok", master, 0, 0, "", 0, [.. nodes], [], []));
+    }
+
+    public bool IsMember(ObservedNode node) => !HasQuorum || Members.Contains(node.MemberName);
+
+    public AttachedReplica? FindAttached(ObservedNode node) => Array.Find(_attached, replica => replica.Address == node.Address);
+
+    /// <summary>Whether the healthy data nodes could keep the shard serving without those that <paramref name="isLost"/> selects.</summary>
+    public bool Survives(Func<ObservedNode, bool> isLost)
+    {
+        var left = Nodes.Where(node => node.State == ProcessState.Ok && IsMember(node) && !isLost(node));
+        return HasQuorum ? left.DistinctBy(node => node.MemberName).Count() >= Majority : left.Any(node => node.IsMaster || node.Seen.IsPromotable);
+    }
+
+    /// <summary>Whether <c>min-replicas-to-write</c> is still met after losing the selected nodes, whichever node is master then.</summary>
+    public bool KeepsMinReplicas(Func<ObservedNode, bool> isLost)
+    {
+        var left = Nodes.Where(node => node.State == ProcessState.Ok && !isLost(node)).ToList();
+        return left.Where(node => left.Contains(Master) ? node.IsMaster : HasQuorum ? IsMember(node) : node.Seen.IsPromotable).All(master => master.MinReplicas < left.Count);
+    }
+
+    public bool KeepsMinReplicasWithoutAnyOne() => Nodes.All(lost => KeepsMinReplicas(node => node == lost));
+
+    public ShardStatus Describe(HealthLevel health, ZoneCheck zones)
+    {
+        var (keys, memory, maxMemory, requests, latency, clients) = ObservedNode.FiguresOf(Master.Info);
+        NodeSummary[] nodes =
+            [.. Nodes.Select(node => new NodeSummary(node.Address, zones.Of(node), node.IsMaster ? "master" : "replica", node.State, LagOf(node), node.Info.Integer("used_memory")))];
+        return new ShardStatus(
+            Name, health, Slots ?? [], HasQuorum ? Members.Count : Seen.DataNodesCounting, IsWatched ? Seen.Epoch : null, IsWatched ? Seen.Quorum : null, nodes,
+            keys, memory, maxMemory, requests, latency, clients);
+    }
+
+    /// <summary>The replica's lag in bytes. The master's INFO has both offsets for one instant, but without a quorum replicas confirm only once a second, so the replica's own offset is used if it is larger.</summary>
+    private long? LagOf(ObservedNode node) =>
+        node.State == ProcessState.Down ? null
+        : node.IsMaster ? 0
+        : FindAttached(node) is { IsOnline: true } attached && Master.Info.Integer("master_repl_offset") is { } offset
+            ? Math.Max(0, offset - Math.Max(attached.Offset, node.Info.Integer("slave_repl_offset") ?? 0))
+            : null;
+}

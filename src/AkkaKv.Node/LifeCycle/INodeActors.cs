@@ -1,0 +1,47 @@
+using AkkaKv.Node.DataNode;
+using AkkaKv.Slots;
+
+namespace AkkaKv.Node.LifeCycle;
+
+/// <summary>The actors of a node as its life cycle sees them. Callbacks run on the life cycle's queue, and never come if the actor is gone.</summary>
+internal interface INodeActors
+{
+    /// <summary>The node's log, which exists from <see cref="Start"/> on.</summary>
+    ILog Log { get; }
+
+    /// <summary>Whether a keyspace has been started.</summary>
+    bool HasData { get; }
+
+    /// <summary>Whether the node needs a lease to be master, which it can hand over.</summary>
+    bool HasLease { get; }
+
+    /// <summary>How long the router may take to <see cref="Drain"/>; null if the node has none.</summary>
+    TimeSpan? DrainTimeout { get; }
+
+    /// <summary>Starts the actors and opens their ports. It may throw instead of calling <paramref name="failed"/>.</summary>
+    void Start(Action listening, Action<Exception> failed);
+
+    /// <summary>Waits until the data are loaded, if there are any.</summary>
+    void AwaitData(Action loaded, Action<Exception> failed);
+
+    /// <summary>Starts the warm-up work that had to wait for the data.</summary>
+    void WarmUp();
+
+    /// <summary>Waits until the sentinels allow the node to stop. This takes time only if they assign the shards.</summary>
+    void AskToLeave(Action<LeaveVerdict> answered);
+
+    /// <summary>Asks whether the node is a master with a replica that could take over.</summary>
+    void FindSuccessor(Action<bool> answered);
+
+    /// <summary>Asks the sentinels to promote a replica.</summary>
+    void HandOver(Action done);
+
+    /// <summary>Asks the keyspace to save its data and stop serving.</summary>
+    void Save(PrepareStop how, Action<StopAnswer> answered);
+
+    /// <summary>Asks the router to close its ports, and each client connection once its requests are answered.</summary>
+    void Drain(Action drained);
+
+    /// <summary>Leaves the cluster and ends all actors.</summary>
+    void Terminate(Action terminated);
+}

@@ -1,0 +1,19 @@
+using AkkaKv.Settings;
+
+namespace AkkaKv.Node.LifeCycle;
+
+/// <summary>Why a node stopped, and whether it lost data. If no property is set, the stop was requested and nothing was lost.</summary>
+public sealed record NodeStopResult
+{
+    /// <summary>The new shard assignment with which the node must restart.</summary>
+    public AssignmentChange? AssignmentChange { get; init; }
+
+    /// <summary>The manually created cluster that the node was added to; the node must restart.</summary>
+    public ClusterMembership? Membership { get; init; }
+
+    /// <summary>Why data were lost; null if none were.</summary>
+    public string? Unsaved { get; init; }
+
+    /// <summary>The error that ended the node: a <see cref="NodeStartException"/> if it cannot run as configured, otherwise a defect.</summary>
+    public Exception? Failure { get; init; }
+}

@@ -1,0 +1,68 @@
+using AkkaKv.Slots;
+
+namespace AkkaKv.Node.Moves;
+
+/// <summary>A master's part in rebalancing: picks the slots that make up the share of its load that the sentinels want moved.</summary>
+/// <param name="host">The node.</param>
+/// <param name="move">Begins to move slots to a shard.</param>
+internal sealed class RebalanceSource(MoveHost host, Action<IReadOnlyList<SlotRange>, string> move)
+{
+    /// <summary>The minimum time for which commands are counted per slot.</summary>
+    private const long SurveyMs = 2_000;
+
+    /// <summary>How long the sentinels skip a shard that found no slots to move.</summary>
+    private const long IndivisibleMs = 300_000;
+
+    private (RebalanceMove Share, LoadWeights Weights, long MapVersion, long DueAt)? _surveyed;
+    private long _indivisibleUntil;
+
+    /// <summary>See <see cref="ShardLoad.IsIndivisible"/>.</summary>
+    public bool IsIndivisible => Now < _indivisibleUntil;
+
+    private long Now => host.Now;
+
+    /// <summary>Handles the sentinels' request to move a share, which was based on this master's current slot map.</summary>
+    public void Give(RebalanceMove share, long mapVersion)
+    {
+        if (share.Weights is not { } weights)
+        {
+            if (host.Engine.Slots.Choose(share.Fraction) is { Count: > 0 } slots)
+                move(slots, share.To);
+        }
+        else if (_surveyed is null && host.Engine.Slots.TryBeginSurvey())
+        {
+            _surveyed = (share, weights, mapVersion, Now + SurveyMs);
+        }
+    }
+
+    /// <summary>Finishes a running survey. Called several times a second.</summary>
+    /// <param name="mapVersion">The current slot map version; null if no slots may move now.</param>
+    public void Cron(long? mapVersion)
+    {
+        if (_surveyed is not var (share, weights, askedBy, dueAt))
+            return;
+        if (askedBy != mapVersion)
+        {
+            EndSurvey();
+            return;
+        }
+
+        if (Now < dueAt || host.Engine.Slots.Choose(share.Fraction, weights) is not { } slots)
+            return;
+        EndSurvey();
+        if (slots.Count > 0)
+        {
+            move(slots, share.To);
+            return;
+        }
+
+        _indivisibleUntil = Now + IndivisibleMs;
+        host.Log.Info("No slots are moved to {0}: a single slot has nearly all of this shard's load", share.To);
+    }
+
+    private void EndSurvey()
+    {
+        _surveyed = null;
+        host.Engine.Slots.EndSurvey();
+    }
+}

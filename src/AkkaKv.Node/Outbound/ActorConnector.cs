@@ -1,0 +1,52 @@
+using AkkaKv.Network;
+
+namespace AkkaKv.Node.Outbound;
+
+/// <summary>Opens connections for an actor, which gets each result as a message. A stopped actor reads no messages, so this class closes the sockets that it has not taken or that connect later. Safe from any thread.</summary>
+internal sealed class ActorConnector(INetwork network)
+{
+    private readonly Lock _gate = new();
+    private readonly List<ConnectedSocket> _untaken = [];
+    private bool _isClosed;
+
+    /// <summary>Like <see cref="INetwork.Connect"/>, but nothing is reported after <see cref="Close"/>.</summary>
+    public void Connect(ConnectRequest request, Action<ConnectResult> done) => network.Connect(request, result =>
+    {
+        if (TryKeep(result.Socket))
+            done(result);
+        else
+            result.Socket?.Dispose();
+    });
+
+    /// <summary>The actor has the result, and owns its socket from now on.</summary>
+    public void Take(ConnectedSocket? socket)
+    {
+        lock (_gate)
+            _untaken.RemoveAll(untaken => untaken == socket);
+    }
+
+    /// <summary>The actor has stopped.</summary>
+    public void Close()
+    {
+        ConnectedSocket[] untaken;
+        lock (_gate)
+        {
+            _isClosed = true;
+            untaken = [.. _untaken];
+            _untaken.Clear();
+        }
+
+        foreach (var socket in untaken)
+            socket.Dispose();
+    }
+
+    private bool TryKeep(ConnectedSocket? socket)
+    {
+        lock (_gate)
+        {
+            if (!_isClosed && socket is not null)
+                _untaken.Add(socket);
+            return !_isClosed;
+        }
+    }
+}

@@ -1,0 +1,139 @@
+using AkkaKv.Keyspace;
+using AkkaKv.Persistence.Rdb;
+using AkkaKv.Replication;
+
+namespace AkkaKv.Node.ReplicaLinks;
+
+/// <summary>Remembers the replicas that were disconnected because they cannot store a key, and decides what they get when they reconnect. They never get a partial resynchronisation, which would contain the same command. They get an error while the key exists, and then at most one snapshot per minute. Used on the keyspace's turn.</summary>
+/// <remarks>Forgetting a replica is safe: it is then disconnected at the same offset again.</remarks>
+internal sealed class IncompatibleReplicas(ReplicationContext context, ReplicationHistory history)
+{
+    private const long SnapshotIntervalMs = 60_000;
+    private const long LineIntervalMs = 60_000;
+    private const long ForgetAfterMs = 600_000;
+
+    private readonly Dictionary<(string Replica, Dialect Dialect), Rejection> _incidents = [];
+
+    private long Now => context.MonotonicMs;
+
+    /// <summary>A replica is disconnected because of a key.</summary>
+    /// <param name="feed">The replica.</param>
+    /// <param name="obstacle">The key.</param>
+    /// <param name="streamEnd">The offset that the replica cannot get beyond; null if the key was in its snapshot.</param>
+    public void Disconnected(ReplicaFeed feed, IncompatibleKey obstacle, long? streamEnd)
+    {
+        var incident = Note(feed.Name, feed.Dialect, obstacle);
+        if (streamEnd is { } end)
+            (incident.History, incident.StreamEnd) = (history.Id, end);
+        incident.SaidAtMs = Now;
+        context.Log.Warning("Replica {0} is disconnected: {1}. It needs a full resynchronisation, and gets one when it can hold every key", feed.Name, obstacle.Reason);
+    }
+
+    /// <summary>Logs that a Redis replica's dialect could not be probed. A refused replica reconnects every second, so this is logged only as often as its refusal.</summary>
+    public void LogAssumedDialect(ReplicaFeed feed)
+    {
+        if (_incidents.TryGetValue((feed.Name, feed.Dialect), out var incident) && Now - incident.SaidAtMs < LineIntervalMs)
+            return;
+        context.Log.Warning(
+            "Replica {0} cannot be asked on its own port which commands it supports, and is assumed to be Redis {1}. It is refused if a key needs a newer server. "
+            + "If it is newer, let this node reach its announced port at the address that it connects from, or set repl-assume-newest-redis",
+            feed.Name,
+            feed.Dialect == Dialect.Redis70 ? "7.0" : "7.4");
+    }
+
+    /// <summary>A snapshot begins for the replica.</summary>
+    public void SnapshotBegins(ReplicaFeed feed)
+    {
+        if (_incidents.TryGetValue((feed.Name, feed.Dialect), out var incident) && Now - incident.NotedAtMs <= ForgetAfterMs)
+            incident.NoSnapshotBeforeMs = Now + SnapshotIntervalMs;
+    }
+
+    /// <summary>Returns <paramref name="byHistory"/>, or a full resynchronisation if the backlog holds a command that the replica does not understand.</summary>
+    public SyncDecision Decide(string replica, Dialect dialect, SyncDecision byHistory) =>
+        byHistory.IsContinue && _incidents.TryGetValue((replica, dialect), out var incident) && incident.History == history.Id && byHistory.Offset <= incident.StreamEnd
+            ? SyncDecision.Full(FullSyncReason.UnknownCommandInBacklog)
+            : byHistory;
+
+    /// <summary>The error for a replica that cannot take the decided resynchronisation; null if it can.</summary>
+    /// <remarks>After NOMASTERLINK Redis and Valkey log the text and try again later. After ERR they would fall back to SYNC.</remarks>
+    public string? Refusal(string replica, Dialect dialect, SyncDecision decision)
+    {
+        // An earlier release that has loaded our files has our offset, but not the search indexes. A Redis that resyncs partially may be the master that the indexes came from.
+        var lacksIndexes = dialect.Core() == Dialect.Current && context.Engine.Indexes.All.Count > 0;
+        if ((decision.IsContinue && !lacksIndexes) || dialect == Dialect.Current)
+            return null;
+        _incidents.TryGetValue((replica, dialect), out var incident);
+        if (FindObstacle(dialect, incident?.Obstacle) is { } obstacle)
+        {
+            incident = Note(replica, dialect, obstacle);
+            if (Now - incident.SaidAtMs >= LineIntervalMs)
+            {
+                incident.SaidAtMs = Now;
+                var remedy = obstacle.Feature == ValueFeature.SearchIndex ? "drop all indexes" : "change or delete such keys";
+                context.Log.Warning("Replica {0} is refused: {1}. Upgrade the replica, or {2}", replica, obstacle.Reason, remedy);
+            }
+
+            return $"NOMASTERLINK This replica cannot hold the master's data: {obstacle.Reason}";
+        }
+
+        return incident is not null && Now < incident.NoSnapshotBeforeMs
+            ? $"NOMASTERLINK This replica was disconnected because of {NameOf(incident.Obstacle)}, and gets at most one snapshot in a minute: {incident.Obstacle.Reason}"
+            : null;
+    }
+
+    /// <summary>Finds a key that the dialect cannot store. Hashes with expiring fields are indexed. Streams are not, so only a snapshot finds them, and only the last one found is rechecked here.</summary>
+    private IncompatibleKey? FindObstacle(Dialect dialect, IncompatibleKey? last)
+    {
+        if (IncompatibleKey.OfIndexes(context.Engine.Indexes.GetDefinitionRequests()) is { } definition)
+            return definition;
+        if (!dialect.Holds(ValueFeature.ValkeyLibrary) && IncompatibleKey.OfLibraries(context.Engine.Definitions.GetFunctionLibraries()) is { } library)
+            return library;
+        var store = context.Engine.Store;
+        for (var index = 0; index < store.DatabaseCount; index++)
+        {
+            var database = store[index];
+            if (!dialect.Holds(ValueFeature.FieldExpiry) && database.ExpiringHashCount > 0)
+                return new IncompatibleKey(database.NextExpiringHash.ToArray(), ValueFeature.FieldExpiry);
+            if (last is not null && !dialect.Holds(last.Feature) && Has(database, last))
+                return last;
+        }
+
+        return null;
+    }
+
+    private static string NameOf(IncompatibleKey obstacle) => $"the {(obstacle.Feature == ValueFeature.SearchIndex ? "index" : "key")} {IncompatibleKey.Quote(obstacle.Key)}";
+
+    private static bool Has(Database database, IncompatibleKey key)
+    {
+        var entry = database.Find(key.Key);
+        return entry.Exists && Dialects.FeatureOf(entry) == key.Feature;
+    }
+
+    private Rejection Note(string replica, Dialect dialect, IncompatibleKey obstacle)
+    {
+        if (!_incidents.TryGetValue((replica, dialect), out var incident))
+        {
+            foreach (var old in _incidents.Where(pair => Now - pair.Value.NotedAtMs > ForgetAfterMs).ToList())
+                _incidents.Remove(old.Key);
+            _incidents[(replica, dialect)] = incident = new Rejection(obstacle);
+        }
+
+        (incident.Obstacle, incident.NotedAtMs) = (obstacle, Now);
+        return incident;
+    }
+
+    private sealed class Rejection(IncompatibleKey obstacle)
+    {
+        public IncompatibleKey Obstacle { get; set; } = obstacle;
+
+        public ReplicationId History { get; set; }
+
+        public long StreamEnd { get; set; } = -1;
+
+        public long NotedAtMs { get; set; }
+
+        public long SaidAtMs { get; set; } = long.MinValue / 2;
+
+        public long NoSnapshotBeforeMs { get; set; } = long.MinValue;
+    }
+}

@@ -1,0 +1,124 @@
+using System.Text;
+using AkkaKv.Persistence.Rdb;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Node.ReplicaLinks;
+
+/// <summary>
+/// Recognises the commands and options that Redis 8 and Valkey propagate and a dialect lacks, one argument at a time. We never propagate them, but a node that follows such a server passes
+/// its stream on, and cannot rewrite it because the offsets must stay the same.
+/// </summary>
+internal sealed class NewerSyntaxDetector(Dialect dialect)
+{
+    /// <summary>Longer than every name and option, so a word that is cut to this length matches none.</summary>
+    public const int WordLengthMax = 16;
+
+    private readonly bool _isRedis8 = dialect.Core() is Dialect.Redis88 or Dialect.Current;
+    private readonly bool _isValkey9 = dialect.Core() is Dialect.Valkey9 or Dialect.Current;
+    private Expected _expected;
+    private long _nextIndex;
+
+    private enum Expected
+    {
+        Nothing,
+        SetOption,
+        DocumentOption,
+        BitOperation,
+        KeyCount,
+        AggregateOption,
+        GeoOption,
+        TrimOption,
+        TrimOperand,
+        HashSetOption,
+        PairCount,
+        Fields,
+        FieldCount,
+        OptionAfterFields,
+    }
+
+    /// <summary>The argument position of the command's first key.</summary>
+    public int KeyIndex { get; private set; } = 1;
+
+    /// <summary>The option that the dialect lacks; empty if it lacks the command; null if it knows everything so far.</summary>
+    public string? UnknownOption { get; private set; }
+
+    /// <summary>A command begins.</summary>
+    public void Begin(ReadOnlySpan<byte> command)
+    {
+        var name = Upper(command, stackalloc char[WordLengthMax]);
+        var isKnown = name switch
+        {
+            "HSETEX" or "HGETEX" or "HGETDEL" or "MSETEX" => _isRedis8 || _isValkey9,
+            "DELEX" or "INCREX" or "XDELEX" or "XACKDEL" => _isRedis8,
+            "ARSET" or "ARMSET" or "ARINSERT" or "ARRING" or "ARSEEK" or "ARDEL" or "ARDELRANGE" => _isRedis8,
+            "DELIFEQ" => _isValkey9,
+
+            // The source of a slot move sends a large vector set with VLOAD, and the target propagates it.
+            "VLOAD" => dialect is Dialect.Current or Dialect.CurrentWithoutSearch,
+            _ => true,
+        };
+        UnknownOption = isKnown ? null : "";
+        KeyIndex = name is "BITOP" or "MSETEX" ? 2 : 1;
+        (_expected, _nextIndex) = name switch
+        {
+            "SET" => (Expected.SetOption, 3),
+            "JSON.SET" => (Expected.DocumentOption, 4),
+            "BITOP" => (Expected.BitOperation, 1),
+            "ZUNIONSTORE" or "ZINTERSTORE" => (Expected.KeyCount, 2),
+            "GEOSEARCHSTORE" => (Expected.GeoOption, 3),
+            "XADD" or "XTRIM" => (Expected.TrimOption, 2),
+            "HSETEX" => (Expected.HashSetOption, 2),
+            "HPEXPIREAT" => (Expected.Fields, 3),
+            _ => (Expected.Nothing, 0),
+        };
+    }
+
+    /// <summary>Whether this argument can be an option. Keys, members and values are skipped, whatever they look like.</summary>
+    public bool Wants(int index) => _expected != Expected.Nothing && index == _nextIndex;
+
+    /// <summary>Reads the first bytes of an argument for which <see cref="Wants"/> is true.</summary>
+    public void Read(ReadOnlySpan<byte> argument)
+    {
+        var word = Upper(argument, stackalloc char[WordLengthMax]);
+        if (!Knows(word))
+            UnknownOption = _expected == Expected.OptionAfterFields ? "with an option after its fields" : word.ToString();
+        (_expected, var skipped) = _expected switch
+        {
+            Expected.SetOption when word.StartsWith("IF") => (_expected, 1L),
+            Expected.GeoOption when word is "FROMMEMBER" => (_expected, 1),
+            Expected.KeyCount => (Expected.AggregateOption, Count(argument)),
+            Expected.TrimOption when word is "MAXLEN" or "MINID" or "LIMIT" => (Expected.TrimOperand, 0),
+            Expected.TrimOption when word is not "NOMKSTREAM" => (Expected.Nothing, 0),
+            Expected.TrimOperand when word is not ("=" or "~") => (Expected.TrimOption, 0),
+            Expected.HashSetOption when word is "FIELDS" => (Expected.PairCount, 0),
+            Expected.Fields when word is "FIELDS" => (Expected.FieldCount, 0),
+            Expected.FieldCount => (Expected.OptionAfterFields, Count(argument)),
+            Expected.PairCount => (Expected.OptionAfterFields, 2 * Count(argument)),
+            Expected.BitOperation => (Expected.Nothing, 0),
+            _ => (_expected, 0),
+        };
+        _nextIndex += 1 + skipped;
+    }
+
+    private bool Knows(ReadOnlySpan<char> word) => _expected switch
+    {
+        Expected.SetOption when word is "IFEQ" => _isRedis8 || _isValkey9,
+        Expected.SetOption when word is "IFNE" or "IFDEQ" or "IFDNE" => _isRedis8,
+        Expected.DocumentOption when word is "FPHA" => _isRedis8,
+        Expected.BitOperation when word is "DIFF" or "DIFF1" or "ANDOR" or "ONE" => _isRedis8,
+        Expected.AggregateOption when word is "COUNT" => _isRedis8,
+        Expected.TrimOption when word is "KEEPREF" or "DELREF" or "ACKED" or "IDMP" or "IDMPAUTO" => _isRedis8,
+        Expected.OptionAfterFields => _isRedis8,
+        Expected.GeoOption when word is "BYPOLYGON" => _isValkey9,
+        Expected.HashSetOption when word is "NX" or "XX" => _isValkey9,
+        _ => true,
+    };
+
+    private static long Count(ReadOnlySpan<byte> argument) => DecimalNumber.TryParse(argument, out long count) ? count : 0;
+
+    private static ReadOnlySpan<char> Upper(ReadOnlySpan<byte> word, Span<char> room)
+    {
+        Ascii.ToUpper(word, room, out var length);
+        return length == word.Length ? room[..length] : default;
+    }
+}

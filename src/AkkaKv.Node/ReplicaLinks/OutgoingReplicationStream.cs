@@ -1,0 +1,88 @@
+using AkkaKv.Node.Durability;
+using AkkaKv.Replication;
+
+namespace AkkaKv.Node.ReplicaLinks;
+
+/// <summary>Maintains a node's replication stream apart from writes: pings, requests for confirmations, a new history after a divergence, and the shutdown. Used on the keyspace's turn.</summary>
+internal sealed class OutgoingReplicationStream(ReplicationContext context, ReplicationHistory history, FollowedMaster master, AttachedReplicas replicas, ShardQuorum quorum, StreamMaintenance upkeep)
+{
+    private const long CronPeriodMs = 1000;
+
+    private readonly List<StreamMaintenanceEffect> _effects = [];
+
+    private bool _acksWanted;
+    private bool _hasDiverged;
+    private long? _end;
+    private long _upkeptAt;
+
+    /// <summary>Whether a request for confirmations waits to be appended.</summary>
+    public bool WantsAcknowledgements => _acksWanted && _end is null;
+
+    /// <summary>Whether the stream has ended, and a replica of this master has yet to confirm all of it.</summary>
+    public bool HasLaggingReplica => _end is { } end && !master.IsFollowing && !replicas.Roster.HaveAll(end);
+
+    /// <summary>Schedules a REPLCONF GETACK to the replicas for the end of the turn.</summary>
+    public void RequestAcknowledgements() => _acksWanted = true;
+
+    /// <summary>Appends the pending REPLCONF GETACK; see <see cref="WantsAcknowledgements"/>.</summary>
+    public void AskReplicas()
+    {
+        _acksWanted = false;
+        if (!master.IsFollowing && quorum.MayAppend)
+            history.Buffer.Append(ReplicationStreamCommands.GetAck);
+    }
+
+    /// <summary>The node is about to stop: nothing moves the offset from now on. To be called before the data are saved, so that the file and the replicas agree on it.</summary>
+    public void End()
+    {
+        if (_end is not null)
+            return;
+        _end = history.Offset;
+
+        // Asking is faster than waiting for the replicas' periodic confirmations.
+        if (HasLaggingReplica && quorum.MayAppend)
+            history.Buffer.Append(ReplicationStreamCommands.GetAck);
+    }
+
+    /// <summary>Undoes <see cref="End"/> when the shutdown is aborted.</summary>
+    public void Resume() => _end = null;
+
+    /// <summary>Notes that the data no longer match the replication stream.</summary>
+    public void Diverged()
+    {
+        _hasDiverged = true;
+        if (master.IsFollowing)
+            master.Session.Diverge();
+    }
+
+    /// <summary>After a divergence, begins a new history: this node's replicas need a full resynchronisation, and so does the node itself if it has a master.</summary>
+    public void ResetHistoryIfDiverged()
+    {
+        if (!_hasDiverged)
+            return;
+        _hasDiverged = false;
+        context.Log.Warning("A command ran out of memory and may be partly applied: the replicas get a full resynchronisation");
+        history.Reset(context.NewId());
+        context.Engine.Propagation.ForgetSelectedDatabase();
+        replicas.DropAll();
+    }
+
+    /// <summary>To be called several times a second while the offset may move: pings the replicas and trims the backlog.</summary>
+    public void Cron()
+    {
+        var now = context.MonotonicMs;
+        if (now - _upkeptAt < CronPeriodMs || _end is not null)
+            return;
+        _upkeptAt = now;
+        history.Buffer.Trim();
+        _effects.Clear();
+        upkeep.Step(now, !master.IsFollowing, replicas.Roster.Count + replicas.ObserverCount, history.Buffer.IsActive, _effects);
+        foreach (var effect in _effects)
+        {
+            if (effect == StreamMaintenanceEffect.AppendPing)
+                history.Buffer.Append(ReplicationStreamCommands.Ping);
+            else if (!quorum.IsOn)
+                history.StopBacklog(context.NewId());
+        }
+    }
+}

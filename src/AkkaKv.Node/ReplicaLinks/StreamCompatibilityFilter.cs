@@ -1,0 +1,175 @@
+using System.Text;
+using AkkaKv.Commands.Search;
+using AkkaKv.Commands.Table;
+using AkkaKv.Persistence.Rdb;
+
+namespace AkkaKv.Node.ReplicaLinks;
+
+/// <summary>
+/// Reads the stream on its way to a replica of an older dialect, and finds the first command that the replica would not understand. Such a replica skips the command and still confirms
+/// its offset, so it must never get it. Runs on the replica's actor; a replica that understands everything has no screen.
+/// </summary>
+/// <remarks>
+/// Nothing is held back. A command is judged before its last byte, and a replica executes neither an incomplete command nor an incomplete transaction, so the link may be cut inside either.
+/// </remarks>
+internal sealed class StreamCompatibilityFilter(Dialect dialect)
+{
+    /// <summary>A longer key is reported by its beginning.</summary>
+    private const int KeyLengthMax = 1024;
+    private const int PayloadIndex = 3;
+    private const int LineEndLength = 2;
+    private const int FooterLength = 10;
+
+    private readonly NewerSyntaxDetector _forms = new(dialect);
+    private readonly byte[] _name = new byte[NewerSyntaxDetector.WordLengthMax];
+    private readonly byte[] _word = new byte[NewerSyntaxDetector.WordLengthMax];
+    private readonly byte[] _key = new byte[KeyLengthMax];
+    private readonly byte[] _head = new byte[Dialects.PayloadHeadLength];
+    private List<byte>? _libraries;
+    private int _nameLength;
+    private int _wordLength;
+    private int _keyLength;
+
+    // The line that is being read: its first byte, 0 before that, and the number in it.
+    private byte _lineKind;
+    private long _number;
+
+    // The argument being read: its position in the command, its length, and how many of its bytes, including the line end, are still to come.
+    private int _index;
+    private long _length;
+    private long _left;
+
+    /// <summary>The key of the command at which the stream must end; null while there is none.</summary>
+    public IncompatibleKey? Obstacle { get; private set; }
+
+    private ReadOnlySpan<byte> Name => _name.AsSpan(0, _nameLength);
+
+    /// <summary>Takes the next bytes of the stream and returns how many of them may be sent: all, unless it has found an <see cref="Obstacle"/>.</summary>
+    public int Pass(ReadOnlySpan<byte> bytes)
+    {
+        var commandAt = 0;
+        for (var at = 0; at < bytes.Length && Obstacle is null;)
+        {
+            if (_left > 0)
+            {
+                at += ReadArgument(bytes[at..]);
+                continue;
+            }
+
+            if (_lineKind == 0 && bytes[at] == '*')
+                commandAt = at;
+            ReadLine(bytes[at++]);
+        }
+
+        return Obstacle is null ? bytes.Length : commandAt;
+    }
+
+    private void ReadLine(byte next)
+    {
+        if (next == '\n')
+        {
+            if (_lineKind == '*')
+                (_index, _nameLength, _keyLength) = (0, 0, 0);
+            else if (_lineKind == '$')
+                (_length, _left) = (_number, _number + LineEndLength);
+            (_lineKind, _number) = (0, 0);
+        }
+        else if (_lineKind == 0)
+        {
+            _lineKind = next;
+        }
+        else if (char.IsAsciiDigit((char)next) && _number <= int.MaxValue)
+        {
+            _number = (_number * 10) + (next - '0');
+        }
+    }
+
+    private int ReadArgument(ReadOnlySpan<byte> bytes)
+    {
+        var taken = (int)Math.Min(_left, bytes.Length);
+        var content = bytes[..(int)Math.Clamp(_left - LineEndLength, 0, taken)];
+        if (_index == 0)
+            _nameLength += Keep(content, _name.AsSpan(_nameLength));
+        else if (_index == _forms.KeyIndex)
+            _keyLength += Keep(content, _key.AsSpan(_keyLength));
+        else if (_forms.Wants(_index))
+            _wordLength += Keep(content, _word.AsSpan(_wordLength));
+        else if (_index == PayloadIndex && !content.IsEmpty && (Is("RESTORE"u8) || Is("RESTORE-ASKING"u8)))
+            ReadPayload(content, _length + LineEndLength - _left);
+        _left -= taken;
+        if (_index > 1 && Is("FUNCTION"u8))
+            ReadLibraries(content);
+        if (_left == 0)
+            EndArgument();
+        return taken;
+    }
+
+    private void EndArgument()
+    {
+        if (_index == 0)
+            _forms.Begin(Name);
+        else if (_forms.Wants(_index))
+            _forms.Read(_word.AsSpan(0, _wordLength));
+        if (_index == 1 && FeatureOfCommand() is var feature && !dialect.Holds(feature))
+            Stop(feature);
+        else if (_index >= _forms.KeyIndex && _forms.UnknownOption is { } option)
+            Stop(ValueFeature.None, $"{Encoding.ASCII.GetString(Name).ToUpperInvariant()} {option}".TrimEnd());
+        (_index, _wordLength) = (_index + 1, 0);
+    }
+
+    /// <summary>Checks a RESTORE payload by its type, which is in its first bytes, and by the low byte of the version in its footer.</summary>
+    private void ReadPayload(ReadOnlySpan<byte> content, long offset)
+    {
+        var versionAt = _length - FooterLength - offset;
+        var head = _head.AsSpan(0, (int)Math.Min(_length, _head.Length));
+        var completesHead = offset < head.Length && offset + Keep(content, head[(int)offset..]) == head.Length;
+        if (completesHead && !dialect.Reads(head))
+        {
+            var feature = Dialects.FeatureOfPayload(head);
+            Stop(feature, dialect.Holds(feature) ? $"RESTORE with RDB type {head[0]}" : null);
+        }
+        else if (versionAt >= 0 && versionAt < content.Length && !dialect.ReadsVersion(content[(int)versionAt]))
+        {
+            Stop(ValueFeature.None, $"RESTORE with RDB version {content[(int)versionAt]}");
+        }
+    }
+
+    /// <summary>Collects an argument of FUNCTION LOAD or RESTORE, and checks it when it is complete.</summary>
+    private void ReadLibraries(ReadOnlySpan<byte> content)
+    {
+        (_libraries ??= []).AddRange(content);
+        if (_left > 0)
+            return;
+        byte[] argument = [.. _libraries];
+        _libraries = null;
+        List<byte[]> sources = [];
+        if (!DumpPayload.IsIntact(argument) || !FunctionPayload.TryRead(argument, sources))
+            sources = [argument];
+        else if (!dialect.ReadsVersion(argument[^FooterLength]))
+            Obstacle = new IncompatibleKey([.. "functions"u8], ValueFeature.None) { Form = $"FUNCTION RESTORE with RDB version {argument[^FooterLength]}" };
+        if (!dialect.Holds(ValueFeature.ValkeyLibrary))
+            Obstacle ??= IncompatibleKey.OfLibraries(sources);
+    }
+
+    private ValueFeature FeatureOfCommand()
+    {
+        if (ReplicatedSearchCommands.IsCommand(Name))
+            return ValueFeature.SearchIndex;
+        if (CommandTable.Default.Find(Name)?.Module is { } module)
+            return module == BuiltInModule.VectorSets ? ValueFeature.VectorSet : ValueFeature.ModuleType;
+        if (Is("HPEXPIREAT"u8) || Is("HPERSIST"u8))
+            return ValueFeature.FieldExpiry;
+        return Is("XIDMPRECORD"u8) || Is("XCFGSET"u8) || Is("XNACK"u8) ? ValueFeature.StreamState : ValueFeature.None;
+    }
+
+    private bool Is(ReadOnlySpan<byte> name) => Ascii.EqualsIgnoreCase(Name, name);
+
+    private void Stop(ValueFeature feature, string? form = null) => Obstacle = new IncompatibleKey(_key[.._keyLength], feature) { Form = form };
+
+    private static int Keep(ReadOnlySpan<byte> content, Span<byte> room)
+    {
+        var length = Math.Min(content.Length, room.Length);
+        content[..length].CopyTo(room);
+        return length;
+    }
+}

@@ -1,0 +1,194 @@
+using AkkaKv.Network;
+using AkkaKv.Network.Tls;
+using AkkaKv.Routing;
+
+namespace AkkaKv.Node.Router;
+
+/// <summary>The services that all loops of one router share.</summary>
+/// <param name="Machine">The machine.</param>
+/// <param name="Router">The router's actor, which runs the timers.</param>
+/// <param name="LinkTls">The certificates for connections to masters; null: without TLS.</param>
+/// <param name="Log">The log.</param>
+internal sealed record RouterContext(Machine Machine, IMailbox Router, TlsContext? LinkTls, ILog Log)
+{
+    /// <summary>Counts the bytes of clients and masters.</summary>
+    public TrafficCounters Traffic { get; } = new();
+
+    /// <summary>Assigns ids to new clients.</summary>
+    public ClientIds Ids { get; } = new(Machine.Random);
+}
+
+/// <summary>Hosts one <see cref="RouterLoop"/>. Its sockets prefer one thread, and a lock protects it from timers, TLS and other threads that call in.</summary>
+internal sealed class RouterLoopHost : IRouterHost
+{
+    /// <summary>A machine that loses power does not close its connections. If its node comes back as master, only a keepalive probe ends those on which the router is just waiting.</summary>
+    private const int KeepaliveSeconds = 10;
+
+    private readonly Lock _gate = new();
+    private readonly Queue<Action> _deferred = new();
+    private readonly RouterContext _context;
+    private readonly int _thread;
+    private readonly Ticker _ticks;
+    private readonly Ticker _cron;
+    private readonly Action _flush;
+    private bool _isFlushDue;
+
+    /// <summary>Creates the loop of one socket thread.</summary>
+    public RouterLoopHost(RouterContext context, RouterSharedState common, bool hasShards, int thread)
+    {
+        (_context, _thread, _flush) = (context, thread, FlushAtEndOfRound);
+        Loop = new RouterLoop(this, common, context.Machine.Clock, hasShards);
+        _ticks = new Ticker(context.Router, RouterLoop.TickInterval, () => Ask(Loop.Tick));
+        _cron = new Ticker(context.Router, RouterLoop.CronInterval, () => Ask(Loop.Cron));
+    }
+
+    /// <summary>To be used only inside <see cref="Enter"/>, <see cref="Run"/> or <see cref="Ask"/>.</summary>
+    public RouterLoop Loop { get; }
+
+    /// <summary>The connections that a drain has not closed yet. To be used like <see cref="Loop"/>.</summary>
+    public LingeringSockets Lingering { get; } = new();
+
+    /// <summary>Locks the loop until the result is disposed.</summary>
+    public Turn Enter()
+    {
+        _gate.Enter();
+        Loop.Begin();
+        return new Turn(this);
+    }
+
+    /// <summary>Runs work on the loop. Sockets report some events from inside the loop's own calls, and those wait until it returns.</summary>
+    public void Run(Action work)
+    {
+        if (_gate.IsHeldByCurrentThread)
+        {
+            _deferred.Enqueue(work);
+            return;
+        }
+
+        using var turn = Enter();
+        Guarded(work);
+    }
+
+    /// <summary>Like <see cref="Run"/>, but returns a result. Must be called from outside the loop.</summary>
+    public T Ask<T>(Func<T> question)
+    {
+        using var turn = Enter();
+        return question();
+    }
+
+    /// <summary>Takes over a client's socket.</summary>
+    public void Accept(ConnectedSocket connected, Action ended)
+    {
+        connected.PreferredThread = _thread;
+        RouterSocket socket;
+        using (Enter())
+        {
+            var endpoint = Loop.Accept(connected.RemoteEndPoint.ToString(), connected.LocalEndPoint.ToString());
+            try
+            {
+                socket = new RouterSocket(connected, _context.Traffic, this, endpoint) { Ended = ended };
+            }
+            catch
+            {
+                endpoint.OnClosed();
+                throw;
+            }
+
+            endpoint.OnConnected(socket);
+        }
+
+        socket.StartReceiving();
+    }
+
+    /// <summary>Logs an exception that the loop has thrown.</summary>
+    public void OnDefect(Exception defect) => _context.Log.Error(defect, "A defect inside the server, in the router; it goes on");
+
+    void IRouterHost.Connect(MasterAddress master, RouterEndpoint endpoint, IRouterSocket? beside)
+    {
+        // Our socket threads can serve only sockets opened by a blocking connect, which is quick for an address that has just answered. TLS needs the host name to check the certificate.
+        var request = beside is RouterSocket open && _context.LinkTls is null
+            ? new ConnectRequest(open.RemoteEndPoint.Address.ToString(), master.Port) { SharesAcceptedThreads = true }
+            : new ConnectRequest(master.Host, master.Port, _context.LinkTls);
+        _context.Machine.Network.Connect(request, result =>
+        {
+            if (!result.IsConnected)
+            {
+                Run(endpoint.OnClosed);
+                return;
+            }
+
+            result.Socket.PreferredThread = _thread;
+            result.Socket.SetKeepalive(KeepaliveSeconds);
+            var socket = new RouterSocket(result.Socket, _context.Traffic, this, endpoint);
+            Run(() => endpoint.OnConnected(socket));
+            socket.StartReceiving();
+        });
+    }
+
+    long IRouterHost.NextClientId() => _context.Ids.Next();
+
+    void IRouterHost.RequestTicks() => _ticks.Request();
+
+    void IRouterHost.RequestCron() => _cron.Request();
+
+    void IRouterHost.Warn(string message) => _context.Log.Warning("{0}", message);
+
+    private void FlushAtEndOfRound()
+    {
+        using var turn = Enter();
+        _isFlushDue = false;
+        Flush();
+    }
+
+    private void Flush()
+    {
+        try
+        {
+            Loop.Flush();
+        }
+        catch (Exception defect)
+        {
+            OnDefect(defect);
+            Loop.AbortDueClients();
+        }
+    }
+
+    private void Guarded(Action work)
+    {
+        try
+        {
+            work();
+        }
+        catch (Exception defect)
+        {
+            OnDefect(defect);
+        }
+    }
+
+    private void Leave()
+    {
+        try
+        {
+            while (_deferred.Count > 0 || (Loop.NeedsFlush && !_isFlushDue))
+            {
+                if (_deferred.TryDequeue(out var work))
+                    Guarded(work);
+                else if (_context.Machine.Network.TryAtEndOfRound(_flush))
+                    _isFlushDue = true;
+                else
+                    Flush();
+            }
+        }
+        finally
+        {
+            _gate.Exit();
+        }
+    }
+
+    /// <summary>Holds the loop's lock. On disposal the loop is flushed; on a socket thread, only after all events of the current round.</summary>
+    public readonly struct Turn(RouterLoopHost host) : IDisposable
+    {
+        /// <inheritdoc/>
+        public void Dispose() => host.Leave();
+    }
+}

@@ -1,0 +1,52 @@
+using AkkaKv.Persistence.Aof;
+
+namespace AkkaKv.Node.Saving.Aof;
+
+/// <summary>An action that the AOF writer performs once the stream is fsynced up to an offset.</summary>
+/// <param name="Offset">The offset.</param>
+internal abstract record AofWriterAction(long Offset)
+{
+    /// <summary>Performs the action on the writer's thread. Returns the file in which the stream continues, or null if the stream ends.</summary>
+    public abstract IAofFile? Perform(IAofFile file);
+
+    /// <summary>Continues the stream in another file.</summary>
+    /// <param name="Offset">The stream offset at which the new file begins.</param>
+    /// <param name="Open">Creates the new file. If it throws an I/O error, the old file stays in use.</param>
+    /// <param name="Done">Called on the writer's thread with what went wrong, or null.</param>
+    internal sealed record Switch(long Offset, Func<IAofFile> Open, Action<string?> Done) : AofWriterAction(Offset)
+    {
+        public override IAofFile Perform(IAofFile file)
+        {
+            try
+            {
+                var next = Open();
+                Done(null);
+                return next;
+            }
+            catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+            {
+                Done(e.Message);
+                return file;
+            }
+        }
+    }
+
+    /// <summary>Calls back once the stream is fsynced up to an offset.</summary>
+    /// <param name="Offset">The offset.</param>
+    /// <param name="Done">Called on the writer's thread.</param>
+    internal sealed record Report(long Offset, Action Done) : AofWriterAction(Offset)
+    {
+        public override IAofFile Perform(IAofFile file)
+        {
+            Done();
+            return file;
+        }
+    }
+
+    /// <summary>The stream ends.</summary>
+    /// <param name="Offset">The offset at which the stream ends.</param>
+    internal sealed record End(long Offset) : AofWriterAction(Offset)
+    {
+        public override IAofFile? Perform(IAofFile file) => null;
+    }
+}

@@ -1,0 +1,59 @@
+using AkkaKv.Persistence.Files;
+using AkkaKv.Sentinel;
+
+namespace AkkaKv.Node.Saving;
+
+/// <summary>Handles damaged data files at the start of a node. If the other quorum members prove that they have every acknowledged write, the node moves its files aside and starts as if it had a new disk: it does not count, and cannot lead, until it has resynchronised. Otherwise the files stay and the node does not start. Runs outside the keyspace.</summary>
+/// <param name="machine">The node's machine.</param>
+/// <param name="files">The node's files.</param>
+/// <param name="quorum">The node's name and the members; null: the shard has no quorum.</param>
+/// <param name="shard">Returns the current facts about the shard, on any thread.</param>
+/// <param name="others">Asks the other members.</param>
+/// <param name="log">The log.</param>
+internal sealed class DamagedFileHandler(Machine machine, DataFiles files, QuorumReport? quorum, Func<OwnShardIdentity> shard, MemberInfoClient others, ILog log)
+{
+    private const string Repair = "Restore a backup. To keep the commands before the damage in the last increment instead, copy the files and truncate that increment at the named offset.";
+
+    /// <summary>Moves the files aside if the shard can do without them.</summary>
+    /// <param name="damage">What is wrong with the files.</param>
+    /// <param name="done">Called once, on any thread: with null if the files are out of the way, or else with why the node does not start and what to do.</param>
+    /// <param name="cancellation">Cancelled when the node is stopping.</param>
+    public void MoveAside(string damage, Action<string?> done, CancellationToken cancellation)
+    {
+        if (quorum is null)
+        {
+            done($"{damage}. The files are unchanged. If this node is a replica and its master has the data, move its data files away and start it again. Otherwise: {Repair}");
+            return;
+        }
+
+        log.Warning("{0}. Asking the other data nodes whether the shard has a complete copy.", damage);
+        new ShardCompletenessProbe(machine, quorum, shard, others, OnSearched, cancellation).Ask();
+
+        void OnSearched(bool isCopyComplete)
+        {
+            if (!isCopyComplete)
+            {
+                done($"{damage}. The files are unchanged, because no master serves and no majority of the data nodes answers that it has lost nothing. Start the other data nodes, then this one again. "
+                    + $"If they have lost their data, too: {Repair} Delete quorum.json in either case.");
+                return;
+            }
+
+            // The answers arrive on a thread of the network, which must not wait for the disk.
+            machine.Workers.RunLong("loader", () => done(Move(damage)));
+        }
+    }
+
+    private string? Move(string damage)
+    {
+        try
+        {
+            var kept = files.MoveAside($"of damage: {damage}", machine.Clock.UtcNow);
+            log.Warning("The damaged files are moved to {0}, and this node resynchronises from its shard. Check the disk, and delete that directory when it is no longer needed.", kept);
+            return null;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return $"{damage}. The shard has a complete copy, but the files cannot be moved aside: {e.Message}. Repair the disk and start this node again.";
+        }
+    }
+}

@@ -1,0 +1,36 @@
+using AkkaKv.Commands.Host;
+using AkkaKv.Node.Saving.Aof;
+using AkkaKv.Platform;
+
+namespace AkkaKv.Node.Saving;
+
+/// <summary>Keeps a copy of a node's data before a master that may lack some of them overwrites them. Used on the keyspace's turn.</summary>
+internal static class OverwrittenDataBackup
+{
+    /// <summary>Keeps the files aside, with a new snapshot if no append-only file has the data. Returns what went wrong, or null.</summary>
+    /// <param name="disk">The node's disk.</param>
+    /// <param name="persistence">The node's RDB file.</param>
+    /// <param name="aof">Its append-only file.</param>
+    /// <param name="reason">Why, as a clause for the log.</param>
+    public static string? Keep(IDisk disk, NodePersistence persistence, NodeAof aof, string reason)
+    {
+        if (aof.IsComplete && aof.Flush() is null)
+            return persistence.KeepFilesAside(reason);
+
+        var path = persistence.File.FilePath;
+        var hadSnapshot = disk.FileExists(path);
+        if ((persistence.Save(SaveKind.Foreground).Error ?? persistence.KeepFilesAside(reason)) is { } problem)
+            return problem;
+        try
+        {
+            // A node that saves no snapshots must not load this one at its next start.
+            if (!hadSnapshot)
+                disk.Delete(path);
+            return null;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return e.Message;
+        }
+    }
+}

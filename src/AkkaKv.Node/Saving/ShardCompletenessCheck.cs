@@ -1,0 +1,44 @@
+using AkkaKv.Slots;
+
+namespace AkkaKv.Node.Saving;
+
+/// <summary>A starting node's facts about its shard, apart from the list of members, which may be out of date.</summary>
+/// <param name="ClusterId">The cluster id that the node reports.</param>
+/// <param name="Name">The shard's name.</param>
+/// <param name="Master">The master that the node is to follow, as <c>host:port</c>; null: none.</param>
+internal sealed record OwnShardIdentity(string ClusterId, string Name, string? Master);
+
+/// <summary>Decides from the other members' <c>INFO replication</c> whether a shard has every acknowledged write without this node.</summary>
+internal static class ShardCompletenessCheck
+{
+    /// <summary>
+    /// True if a master serves, or if a majority of all members has kept every write that it confirmed: each acknowledged write is then on one of them.
+    /// </summary>
+    /// <param name="self">This node's name among the members.</param>
+    /// <param name="memberCount">How many members the shard has, this node included.</param>
+    /// <param name="answers">The other members' INFO replies; empty for one that did not answer.</param>
+    public static bool IsComplete(string self, int memberCount, IEnumerable<string> answers)
+    {
+        var whole = 0;
+        foreach (var lines in answers.Select(answer => answer.Split("\r\n")))
+        {
+            // The address may belong to another shard by now.
+            var standing = Array.Find(lines, line => line.StartsWith("quorum_standing:", StringComparison.Ordinal))?.Split(',') ?? [];
+            if (Array.Find(standing, field => field.StartsWith("members=", StringComparison.Ordinal)) is not { } members || !members["members=".Length..].Split(' ').Contains(self))
+                continue;
+            if (lines.Contains("quorum_serving:1"))
+                return true;
+            if (standing.Contains("whole=1"))
+                whole++;
+        }
+
+        return whole > memberCount / 2;
+    }
+
+    /// <summary>True if the answer is that of the shard's master, and it serves. The shard may have replaced this node and all members that it knew.</summary>
+    public static bool IsServedBy(OwnShardIdentity shard, string answer)
+    {
+        var lines = answer.Split("\r\n");
+        return ClusterIds.IsId(shard.ClusterId) && lines.Contains($"cluster_id:{shard.ClusterId}") && lines.Contains($"quorum_shard:{shard.Name}") && lines.Contains("quorum_serving:1");
+    }
+}

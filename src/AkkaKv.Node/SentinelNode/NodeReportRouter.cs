@@ -1,0 +1,97 @@
+using AkkaKv.Node.Cluster;
+using AkkaKv.Protocol;
+using AkkaKv.Sentinel;
+using AkkaKv.Settings;
+
+namespace AkkaKv.Node.SentinelNode;
+
+/// <summary>Translates between cluster messages and the monitors: routes node reports to the monitors concerned, and sends the masters' addresses to the nodes.</summary>
+/// <param name="masters">The watched masters.</param>
+/// <param name="peers">The other sentinels.</param>
+/// <param name="shards">Null if the cluster has no shards.</param>
+/// <param name="ownNode">This node's actor, which forwards messages to the other nodes.</param>
+internal sealed class NodeReportRouter(WatchedMasters masters, SentinelPeers peers, SentinelShards? shards, IMailbox ownNode)
+{
+    /// <summary>Handles a node's announcement. The node is sent the current masters in case it missed a failover; a node of a shard gets only its own.</summary>
+    public void OnAnnouncement(NodeAnnouncement announcement, HostPort node, IMailbox sender)
+    {
+        shards?.Hear(announcement, node, sender);
+        if (peers.Meet(announcement, node) is { } found)
+            masters.TellAll(found);
+        if (announcement.ViewDigest is null)
+        {
+            foreach (var master in masters.Announcements)
+                sender.Post(Translate(master));
+        }
+        else if (masters.AnnouncementOf(announcement.MasterName) is { } own)
+        {
+            sender.Post(Translate(own));
+        }
+
+        if (announcement.ViewDigest is { } knows && shards?.Slots.UpdateFor(knows) is { } news)
+            sender.Post(news);
+    }
+
+    /// <summary>A data node reports its status.</summary>
+    public void OnStatus(DataNodeStatus status)
+    {
+        shards?.Hear(status);
+        var news = Translate(status);
+        masters.TellAbout(news.Address, news.MasterAddress, new NodeStatusArrived(news));
+    }
+
+    /// <summary>A data node or router reports later failovers than this sentinel knows.</summary>
+    public void OnShardsRecalled(ShardsUpdate told)
+    {
+        foreach (var shard in told.Shards)
+            masters.Find(shard.Name)?.Post(new NewerConfigurationReported(shard.Master.Address, shard.Epoch));
+    }
+
+    /// <summary>A data node is alive, but too busy to answer PING.</summary>
+    public void OnBusy(KeyspaceBusyNotice node)
+    {
+        var address = new HostPort(node.Host, node.Port);
+        masters.TellAbout(address, master: null, new NodeBusyReported(address, node.RunId, node.ForMs));
+    }
+
+    /// <summary>A master reports its load.</summary>
+    public void OnLoad(ShardLoadReport told)
+    {
+        if (shards?.Hear(told) is { } share)
+            ownNode.Post(share);
+    }
+
+    /// <summary>A monitor's summary has changed.</summary>
+    public void OnSummary(SummaryChanged changed)
+    {
+        masters.Update(changed.Summary);
+        shards?.Hear(changed.Summary);
+    }
+
+    /// <summary>A monitor has a new master.</summary>
+    public void OnMaster(AnnounceMaster master)
+    {
+        masters.Update(master);
+        ownNode.Post(Translate(master));
+    }
+
+    /// <summary>A monitor is about to replace a master that still runs.</summary>
+    public void OnHandover(AnnounceHandover handover) => ownNode.Post(new HandoverNotice(handover.MasterName));
+
+    private static NodeStatus Translate(DataNodeStatus status) => new(
+        new HostPort(status.Host, status.Port),
+        status.RunId,
+        status.IsMaster ? InstanceRole.Master : InstanceRole.Replica,
+        status.MasterHost.Length > 0 ? new HostPort(status.MasterHost, status.MasterPort) : null,
+        status.LinkUp,
+        0,
+        status.Offset,
+        status.Priority)
+    {
+        MayDiffer = status.MayDiffer,
+        NodeTimeoutMs = status.NodeTimeoutMs,
+        Quorum = QuorumReport.TryRead(status.Quorum),
+    };
+
+    private static MasterChanged Translate(AnnounceMaster master) => new(master.MasterName, master.Address.Host, master.Address.Port, master.ConfigEpoch);
+}

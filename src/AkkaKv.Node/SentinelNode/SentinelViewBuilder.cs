@@ -1,0 +1,37 @@
+using AkkaKv.Node.Cluster;
+using AkkaKv.Node.Operations;
+using AkkaKv.Protocol;
+using AkkaKv.Settings;
+
+namespace AkkaKv.Node.SentinelNode;
+
+/// <summary>Builds the part of a sentinel's view that does not concern masters. Only operators read it.</summary>
+internal sealed class SentinelViewBuilder(NodeSettings settings, SentinelProfile profile, SentinelShards? shards)
+{
+    private readonly Dictionary<string, NodeAnnouncement> _voters = new(StringComparer.Ordinal);
+
+    /// <summary>Records the voters' zones, which they cannot report once they are down.</summary>
+    public void Hear(NodeAnnouncement node)
+    {
+        if (profile.Voters?.Includes(node.Id) == true)
+            _voters[node.Id] = node;
+    }
+
+    public SentinelOutlook Describe() => new([], [])
+    {
+        Self = new ProcessOutlook(profile.MyId, settings.Name, profile.Identity.Address.ToString(), settings.Zone),
+        Voters = profile.Voters is null ? [] : [.. settings.Sentinel.Voters.Select(DescribeVoter)],
+        Spares = [.. (shards?.Spares ?? []).Select(spare => new ProcessOutlook("", "", spare.Node.Address.ToString(), spare.Zone))],
+        HasShards = settings.HasShards,
+        NodesPerShard = settings.AutoShards?.NodesPerShard ?? 0,
+        IsBalancePaused = profile.Options.Balance == false,
+    };
+
+    /// <summary>A process that also holds data announces its data port, so its sentinel address is left empty.</summary>
+    private ProcessOutlook DescribeVoter(string name)
+    {
+        var id = name == settings.Name ? profile.MyId : SentinelIds.Is(name) ? name : SentinelIds.Of(settings.Cluster.Name, name);
+        var heard = _voters.GetValueOrDefault(id);
+        return new ProcessOutlook(id, name, heard is null || heard.Roles.Contains(RoleNames.Data) ? "" : new HostPort(heard.Host, heard.Port).ToString(), heard?.Zone ?? "");
+    }
+}

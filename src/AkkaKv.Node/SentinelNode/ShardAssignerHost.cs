@@ -1,0 +1,108 @@
+using AkkaKv.Node.Cluster;
+using AkkaKv.Protocol;
+using AkkaKv.Sentinel;
+using AkkaKv.Settings;
+using AkkaKv.Slots;
+
+namespace AkkaKv.Node.SentinelNode;
+
+/// <summary>Passes the data nodes' reports to <see cref="ShardAssigner"/>, and sends its shard assignments to the nodes.</summary>
+/// <param name="settings">The sentinel's settings.</param>
+/// <param name="wanted">The wanted shard size.</param>
+/// <param name="profile">Knows the cluster's id.</param>
+/// <param name="masters">The watched masters.</param>
+/// <param name="slots">The slot map and the shards.</param>
+/// <param name="links">Reaches the nodes.</param>
+/// <param name="log">The sentinel's log.</param>
+internal sealed class ShardAssignerHost(NodeSettings settings, AutoShardSettings wanted, SentinelProfile profile, WatchedMasters masters, SentinelSlots slots, IClusterLinks links, ILog log) : IAssignmentEffects
+{
+    private readonly Dictionary<ShardNode, HostPort> _nodes = [];
+
+    IEnumerable<string> IAssignmentEffects.RememberedNames => masters.RememberedNames;
+
+    private ShardAssigner Assigner => field ??= new ShardAssigner(
+        this, wanted.NodesPerShard, (long)settings.Sentinel.ReplaceAfter.TotalMilliseconds, Math.Max(0, settings.Sentinel.Voters.ToList().IndexOf(settings.Name)));
+
+    /// <summary>Whether a shard is being drained of its slots because its nodes are stopping.</summary>
+    public bool IsEmptied(string shardName, long now) => Assigner.IsEmptied(shardName, now);
+
+    /// <inheritdoc cref="ShardAssigner.CanServe"/>
+    public bool CanServe(Shard shard, long now) => Assigner.CanServe(shard, now);
+
+    /// <inheritdoc cref="ShardAssigner.GetSpares"/>
+    public IReadOnlyList<ZonedNode> GetSpares(long now) => Assigner.GetSpares(now);
+
+    /// <summary>Handles a node's announcement, which arrives every second.</summary>
+    public void Hear(NodeAnnouncement announcement, HostPort address, long now)
+    {
+        if (announcement.Roles.Contains(RoleNames.Data))
+        {
+            var node = new ShardNode(announcement.Host, announcement.Port);
+            masters.RecordShard(new HostPort(announcement.Host, announcement.Port), announcement.MasterName, slots.View);
+            _nodes[node] = address;
+            Assigner.Hear(node, announcement.MasterName, now);
+        }
+
+        // In a cluster that redis-cli has created, the operator has chosen the replicas.
+        Assigner.RepairsZones = profile.Options.Balance != false && settings.Membership is null;
+        Assigner.Tick(slots.View, slots.HasNone, now);
+    }
+
+    /// <summary>Handles a data node's status report.</summary>
+    public void Hear(DataNodeStatus status, ClusterView view, long now)
+    {
+        var node = new ShardNode(status.Host, status.Port);
+        var quorum = QuorumReport.TryRead(status.Quorum);
+        var source = status.IsMaster ? node : status is { LinkUp: true, MayDiffer: false } ? new ShardNode(status.MasterHost, status.MasterPort) : null;
+        Assigner.HearCondition(node, new NodeReplicationStatus(status.Zone, source, quorum?.Members ?? []));
+        if (quorum is null)
+            return;
+        Assigner.HearMemberState(node, quorum.IsWhole, quorum.Epoch > 0 ? quorum.Members : []);
+        if (quorum.Epoch == 0)
+            Assigner.HearConfiguredMembers(node, quorum.Members);
+        if (status.IsMaster)
+            Assigner.Hear(node, quorum.Members, view, now);
+    }
+
+    /// <summary>Answers a stopping node's request to leave; null if this sentinel cannot decide.</summary>
+    public LeaveVerdict? Hear(LeavePermissionRequest asked, ClusterView view, long now) => Assigner.MayLeave(new ShardNode(asked.Host, asked.Port), asked.ShardName, asked.WaitedMs, view, now);
+
+    /// <summary>Describes the waiting spares and the vacancies in shards for an operator.</summary>
+    public IEnumerable<string> Explain(ClusterView view, long now) => Assigner.Explain(view, now);
+
+    void IAssignmentEffects.Assign(ShardNode node, string shardName, IReadOnlyList<ShardNode> nodes) => Tell(node, ActorNames.Assignment, new ShardAssignmentNotice(shardName, nodes) { ClusterId = profile.ClusterId });
+
+    void IAssignmentEffects.SetMembers(ShardNode master, string shardName, IReadOnlyList<string> members) => Tell(master, ActorNames.Node, new QuorumNodesUpdate(shardName, string.Join(' ', members)));
+
+    void IAssignmentEffects.Bootstrap(IReadOnlyList<string> shards)
+    {
+        if (settings.Membership?.Cluster.Shards is not { } declared)
+            slots.Bootstrap(SlotMap.Even(shards));
+        else if (declared.All(shard => shards.Contains(shard.Name)))
+            slots.Bootstrap(SlotMap.Of(1, [.. declared.Select(shard => (shard.Name, (IReadOnlyList<SlotSpan>)[.. shard.Slots.Select(range => new SlotSpan(range, 1))]))]));
+    }
+
+    bool IAssignmentEffects.IsWatched(string shardName) => masters.Find(shardName) is not null;
+
+    bool IAssignmentEffects.IsRemoved(string shardName) => masters.IsRemoved(shardName);
+
+    void IAssignmentEffects.End(string shardName)
+    {
+        masters.Unwatch(shardName);
+        slots.Forget(shardName);
+    }
+
+    void IAssignmentEffects.Forget(ShardNode node)
+    {
+        _nodes.Remove(node);
+        masters.Forget(node.Address);
+    }
+
+    void IAssignmentEffects.Log(string text) => log.Info("{0}", text);
+
+    private void Tell(ShardNode node, string actor, NodeMessage message)
+    {
+        if (_nodes.TryGetValue(node, out var address))
+            links.At(address, actor).Post(message);
+    }
+}

@@ -1,0 +1,28 @@
+using AkkaKv.Platform;
+
+namespace AkkaKv.Persistence.Aof;
+
+/// <summary>Tells the two kinds of unreadable end of an increment apart: a killed process leaves a short file, and only a loss of power or damage leaves zeros.</summary>
+public static class AofTailCheck
+{
+    /// <summary>Whether the file has zeros where a checksummed block should be. A block that is merely truncated may end in zeros that belong to its values.</summary>
+    /// <param name="file">The increment.</param>
+    /// <param name="offset">Where its last whole block ends; less than its size.</param>
+    /// <exception cref="IOException">The disk is broken.</exception>
+    public static bool IsZeroed(IDiskFile file, long offset)
+    {
+        if (TornBlock.IsAt(file, offset))
+            return true;
+        var size = file.Length;
+        Span<byte> bytes = stackalloc byte[AofChecksum.LineLengthMax];
+        if (file.Read(bytes[..1], size - 1) == 0 || bytes[0] != 0)
+            return false;
+
+        // Commands without a checksum line do not say how long they were meant to be.
+        var rest = bytes[..file.Read(bytes, offset)];
+        if (rest is not [(byte)'#' or 0, ..])
+            return false;
+        var line = rest[..(rest.IndexOf((byte)'\n') + 1)];
+        return line.IsEmpty || (AofChecksum.TryRead(line, offset, out var block) && block.Length <= size - offset - line.Length);
+    }
+}

@@ -1,0 +1,47 @@
+using AkkaKv.Keyspace;
+using AkkaKv.Keyspace.Snapshots;
+using AkkaKv.Keyspace.Values.Hashes;
+using AkkaKv.Keyspace.Values.Types;
+
+namespace AkkaKv.Persistence.Rdb;
+
+/// <summary>Writes a hash whose fields expire for servers that do not read Redis 7.4's forms.</summary>
+internal static class ExpiringHashWriter
+{
+    /// <summary>Valkey 9's type: a count, then each field, its value and its expiry, which is -1 for none.</summary>
+    public const byte ValkeyType = RdbValueType.HashMetadataOld;
+
+    /// <summary>Writes the value as <see cref="ValkeyType"/>.</summary>
+    public static void WriteForValkey(Entry entry, IValueOutput output) => Write(entry, output, withExpiries: true);
+
+    /// <summary>Writes a part of a large value as <see cref="ValkeyType"/>.</summary>
+    public static void WriteForValkey(in SnapshotPart part, IValueOutput output)
+    {
+        if (part.Kind == SnapshotPartKind.Start)
+        {
+            output.Number((ulong)part.Count);
+        }
+        else if (part.Kind == SnapshotPartKind.Element)
+        {
+            output.String(part.Element.Key);
+            output.String(part.Element.Block.Value);
+            output.Int64(part.Element.ExpireAtMs);
+        }
+    }
+
+    /// <summary>Writes the value as <see cref="RdbValueType.Hash"/>.</summary>
+    public static void WriteWithoutExpiries(Entry entry, IValueOutput output) => Write(entry, output, withExpiries: false);
+
+    private static void Write(Entry entry, IValueOutput output, bool withExpiries)
+    {
+        var hash = new HashView(entry.Block, hasher: null);
+        output.Number((ulong)hash.Count);
+        foreach (var field in hash)
+        {
+            output.String(field.Name);
+            output.String(field.Value);
+            if (withExpiries)
+                output.Int64(field.ExpireAtMs);
+        }
+    }
+}

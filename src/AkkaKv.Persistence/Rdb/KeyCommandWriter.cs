@@ -1,0 +1,223 @@
+using System.Buffers;
+using AkkaKv.Keyspace;
+using AkkaKv.Keyspace.Snapshots;
+using AkkaKv.Keyspace.Values.Types;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Persistence.Rdb;
+
+/// <summary>Writes keys as commands that create them on another server, where they do not exist yet. A large collection, which would block that server, is split into several commands and is complete after the last one.</summary>
+/// <param name="output">Where the commands go.</param>
+public sealed class KeyCommandWriter(OutputBuffer output) : ICommandOutput
+{
+    /// <summary>Arguments and bytes after which a command that adds elements is followed by another one.</summary>
+    private const int ArgumentsMax = 512;
+    private const int ElementBytesMax = 64 * 1024;
+
+    private const int GatheredBytesMax = 1024;
+
+    private const int PayloadKept = 1024 * 1024;
+
+    private readonly OutputBuffer _elements = new();
+    private readonly CommandWriter _commands = new(output);
+    private readonly CommandWriter _afterBatch = new(new OutputBuffer());
+    private readonly OutputBuffer _strings = new();
+    private ArrayBufferWriter<byte> _payload = new();
+    private RdbOutput? _rdb;
+    private ValueWriter? _values;
+    private byte[] _key = [];
+    private byte[] _batchCommand = [];
+    private int _argumentCount;
+    private int _stringCount;
+    private int _database = -1;
+
+    // Rewrites the current large value as commands; null if the value is sent as one payload.
+    private IPartRewriter? _rewriter;
+
+    /// <summary>How many commands were written.</summary>
+    public long Count => _commands.Count;
+
+    /// <summary>The attributes of the written keys, sent with the next <see cref="FlushStrings"/>.</summary>
+    internal KeyAttributes Attributes { get; } = new();
+
+    ICommandWriter ICommandOutput.Commands => _commands;
+
+    ICommandWriter ICommandOutput.AfterBatch => _afterBatch;
+
+    /// <summary>The next commands are for this database.</summary>
+    public void Select(int database)
+    {
+        if (_database == database)
+            return;
+        FlushStrings();
+        _database = database;
+        Begin(2);
+        RequestWriter.WriteArgument(output, "SELECT"u8);
+        RequestWriter.WriteArgument(output, database);
+    }
+
+    /// <summary>Writes a command unchanged.</summary>
+    public void Write(in Arguments request)
+    {
+        _commands.Count++;
+        RequestWriter.Write(output, request);
+    }
+
+    /// <summary>Writes a DEL for the key.</summary>
+    public void Remove(ReadOnlySpan<byte> key)
+    {
+        Begin(2);
+        RequestWriter.WriteArgument(output, "DEL"u8);
+        RequestWriter.WriteArgument(output, key);
+    }
+
+    /// <summary>Writes a key with its value and expiry. The key may already exist on the target with another value.</summary>
+    public void Write(Entry entry) => ValueTypes.Of(entry.Type).Rewrite(entry, this);
+
+    /// <summary>Writes a key, but batches short strings into one MSET, which halves the target's time. No other command may touch the key before <see cref="FlushStrings"/>.</summary>
+    public void Gather(Entry entry)
+    {
+        if (entry.Type != DataType.String || entry.ExpireAtMs != Database.NoExpiry || entry.Block.Value.Length > GatheredBytesMax)
+        {
+            Write(entry);
+            return;
+        }
+
+        RequestWriter.WriteArgument(_strings, entry.Key);
+        RequestWriter.WriteArgument(_strings, entry.Block.Value);
+        if (2 * ++_stringCount >= ArgumentsMax || _strings.Length >= ElementBytesMax)
+            FlushStrings();
+    }
+
+    /// <summary>Writes the strings batched by <see cref="Gather"/>, and then the attributes of all keys so far.</summary>
+    public void FlushStrings()
+    {
+        if (_stringCount > 0)
+        {
+            Begin(1 + (2 * _stringCount));
+            RequestWriter.WriteArgument(output, "MSET"u8);
+            _strings.MoveTo(output);
+            _stringCount = 0;
+        }
+
+        if (Attributes.Batch.IsEmpty)
+            return;
+        Begin(2);
+        RequestWriter.WriteArgument(output, "PING"u8);
+        RequestWriter.WriteArgument(output, Attributes.Batch);
+        Attributes.Clear();
+    }
+
+    /// <summary>A part of a large value.</summary>
+    public void Write(in SnapshotPart part)
+    {
+        switch (part.Kind)
+        {
+            case SnapshotPartKind.Start:
+                _key = part.Key.Key.ToArray();
+                _rewriter = ValueTypes.PartsOf(part.Key.Type).BeginRewrite(part, this);
+                if (_rewriter is not null)
+                    break;
+                BeginPayload();
+                _rdb!.Byte(ValueWriter.TypeOf(part));
+                _values!.Write(part);
+                break;
+            case SnapshotPartKind.End when _rewriter is null:
+                _values!.Write(part);
+                Restore(_key, part.Key.ExpireAtMs);
+                break;
+            case SnapshotPartKind.End:
+                End(part.Key);
+                break;
+            case var _ when _rewriter is null:
+                _values!.Write(part);
+                break;
+            default:
+                _rewriter.RewritePart(_key, part, this);
+                break;
+        }
+    }
+
+    void ICommandOutput.Restore(Entry entry)
+    {
+        BeginPayload();
+        _rdb!.Byte(ValueWriter.TypeOf(entry));
+        _values!.Write(entry);
+        Restore(entry.Key, entry.ExpireAtMs);
+    }
+
+    void ICommandOutput.BeginBatches(ReadOnlySpan<byte> command) => _batchCommand = command.ToArray();
+
+    void ICommandOutput.AddToBatch(ReadOnlySpan<byte> element) => EndElement(element);
+
+    void ICommandOutput.AddToBatch(ReadOnlySpan<byte> first, ReadOnlySpan<byte> second)
+    {
+        RequestWriter.WriteArgument(_elements, first);
+        _argumentCount++;
+        EndElement(second);
+    }
+
+    void ICommandOutput.ConsumerSeen(ReadOnlySpan<byte> key, ReadOnlySpan<byte> group, ReadOnlySpan<byte> consumer, long seenAtMs) =>
+        Attributes.AddConsumer(key, group, consumer, seenAtMs);
+
+    private void Begin(int argumentCount) => _commands.Begin(argumentCount);
+
+    private void BeginPayload()
+    {
+        if (_payload.Capacity > PayloadKept)
+            _rdb = null;
+        if (_rdb is null)
+        {
+            _payload = new ArrayBufferWriter<byte>();
+            _rdb = new RdbOutput(_payload, checksum: true, compress: false);
+            _values = new ValueWriter(_rdb);
+        }
+
+        _payload.ResetWrittenCount();
+        _rdb.Restart();
+    }
+
+    private void Restore(ReadOnlySpan<byte> key, long expireAtMs)
+    {
+        _rdb!.Flush();
+        DumpPayload.Finish(_rdb, _payload, DumpPayload.VersionOf(_payload.WrittenSpan[0]));
+        Begin(6);
+        RequestWriter.WriteArgument(output, "RESTORE"u8);
+        RequestWriter.WriteArgument(output, key);
+        RequestWriter.WriteArgument(output, expireAtMs == Database.NoExpiry ? 0 : expireAtMs);
+        RequestWriter.WriteArgument(output, _payload.WrittenSpan);
+        RequestWriter.WriteArgument(output, "REPLACE"u8);
+        RequestWriter.WriteArgument(output, "ABSTTL"u8);
+    }
+
+    private void EndElement(ReadOnlySpan<byte> lastArgument)
+    {
+        RequestWriter.WriteArgument(_elements, lastArgument);
+        if (++_argumentCount >= ArgumentsMax || _elements.Length >= ElementBytesMax)
+            FlushBatch();
+    }
+
+    private void FlushBatch()
+    {
+        if (_argumentCount == 0)
+            return;
+        Begin(2 + _argumentCount);
+        RequestWriter.WriteArgument(output, _batchCommand);
+        RequestWriter.WriteArgument(output, _key);
+        _elements.MoveTo(output);
+        _argumentCount = 0;
+        _afterBatch.MoveTo(_commands);
+    }
+
+    private void End(Entry key)
+    {
+        FlushBatch();
+        _rewriter = null;
+        if (key.ExpireAtMs == Database.NoExpiry)
+            return;
+        Begin(3);
+        RequestWriter.WriteArgument(output, "PEXPIREAT"u8);
+        RequestWriter.WriteArgument(output, key.Key);
+        RequestWriter.WriteArgument(output, key.ExpireAtMs);
+    }
+}

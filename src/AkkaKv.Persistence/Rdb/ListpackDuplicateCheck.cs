@@ -1,0 +1,76 @@
+using System.Numerics;
+using System.Runtime.InteropServices;
+using AkkaKv.Keyspace.Values;
+using AkkaKv.Keyspace.Values.Packed;
+
+namespace AkkaKv.Persistence.Rdb;
+
+/// <summary>Checks an untrusted listpack of pairs for duplicate fields or members, and for encodings that the store never writes. It uses a hash table instead of comparing all pairs.</summary>
+internal sealed class ListpackDuplicateCheck
+{
+    private int[] _buckets = new int[64];
+
+    /// <summary>Whether members with their scores are sound: no member twice or too long.</summary>
+    public bool AreSoundMembers(ReadOnlySpan<byte> pack, long longest) => IsSound(pack, longest, int.MaxValue, behindPair: 0);
+
+    /// <summary>Whether fields with their values are sound: no field twice, nothing too long.</summary>
+    public bool AreSoundFields(ReadOnlySpan<byte> pack, long longest) => IsSound(pack, longest, longest, behindPair: 0);
+
+    /// <summary>As <see cref="AreSoundFields"/>, of fields with their values and expiries.</summary>
+    public bool AreSoundExpiringFields(ReadOnlySpan<byte> pack, long longest) => IsSound(pack, longest, longest, behindPair: 1);
+
+    /// <summary>Checks a well-formed listpack of pairs. An integer must not be encoded as text, because lookups would not find it.</summary>
+    private bool IsSound(ReadOnlySpan<byte> pack, long longestFirst, long longestSecond, int behindPair)
+    {
+        var size = (int)BitOperations.RoundUpToPowerOf2((uint)Math.Max(64, Listpack.Count(pack)));
+        if (_buckets.Length < size)
+            _buckets = new int[size];
+        var buckets = _buckets.AsSpan(0, size);
+        buckets.Clear();
+        for (var at = Listpack.First(pack); at >= 0; at = Listpack.Next(pack, at))
+        {
+            var first = Listpack.Get(pack, at);
+            if (!IsSound(first, longestFirst) || !TryAdd(buckets, pack, at, first))
+                return false;
+            at = Listpack.Next(pack, at);
+            if (!IsSound(Listpack.Get(pack, at), longestSecond))
+                return false;
+            if (behindPair > 0)
+                at = Listpack.Next(pack, at);
+        }
+
+        return true;
+    }
+
+    private static bool IsSound(Element element, long longest) => element.Length <= longest && (element.IsInteger || !element.TryGetInteger(out _));
+
+    private static bool TryAdd(Span<int> buckets, ReadOnlySpan<byte> pack, int at, Element element)
+    {
+        var mask = buckets.Length - 1;
+        for (var position = (int)(HashOf(element) >> 32) & mask; ; position = (position + 1) & mask)
+        {
+            if (buckets[position] == 0)
+            {
+                buckets[position] = at;
+                return true;
+            }
+
+            if (Listpack.Get(pack, buckets[position]).Equals(element))
+                return false;
+        }
+    }
+
+    private static ulong HashOf(Element element)
+    {
+        const ulong Factor = 0x9E3779B97F4A7C15;
+        if (element.IsInteger)
+            return (ulong)element.Integer * Factor;
+        var text = element.Text;
+        var hash = (ulong)text.Length;
+        foreach (var part in MemoryMarshal.Cast<byte, ulong>(text))
+            hash = BitOperations.RotateLeft((hash ^ part) * Factor, 29);
+        foreach (var last in text[(text.Length & ~7)..])
+            hash = (hash ^ last) * Factor;
+        return hash * Factor;
+    }
+}

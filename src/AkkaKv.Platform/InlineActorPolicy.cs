@@ -1,0 +1,14 @@
+namespace AkkaKv.Platform;
+
+/// <summary>An idle actor normally runs on the thread that sends it a message. Threads that others wait for opt out of that here.</summary>
+public static class InlineActorPolicy
+{
+    [ThreadStatic]
+    private static bool _isForbidden;
+
+    /// <summary>Whether the calling thread must not run actors.</summary>
+    public static bool IsForbidden => _isForbidden;
+
+    /// <summary>The calling thread runs no actors from now on.</summary>
+    public static void Forbid() => _isForbidden = true;
+}

@@ -1,0 +1,55 @@
+using System.Runtime.InteropServices;
+
+namespace AkkaKv.Protocol;
+
+/// <summary>
+/// Unused arrays whose pages have gone back to the operating system. They are handed out again until the garbage collector takes them, because every few megabytes of new pinned arrays cause a
+/// full collection.
+/// </summary>
+internal static class DecommittedArrayPool
+{
+    private static readonly Lock Gate = new();
+    private static readonly Dictionary<int, Stack<WeakGCHandle<byte[]>>> ByLength = [];
+
+    /// <summary>Empties an array on this thread, which may take milliseconds.</summary>
+    public static void Add(byte[] array)
+    {
+        ReleasePages(array);
+        lock (Gate)
+        {
+            if (!ByLength.TryGetValue(array.Length, out var arrays))
+                ByLength.Add(array.Length, arrays = new());
+            arrays.Push(new(array));
+        }
+    }
+
+    /// <summary>An array of exactly this length, or null.</summary>
+    public static byte[]? Take(int length)
+    {
+        lock (Gate)
+        {
+            ByLength.TryGetValue(length, out var arrays);
+            while (arrays is { Count: > 0 })
+            {
+                using var handle = arrays.Pop();
+                if (handle.TryGetTarget(out var array))
+                    return array;
+            }
+        }
+
+        return null;
+    }
+
+    private static void ReleasePages(byte[] array)
+    {
+        var handle = GCHandle.Alloc(array, GCHandleType.Pinned);
+        try
+        {
+            MemoryPages.Release(handle.AddrOfPinnedObject(), array.Length);
+        }
+        finally
+        {
+            handle.Free();
+        }
+    }
+}

@@ -1,0 +1,25 @@
+using System.Runtime.InteropServices;
+
+namespace AkkaKv.Protocol;
+
+/// <summary>Gives the pages of unused buffers back to the operating system.</summary>
+internal static class MemoryPages
+{
+    /// <summary>MADV_DONTNEED: the pages are zero when they are touched next.</summary>
+    private const int DontNeed = 4;
+
+    /// <summary>Releases the whole pages inside a range, on Linux. The pages at its ends are shared with headers and neighbours, and stay.</summary>
+    public static void Release(long start, int length)
+    {
+        long page = Environment.SystemPageSize;
+        long firstPage = (start + page - 1) / page * page;
+        long wholeLength = ((start + length) / page * page) - firstPage;
+
+        // Where it is refused, as for locked memory, the pages stay resident.
+        if (wholeLength > 0 && OperatingSystem.IsLinux())
+            _ = Advise((nint)firstPage, (nuint)wholeLength, DontNeed);
+    }
+
+    [DllImport("libc", EntryPoint = "madvise")]
+    private static extern int Advise(nint address, nuint length, int advice);
+}

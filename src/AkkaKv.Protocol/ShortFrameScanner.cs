@@ -1,0 +1,64 @@
+using System.Runtime.CompilerServices;
+
+namespace AkkaKv.Protocol;
+
+/// <summary>
+/// A fast path for the router: finds where a short, complete, well-formed frame ends, without recording its arguments. Anything else is left to <see cref="RequestParser"/> and
+/// <see cref="ReplyScanner"/>. It must agree with them on the end of every frame that it accepts.
+/// </summary>
+public static class ShortFrameScanner
+{
+    /// <summary>The result for bytes that are not such a frame, or not all of it.</summary>
+    public const int Unknown = -1;
+
+    private const int DigitsMax = 4;
+
+    /// <summary>Where the request ends that begins at <paramref name="start"/>, or <see cref="Unknown"/>.</summary>
+    /// <param name="bytes">The input.</param>
+    /// <param name="start">The request's first byte.</param>
+    /// <param name="name">Its first argument.</param>
+    /// <param name="count">How many arguments it has, with the name.</param>
+    public static int FindRequestEnd(ReadOnlySpan<byte> bytes, int start, out ReadOnlySpan<byte> name, out int count)
+    {
+        name = default;
+        var position = start;
+        count = ReadLength(bytes, ref position, (byte)'*');
+        for (var index = 0; index < count; index++)
+        {
+            var length = ReadLength(bytes, ref position, (byte)'$');
+            if (length < 0 || length + 2 > bytes.Length - position)
+                return Unknown;
+            if (index == 0)
+                name = bytes.Slice(position, length);
+            position += length + 2;
+        }
+
+        return count > 0 ? position : Unknown;
+    }
+
+    /// <summary>Where the bulk string or the <c>+OK</c> ends that begins at <paramref name="start"/>, or <see cref="Unknown"/>.</summary>
+    public static int FindReplyEnd(ReadOnlySpan<byte> bytes, int start)
+    {
+        if (bytes[start..].StartsWith("+OK\r\n"u8))
+            return start + "+OK\r\n"u8.Length;
+        var length = ReadLength(bytes, ref start, (byte)'$');
+        return length < 0 || length + 2 > bytes.Length - start ? Unknown : start + length + 2;
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static int ReadLength(ReadOnlySpan<byte> bytes, ref int position, byte type)
+    {
+        var line = bytes[position..];
+        if (line.Length < 4 || line[0] != type || !char.IsAsciiDigit((char)line[1]))
+            return Unknown;
+
+        // Nothing may follow a leading zero.
+        var (value, end) = (line[1] - '0', 2);
+        while (value > 0 && end <= DigitsMax && end < line.Length - 2 && char.IsAsciiDigit((char)line[end]))
+            value = (value * 10) + (line[end++] - '0');
+        if (line[end] != '\r' || line[end + 1] != '\n')
+            return Unknown;
+        position += end + 2;
+        return value;
+    }
+}

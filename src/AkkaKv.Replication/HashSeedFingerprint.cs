@@ -1,0 +1,18 @@
+using System.Buffers.Binary;
+using System.Security.Cryptography;
+
+namespace AkkaKv.Replication;
+
+/// <summary>A fingerprint by which a replica and its master compare their hash seeds without revealing them. SCAN cursors are valid only for one seed. So a replica with another seed gets a full resynchronisation, which includes the seed, even if it has the right data.</summary>
+public static class HashSeedFingerprint
+{
+    private const int Length = 8;
+
+    /// <summary>The fingerprint of a seed, from which the seed cannot be recovered.</summary>
+    public static string Of(ulong seed)
+    {
+        Span<byte> bytes = stackalloc byte[sizeof(ulong)];
+        BinaryPrimitives.WriteUInt64BigEndian(bytes, seed);
+        return Convert.ToHexStringLower(SHA256.HashData(bytes).AsSpan(0, Length));
+    }
+}

@@ -1,0 +1,35 @@
+using System.Globalization;
+using System.Text;
+
+namespace AkkaKv.Replication;
+
+/// <summary>The member state that a data node reports before it asks a master for the stream (<c>REPLCONF capa quorum-member:…</c>).</summary>
+/// <param name="Name">The node's name in the list of members: <c>host:port</c>.</param>
+/// <param name="Position">The epoch and offset of the node's data.</param>
+/// <param name="IsWhole">See <see cref="QuorumMemberState.IsWhole"/>.</param>
+/// <param name="Token">The token by which a mark readmits the node, if necessary.</param>
+public sealed record QuorumMemberHello(string Name, DataPosition Position, bool IsWhole, string Token)
+{
+    private const string Prefix = "quorum-member:";
+
+    /// <summary>Whether the node holds any key. Only a node without a mark sends it, as the value 2 in the field of <see cref="IsWhole"/>, which older versions read as "not whole".</summary>
+    public bool HasKeys { get; init; }
+
+    private int State => IsWhole ? 1 : HasKeys && Position.Epoch == 0 ? 2 : 0;
+
+    /// <summary>Encodes the state as a REPLCONF capability.</summary>
+    public string Encode() => string.Create(CultureInfo.InvariantCulture, $"{Prefix}{Position.Epoch}:{Position.Offset}:{State}:{Token}:{Name}");
+
+    /// <summary>Parses a REPLCONF capability; null if it is not a member state.</summary>
+    public static QuorumMemberHello? TryRead(ReadOnlySpan<byte> ability)
+    {
+        if (!ability.StartsWith("quorum-member:"u8))
+            return null;
+        var words = Encoding.UTF8.GetString(ability[Prefix.Length..]).Split(':', 5);
+        return words.Length == 5 && TryNumber(words[0], out var epoch) && TryNumber(words[1], out var offset)
+            ? new QuorumMemberHello(words[4], new DataPosition(epoch, offset), words[2] == "1", words[3]) { HasKeys = words[2] == "2" }
+            : null;
+    }
+
+    private static bool TryNumber(string text, out long number) => long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out number);
+}

@@ -1,0 +1,211 @@
+using System.Text;
+using AkkaKv.Commands.Table;
+using AkkaKv.Protocol;
+using AkkaKv.Routing.Forwarding;
+using AkkaKv.Routing.Masters;
+using AkkaKv.Routing.Requests;
+
+namespace AkkaKv.Routing.Clients;
+
+/// <summary>One client's dedicated connection to a master. It has the client's state, carries the requests that cannot use a shared connection, and receives the client's push messages.</summary>
+internal sealed class DedicatedConnection(ShardLane lane, MasterAddress address) : MasterConnection(lane.Shard, address)
+{
+    private const int LoadedScriptsMax = 1_000;
+
+    private HashSet<RouterScript>? _scripts;
+    private (Request Request, int Generation)? _lastAnswered;
+    private bool _isHome;
+    private int _requiredCount;
+
+    public ShardLane Lane => lane;
+
+    /// <summary>The transaction that is open at the master, and how many of its bytes were sent.</summary>
+    public (RoutedTransaction Transaction, int Length)? OpenTransaction { get; set; }
+
+    /// <summary>Whether the master applies CLIENT CACHING to the next command.</summary>
+    public bool HasCaching { get; set; }
+
+    /// <summary>After PSYNC the master sends a snapshot and a replication stream, which are passed through unparsed.</summary>
+    public bool IsTunnel { get; set; }
+
+    /// <summary>The last request that was answered here, while its reply has not left the router.</summary>
+    public Request? LastAnswered
+    {
+        get => _lastAnswered is var (request, generation) && request.Generation == generation ? request : null;
+        set => _lastAnswered = value is null ? null : (value, value.Generation);
+    }
+
+    public bool IsPaused { get; private set; }
+
+    /// <summary>Whether the master has yet to accept a state change or to answer a <see cref="Probe"/>. Later requests must wait, because they would run even if the change is refused.</summary>
+    public bool IsChanging => _requiredCount > 0 && IsUsable;
+
+    public override bool WantsInput => !IsPaused;
+
+    protected override long Id => Client.Id;
+
+    protected override string[] Origin => [Client.Address, Client.LocalAddress, RouterRequestBuilder.Number(Loop.NowMs - Client.ConnectedAtMs)];
+
+    private RoutedClient Client => lane.Client;
+
+    /// <summary>Whether the client's state has been sent, so that later changes must be sent too.</summary>
+    public bool IsIntroduced => State is ConnectionState.Introducing or ConnectionState.Ready;
+
+    public override int OnInput(byte[] buffer, int start, int end)
+    {
+        var position = end;
+        if (IsTunnel)
+            Client.Replies.OnPush(this, buffer.AsSpan(start, end - start));
+        else
+            position = base.OnInput(buffer, start, end);
+        IsPaused = Client.Limits.MustPause(this);
+        return position;
+    }
+
+    public void ResumeIfPossible()
+    {
+        if (!IsPaused || Client.Limits.MustPause(this))
+            return;
+        IsPaused = false;
+        Socket?.ResumeInput();
+    }
+
+    /// <summary>Tells the master whether CLIENT LIST and CLIENT KILL are to find the client here.</summary>
+    public void SetHome(bool isHome)
+    {
+        if (isHome == _isHome || !IsIntroduced || !IsTrusted)
+            return;
+        _isHome = isHome;
+        Ask(RouterRequestBuilder.Routed("HOME", isHome ? "YES" : "NO").View);
+    }
+
+    /// <summary>Asks the master for the client's current user.</summary>
+    public void AskForUser(Action then)
+    {
+        var logins = Client.State.LoginCount;
+        Require(RouterRequestBuilder.Routed("WHOAMI"), frames: 1, reply =>
+        {
+            // Ignore a slow master's answer if another master has accepted a newer login meanwhile.
+            if (logins == Client.State.LoginCount)
+                Client.State.SetUser(reply.IsNull ? null : Encoding.Latin1.GetString(reply[0].Bytes), !reply.IsNull && reply[1].Integer != 0, Loop.NowMs);
+            then();
+        });
+    }
+
+    /// <summary>
+    /// Holds the client's next request until the master has answered here. The sockets of a killed master close one after the other, and a write that followed a lost one at once would be lost too.
+    /// </summary>
+    public void Probe()
+    {
+        if (IsUsable && IsTrusted && !IsChanging)
+            Require(RouterRequestBuilder.Routed("WHOAMI"));
+    }
+
+    public void RepeatLogin()
+    {
+        if (IsTrusted && Client.State.User is { } user)
+            Require(RouterRequestBuilder.LogIn(user, Client.State.HasPassword, Loop.NowMs - Client.State.LoggedInAtMs));
+        else if (Client.State.Auth is { } auth)
+            Require(auth);
+    }
+
+    /// <summary>Replays a request that sets connection state. A master that trusts the router skips the ACL check, except for subscriptions and MONITOR, for which the user may have lost permission.</summary>
+    public void Repeat(OwnedArguments request, int frames = 1)
+    {
+        var command = RoutedCommand.Of(request.View);
+        var needsRights = command.Action == RouterAction.Subscription || command.Name == "monitor";
+        Require(IsTrusted && !needsRights ? RouterRequestBuilder.Routed("DO", request.View) : request, frames);
+    }
+
+    /// <summary>Makes sure that the master has a script before the request that names it.</summary>
+    public void Load(RouterScript script)
+    {
+        if (!IsTrusted || !(_scripts ??= []).Add(script))
+            return;
+        if (_scripts.Count > LoadedScriptsMax)
+            _scripts = [script];
+        Ask(RouterRequestBuilder.Routed("SCRIPT", new OwnedArguments(script.Text).View).View, reply =>
+        {
+            if (reply.IsError)
+                _scripts.Remove(script);
+        });
+    }
+
+    protected override void Introduce()
+    {
+        var state = Client.State;
+        RepeatLogin();
+        foreach (var setting in state.Settings)
+            Repeat(setting);
+        if (!IsTrusted && lane.IsHome)
+            state.ForgetUser();
+        else if (IsTrusted && !state.IsUserKnown)
+            AskForUser(Client.Schedule);
+        SetHome(lane.IsHome);
+        foreach (var subscription in state.Subscriptions)
+            Repeat(subscription, frames: subscription.View.Count - 1);
+        if (state.IsMonitor)
+            Repeat(RouterRequestBuilder.Of("MONITOR"));
+    }
+
+    protected override void OnTrusted(bool wasDismissed, bool isReplica) => lane.OnTrusted(this, wasDismissed, isReplica);
+
+    protected override void OnReady() => lane.OnReady(this);
+
+    protected override void OnEnded() => lane.OnEnded(this);
+
+    /// <summary>In RESP2, only the connection's state distinguishes a push message from a reply.</summary>
+    protected override bool MayBePush(byte type) => type switch
+    {
+        (byte)'>' => true,
+        (byte)'*' => Client.State is { IsSubscribed: true, IsResp3: false } || NextAwaited is null or { Command.Action: RouterAction.Subscription, Transaction: null },
+        (byte)'+' => Client.State.IsMonitor,
+        _ => false,
+    };
+
+    protected override bool TryTakePush(ReadOnlySpan<byte> frame)
+    {
+        if (!MayBePush(frame[0]))
+            return false;
+        var word = FirstWord(frame);
+        var isPush = frame[0] switch
+        {
+            (byte)'+' => char.IsAsciiDigit((char)frame[1]),
+            _ when word.EndsWith("subscribe"u8) => IsIdle || NextAwaited is { Command.Action: not RouterAction.Subscription },
+            _ => frame[0] == '>' || word.EndsWith("message"u8),
+        };
+        if (isPush)
+            Client.Replies.OnPush(this, frame);
+        return isPush;
+    }
+
+    /// <summary>The first element of an array, if it is a string.</summary>
+    private static ReadOnlySpan<byte> FirstWord(ReadOnlySpan<byte> frame)
+    {
+        var rest = frame[(frame.IndexOf((byte)'\n') + 1)..];
+        if (rest is not [(byte)'$', not (byte)'-', ..])
+            return default;
+        rest = rest[(rest.IndexOf((byte)'\n') + 1)..];
+        return rest[..rest.IndexOf((byte)'\r')];
+    }
+
+    /// <summary>Sends a request that must succeed, or else closes the connection: the client's requests would run with other rights, or in another database.</summary>
+    private void Require(OwnedArguments request, int frames = 1, Action<RespValue>? then = null)
+    {
+        _requiredCount++;
+        Ask(request.View, frames: frames, onReply: reply =>
+        {
+            _requiredCount--;
+            Client.Schedule();
+            if (!reply.IsError)
+            {
+                then?.Invoke(reply);
+                return;
+            }
+
+            if (!RouterErrors.IsTransient(reply.Text))
+                Client.Dismiss(RouterErrorKind.StateLost);
+            Close();
+        });
+    }
+}

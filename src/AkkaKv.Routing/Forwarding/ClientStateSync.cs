@@ -1,0 +1,125 @@
+using AkkaKv.Commands.Table;
+using AkkaKv.Protocol;
+using AkkaKv.Routing.Clients;
+using AkkaKv.Routing.Masters;
+using AkkaKv.Routing.Requests;
+
+namespace AkkaKv.Routing.Forwarding;
+
+/// <summary>Records a client state change that a master has accepted, and replays it on the client's other connections. If push messages depend on the change, the reply waits until every shard that is up has it.</summary>
+internal sealed class ClientStateSync(RoutedClient client)
+{
+    /// <summary>The longest time that the reply to CLIENT ID waits for a slow shard.</summary>
+    private const long IdWaitMaxMs = 500;
+
+    private DedicatedConnection? _asked;
+    private long _sinceMs;
+    private bool _affectsMessages;
+
+    /// <summary>The request whose reply waits.</summary>
+    public Request? Pending { get; private set; }
+
+    /// <summary>Whether new push messages must follow the pending reply. Messages of ended subscriptions must precede it.</summary>
+    public bool HoldsMessages { get; private set; }
+
+    /// <summary>Takes the reply to a request that may have changed the state, or to the EXEC of such requests.</summary>
+    public void OnAnswered(Request request, DedicatedConnection origin)
+    {
+        (Pending, request.State, _sinceMs, _affectsMessages, HoldsMessages) = (request, RequestState.Syncing, client.Loop.NowMs, client.State.Listens, false);
+        var changes = new List<(OwnedArguments Request, int Frames)>();
+        var mayLogIn = false;
+        foreach (var (arguments, isAccepted) in FindOutcomes(request))
+        {
+            var command = RoutedCommand.Of(arguments.View);
+
+            // HELLO may log in and then fail.
+            mayLogIn |= command.Name == "reset" || (command.Action == RouterAction.Login && (isAccepted || arguments.View.Count > 4));
+            if (!isAccepted && !origin.IsTrusted && command.Name == "hello" && arguments.View.Count > 5 && request.Reply.Span.StartsWith("-ERR "u8))
+                client.Dismiss(RouterErrorKind.StateLost);
+            if (isAccepted)
+                Apply(command, arguments.View, origin, changes);
+        }
+
+        client.Forwarder.Transactions.MayPipeline &= !mayLogIn;
+        client.State.LoginCount += mayLogIn ? 1 : 0;
+        _affectsMessages |= client.State.Listens;
+
+        // The user that another master reported is out of date, and this master does not report the new one.
+        if (mayLogIn && !origin.IsTrusted)
+            client.State.ForgetUser();
+        if (mayLogIn && origin.IsTrusted)
+            (_asked = origin).AskForUser(() => Repeat(origin, changes, withLogin: true));
+        else
+            Repeat(origin, changes, mayLogIn);
+    }
+
+    /// <summary>Releases the reply if it need not wait any more.</summary>
+    public void Advance()
+    {
+        if (Pending is not { } request)
+            return;
+        if (_asked is { State: ConnectionState.Closed })
+        {
+            // The client's current user is unknown.
+            client.Dismiss(RouterErrorKind.StateLost);
+        }
+        else if (_asked is not null || (MustWaitForShards(request) && client.Lanes.All.Exists(IsBehind)))
+        {
+            client.Loop.ReviewAtTick(client);
+            return;
+        }
+
+        (Pending, _asked, request.State) = (null, null, RequestState.Answered);
+    }
+
+    private static bool IsBehind(ShardLane lane) => lane.Shard.IsUp
+        && (lane.Own is { IsIntroduced: true } own ? own.HasOwnRequests : lane.Client.State.NeedsAllShards && lane.Shard.IsInUse && lane.Refusal is null);
+
+    private bool MustWaitForShards(Request request) => _affectsMessages || (request.Command.Name == "client|id" && client.Loop.NowMs - _sinceMs < IdWaitMaxMs);
+
+    private List<(OwnedArguments Request, bool IsAccepted)> FindOutcomes(Request request)
+    {
+        if (request.Transaction?.StateChanges is not { } queued)
+            return [(new OwnedArguments(client.Loop.Requests.Parse(request)), !RouterErrors.IsError(request.Reply.Span))];
+        var replies = request.Reply.Span[0] == '*' ? Merging.ReplyMerge.Elements(request.Reply.Span) : [];
+        return [.. queued.Where(change => change.Index < replies.Count).Select(change => (change.Request, !RouterErrors.IsError(request.Reply.Span[replies[change.Index]])))];
+    }
+
+    private void Apply(RoutedCommand command, in Arguments arguments, DedicatedConnection origin, List<(OwnedArguments, int)> changes)
+    {
+        var frames = command.Action == RouterAction.Subscription ? client.State.CountConfirmations(command, arguments) : 1;
+        changes.AddRange(client.State.Apply(command, arguments).Select(change => (change, frames)));
+        HoldsMessages |= !command.Name.EndsWith("unsubscribe", StringComparison.Ordinal);
+        if (command.Name is "client|tracking" or "reset")
+        {
+            client.Forwarder.ForgetCaching();
+            client.Lanes.All.ForEach(lane => lane.Own?.HasCaching = false);
+        }
+
+        if (command.Action == RouterAction.Reset)
+            client.Lanes.Disconnect(except: origin);
+    }
+
+    private void Repeat(DedicatedConnection origin, List<(OwnedArguments Request, int Frames)> changes, bool withLogin)
+    {
+        _asked = null;
+        foreach (var lane in client.Lanes.All)
+        {
+            if (lane.Own is not { IsIntroduced: true } own || own == origin)
+                continue;
+
+            // A master that is down would keep the old state for as long as it does not answer.
+            if (!lane.Shard.IsUp || own.RetiredUntilMs is not null)
+            {
+                own.Close();
+                continue;
+            }
+
+            if (withLogin)
+                own.RepeatLogin();
+            changes.ForEach(change => own.Repeat(change.Request, change.Frames));
+        }
+
+        client.Review();
+    }
+}

@@ -1,0 +1,220 @@
+using System.Buffers.Text;
+using AkkaKv.Commands.Table;
+using AkkaKv.Protocol;
+using AkkaKv.Routing.Clients;
+using AkkaKv.Routing.Requests;
+
+namespace AkkaKv.Routing.Forwarding;
+
+/// <summary>Decides whether to retry or fail a client's requests after one was refused or lost. It runs when the client has no request in flight.</summary>
+/// <remarks>A request that was certainly not executed, or only reads, is sent again, and so are later reads, which must see its effect. A lost write is never sent again. Nor is a request that a later write of the client may have overtaken, even with other keys: after <c>GET data</c>, <c>DEL lock</c>, a repeated GET could see a write of the lock's next holder. Other shards are always independent; other slots only after MOVED.</remarks>
+internal sealed class RequestRecovery(RoutedClient client)
+{
+    /// <summary>Retry limit for a read that keeps losing its connection: the read itself may be crashing the masters.</summary>
+    private const int TimesLostMax = 3;
+
+    /// <summary>A blocking request that was refused only after this long had been accepted, so its earlier refusals do not count.</summary>
+    private const long AcceptedAfterMs = 500;
+
+    private readonly Dictionary<ShardLane, LaneHistory> _lanes = [];
+    private readonly HashSet<RoutedTransaction> _unfinished = [];
+
+    private ReplyHandler Replies => client.Replies;
+
+    /// <summary>Whether executing the request may change something.</summary>
+    public static bool MayWrite(Request request) => request.Transaction is { } transaction
+        ? !request.IsQueued && (transaction.Effects & ~RequestEffects.Reads) != 0
+        : request.Command.MayWrite;
+
+    /// <summary>Returns whether a request was refused before, so that its repetition should pause.</summary>
+    public bool Run()
+    {
+        var sent = ListSent();
+        var overtaken = FindOvertaken(sent);
+        var mustPause = false;
+        foreach (var request in sent)
+        {
+            mustPause |= request is { State: RequestState.Refused, Details.FirstRefusedAtMs: not null };
+            if (Decide(request, overtaken.Contains(request)))
+                continue;
+            client.Loop.Statistics.Count(RouterErrorKind.StateLost);
+            client.EndAt(request.Root);
+            break;
+        }
+
+        _lanes.Clear();
+        _unfinished.Clear();
+        client.Queue.NextToSend = client.Queue.Head;
+        return mustPause;
+    }
+
+    private static bool IsMoved(Request request) => request.State == RequestState.Refused && RouterErrors.IsRedirection(request.Reply.Span);
+
+    private static int SlotOf(Request request) => request.Transaction?.Slot ?? request.Slot;
+
+    private static bool MayHaveWritten(Request request) => MayWrite(request) && request.State switch
+    {
+        RequestState.Lost => true,
+        RequestState.Refused => false,
+        _ when request.Command.Row is null && RouterErrors.SaysNotUnderstood(request.Reply.Span) => false,
+        _ => !RouterErrors.SaysNotExecuted(request.Reply.Span) && !(request.Transaction is not null && request.Reply.Span is [(byte)'_', ..] or [(byte)'*', (byte)'-', ..]),
+    };
+
+    /// <summary>The requests that were sent to a master; for a fan-out request, its parts.</summary>
+    private List<Request> ListSent()
+    {
+        var sent = new List<Request>();
+        for (var request = client.Queue.Head; request is { IsPlanned: true }; request = request.Next)
+            sent.AddRange((request.Details?.Parts ?? [request]).Where(unit => unit is { Lane: not null, State: not RequestState.Unsent }));
+        return sent;
+    }
+
+    private HashSet<Request> FindOvertaken(List<Request> sent)
+    {
+        var overtaken = new HashSet<Request>();
+        foreach (var request in Enumerable.Reverse(sent))
+        {
+            var later = HistoryOf(request.Lane!);
+            var isOfOneSlot = SlotOf(request) >= 0 && (IsMoved(request) || request.State == RequestState.Answered);
+            if (later.HasWrite && (!isOfOneSlot || later.WrittenSlots.Contains(SlotOf(request))))
+                overtaken.Add(request);
+            if (!MayHaveWritten(request))
+                continue;
+            later.HasWrite = true;
+            later.WrittenSlots.Add(SlotOf(request));
+        }
+
+        return overtaken;
+    }
+
+    /// <summary>Returns false if the outcome can be signalled only by closing the client's connection.</summary>
+    private bool Decide(Request request, bool isOvertaken)
+    {
+        if (request.Transaction is { } transaction)
+            return DecideInTransaction(request, transaction, isOvertaken);
+        switch (request.State)
+        {
+            case RequestState.Refused:
+                DecideRefused(request, isOvertaken);
+                return true;
+            case RequestState.Lost:
+                return DecideLost(request, isOvertaken);
+            default:
+                if (request.State == RequestState.Answered && !MayWrite(request) && !isOvertaken && request.Command.Row is { MayRevealData: true } && HistoryOf(request.Lane!).Precedes(request))
+                    Repeat(request);
+                return true;
+        }
+    }
+
+    private void DecideRefused(Request request, bool isOvertaken)
+    {
+        var (limits, details, isMoved) = (client.Loop.Limits, request.EnsureDetails(), IsMoved(request));
+        if (client.Loop.NowMs - details.SentAtMs >= AcceptedAfterMs)
+            details.FirstRefusedAtMs = null;
+        details.FirstRefusedAtMs ??= client.Loop.NowMs;
+
+        // A renamed command has keys that the router cannot find.
+        if (isMoved && request.Command.Row is null && Utf8Parser.TryParse(request.Reply.Span["-MOVED ".Length..], out ushort slot, out _))
+            request.Slot = slot % Slots.KeySlot.Count;
+        if (isOvertaken)
+            Replies.Fail(request, isMoved ? RouterErrors.SlotMoved : RouterErrors.Overtaken);
+        else if (client.Loop.NowMs - details.FirstRefusedAtMs < Math.Max(limits.ParkTimeoutMs, limits.HandoverTimeoutMs))
+            Repeat(request);
+        else if (isMoved)
+            Replies.Fail(request, RouterErrors.SlotMoved);
+        else
+            Replies.Finish(request, origin: null);
+    }
+
+    private bool DecideLost(Request request, bool isOvertaken)
+    {
+        // Job workers treat an error as fatal, or as an empty queue, but they recover from a disconnect.
+        if (request.IsStreaming || (request.Blocks && (client.IsLeaving || MayWrite(request) || !BlockingRequests.CanRepeat(client, request))))
+            return false;
+        if (MayWrite(request) || (++request.EnsureDetails().TimesLost > TimesLostMax && request.Command.Rule.To != RouteTo.Router && !request.Blocks))
+            Replies.Fail(request, RouterErrors.UnknownOutcome);
+        else if (isOvertaken)
+            Replies.Fail(request, RouterErrors.Overtaken);
+        else
+            Repeat(request);
+        return true;
+    }
+
+    private bool DecideInTransaction(Request request, RoutedTransaction transaction, bool isOvertaken)
+    {
+        var hasFailed = request.State is RequestState.Refused or RequestState.Lost;
+        if (request.IsQueued)
+        {
+            // EXEC queues the whole transaction again where that is needed, so a command's own reply can be given now.
+            if (hasFailed)
+            {
+                _unfinished.Add(transaction);
+                Requeue(request, transaction);
+            }
+            else if (request.State == RequestState.Syncing)
+            {
+                Replies.Finish(request, origin: null);
+            }
+
+            return true;
+        }
+
+        if (request.State == RequestState.Lost)
+        {
+            // A library runs a transaction again after a disconnect, so one that must not run twice gets an error.
+            if (transaction.StateChanges is not null || (MayWrite(request) && (transaction.Effects & RequestEffects.Unrepeatable) != RequestEffects.Unrepeatable))
+                return false;
+            return DecideLost(request, isOvertaken);
+        }
+
+        var isAborted = _unfinished.Contains(transaction) && request.Reply.Span.StartsWith("-EXECABORT "u8);
+        if (hasFailed || isAborted)
+            DecideRefused(request, isOvertaken);
+        else if (request.State == RequestState.Syncing && request != client.Forwarder.Sync.Pending && transaction is { Watch: null, StateChanges: null } && !MayWrite(request) && !isOvertaken && HistoryOf(request.Lane!).Precedes(request))
+            Repeat(request);
+        else if (request.State == RequestState.Syncing && request != client.Forwarder.Sync.Pending)
+            Replies.Finish(request, transaction.Connection);
+        return true;
+    }
+
+    /// <summary>Answers a command that a master did not queue, with the reply that the next master would give.</summary>
+    private void Requeue(Request request, RoutedTransaction transaction)
+    {
+        if (transaction.Connection is { } connection && connection.OpenTransaction?.Transaction == transaction)
+            connection.OpenTransaction = (transaction, -1);
+        var action = request.Command.Action;
+        if (request.TransactionOffset == 0 || action == RouterAction.Discard)
+            Replies.Answer(request, "+OK\r\n"u8);
+        else if (action is RouterAction.Multi or RouterAction.Watch)
+            Replies.Answer(request, action == RouterAction.Multi ? "-ERR MULTI calls can not be nested\r\n"u8 : "-ERR WATCH inside MULTI is not allowed\r\n"u8);
+        else
+            Replies.Answer(request, "+QUEUED\r\n"u8);
+    }
+
+    private void Repeat(Request request)
+    {
+        var earlier = HistoryOf(request.Lane!);
+        earlier.RepeatsAnySlot |= SlotOf(request) < 0 || !(IsMoved(request) || request.State == RequestState.Answered);
+        earlier.RepeatedSlots.Add(SlotOf(request));
+        client.Queue.ClearReply(request);
+        client.Queue.ClearReply(request.Root);
+        request.State = request.Root.State = RequestState.Unsent;
+    }
+
+    private LaneHistory HistoryOf(ShardLane lane) => _lanes.TryGetValue(lane, out var history) ? history : _lanes[lane] = new LaneHistory();
+
+    /// <summary>For one lane: the writes after the current request, and the earlier requests that are retried.</summary>
+    private sealed class LaneHistory
+    {
+        public bool HasWrite { get; set; }
+
+        public HashSet<int> WrittenSlots { get; } = [];
+
+        public bool RepeatsAnySlot { get; set; }
+
+        public HashSet<int> RepeatedSlots { get; } = [];
+
+        /// <summary>Whether an earlier, retried request may affect a read. The read must not return an older state than that request sees.</summary>
+        public bool Precedes(Request read) => RepeatsAnySlot || RepeatedSlots.Contains(SlotOf(read));
+    }
+}

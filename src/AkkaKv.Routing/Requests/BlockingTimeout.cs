@@ -1,0 +1,68 @@
+using System.Buffers;
+using System.Buffers.Text;
+using System.Globalization;
+using System.Text;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Routing.Requests;
+
+/// <summary>Reads and rewrites the timeout of a blocking request, so that it can resume at the next master with the remaining time.</summary>
+internal static class BlockingTimeout
+{
+    /// <summary>The request blocks indefinitely, or has no valid timeout.</summary>
+    public const long Endless = long.MaxValue;
+
+    /// <summary>The smallest remaining timeout, because zero would block indefinitely.</summary>
+    private const long LeftMinMs = 1;
+
+    /// <summary>The deadline of a blocking request that is sent at <paramref name="now"/>, in milliseconds.</summary>
+    public static long EndOf(in Arguments request, long now)
+    {
+        var position = TimeoutIndex(request, out var unitMs);
+        if (position == 0 || !Utf8Parser.TryParse(request[position], out double time, out var used) || used != request[position].Length || !(time > 0))
+            return Endless;
+        var end = now + Math.Ceiling(time * unitMs);
+        return end < Endless ? (long)end : Endless;
+    }
+
+    /// <summary>Writes the request with its remaining timeout.</summary>
+    public static void WriteRest(IBufferWriter<byte> output, in Arguments request, long leftMs) => RequestWriter.Write(output, WithRest(request, leftMs).View);
+
+    /// <summary>The request with its remaining timeout.</summary>
+    public static OwnedArguments WithRest(in Arguments request, long leftMs)
+    {
+        var position = TimeoutIndex(request, out var unitMs);
+        var arguments = new byte[request.Count][];
+        for (var i = 0; i < arguments.Length; i++)
+            arguments[i] = i == position ? Encoding.ASCII.GetBytes(((decimal)Math.Max(leftMs, LeftMinMs) / unitMs).ToString(CultureInfo.InvariantCulture)) : request[i].ToArray();
+        return new OwnedArguments(arguments);
+    }
+
+    /// <summary>Whether XREAD or XREADGROUP has the BLOCK option.</summary>
+    public static bool HasBlock(in Arguments request) => BlockTimeoutIndex(request) > 0;
+
+    private static int TimeoutIndex(in Arguments request, out long unitMs)
+    {
+        var name = request[0];
+        var isStream = (name[0] | 0x20) == 'x';
+        var isWait = (name[0] | 0x20) == 'w';
+        unitMs = isStream || isWait ? 1 : 1000;
+        if (isStream)
+            return BlockTimeoutIndex(request);
+        return Ascii.EqualsIgnoreCase(name, "BLMPOP"u8) || Ascii.EqualsIgnoreCase(name, "BZMPOP"u8) ? Math.Min(1, request.Count - 1) : request.Count - 1;
+    }
+
+    private static int BlockTimeoutIndex(in Arguments request)
+    {
+        for (var i = 1; i + 1 < request.Count; i++)
+        {
+            if (Ascii.EqualsIgnoreCase(request[i], "GROUP"u8))
+                i += 2;
+            else if (Ascii.EqualsIgnoreCase(request[i], "BLOCK"u8))
+                return i + 1;
+            else if (Ascii.EqualsIgnoreCase(request[i], "STREAMS"u8))
+                return 0;
+        }
+        return 0;
+    }
+}

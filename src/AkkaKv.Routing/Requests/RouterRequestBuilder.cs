@@ -1,0 +1,34 @@
+using System.Globalization;
+using System.Text;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Routing.Requests;
+
+/// <summary>Builds and reads the requests that the router makes itself. In text, each character stands for one byte.</summary>
+internal static class RouterRequestBuilder
+{
+    public static OwnedArguments Of(params IEnumerable<string> words) => new([.. words.Select(Encoding.Latin1.GetBytes)]);
+
+    /// <summary>A CLIENT ROUTED subcommand.</summary>
+    public static OwnedArguments Routed(params IEnumerable<string> words) => Of(["CLIENT", "ROUTED", .. words]);
+
+    /// <summary>A CLIENT ROUTED subcommand that wraps another request.</summary>
+    public static OwnedArguments Routed(string verb, in Arguments request) => new([.. Routed(verb).View.ToList(), .. request.ToList()]);
+
+    /// <summary>Logs a connection in as a user that another master authenticated <paramref name="ageMs"/> ago.</summary>
+    public static OwnedArguments LogIn(string user, bool hasPassword, long ageMs) => Routed("USER", user, Number(ageMs), hasPassword ? "PASSWORD" : "NOPASS");
+
+    public static string Number(long number) => number.ToString(CultureInfo.InvariantCulture);
+
+    public static string Text(this in Arguments request, int index) => Encoding.Latin1.GetString(request[index]);
+
+    public static bool Is(this in Arguments request, int index, ReadOnlySpan<byte> word) => index < request.Count && Ascii.EqualsIgnoreCase(request[index], word);
+
+    public static List<byte[]> ToList(this in Arguments request)
+    {
+        var arguments = new List<byte[]>(request.Count);
+        for (var i = 0; i < request.Count; i++)
+            arguments.Add(request[i].ToArray());
+        return arguments;
+    }
+}

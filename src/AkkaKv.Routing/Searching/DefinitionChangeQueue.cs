@@ -1,0 +1,50 @@
+using AkkaKv.Routing.Clients;
+
+namespace AkkaKv.Routing.Searching;
+
+/// <summary>The clients of all loops that want to change definitions, in the order in which all shards get their changes. Safe from any thread.</summary>
+/// <remarks>FLUSHALL and FLUSHDB drop the indexes, so they stand in line too. Their order among themselves does not matter, so they never wait for each other.</remarks>
+internal sealed class DefinitionChangeQueue
+{
+    private readonly Lock _gate = new();
+    private readonly LinkedList<Place> _places = [];
+    private long _movedAtMs = long.MinValue;
+
+    /// <summary>When the last turn ended.</summary>
+    public long MovedAtMs => Volatile.Read(ref _movedAtMs);
+
+    public LinkedListNode<Place> Join(Place place)
+    {
+        lock (_gate)
+            return _places.AddLast(place);
+    }
+
+    /// <summary>Once true, it stays so until <see cref="Leave"/>.</summary>
+    public bool HasTurn(LinkedListNode<Place> node)
+    {
+        lock (_gate)
+            return node.Previous is null || (node.Value.IsFlush && _places.TakeWhile(place => place != node.Value).All(place => place.IsFlush));
+    }
+
+    /// <summary>Returns the client that has become the first; null if none has.</summary>
+    public RoutedClient? Leave(LinkedListNode<Place> node, long nowMs)
+    {
+        lock (_gate)
+        {
+            var wasFirst = node.Previous is null;
+            _places.Remove(node);
+            if (!wasFirst)
+                return null;
+            Volatile.Write(ref _movedAtMs, nowMs);
+            return _places.First?.Value.Client;
+        }
+    }
+
+    /// <summary>One request in the line.</summary>
+    internal sealed class Place(RoutedClient client, bool isFlush)
+    {
+        public RoutedClient Client => client;
+
+        public bool IsFlush => isFlush;
+    }
+}

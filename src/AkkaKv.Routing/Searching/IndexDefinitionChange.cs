@@ -1,0 +1,134 @@
+using System.Collections;
+using AkkaKv.Routing.Clients;
+using AkkaKv.Routing.Masters;
+using AkkaKv.Routing.Merging;
+using AkkaKv.Routing.Requests;
+using AkkaKv.Slots;
+
+namespace AkkaKv.Routing.Searching;
+
+/// <summary>FT.CREATE, FT.ALTER, FT.DROPINDEX or a change of an alias, at the first shard and then at all others.</summary>
+/// <remarks>
+/// <para>
+/// A master answers three values: the slots that it owns, whether the change was in effect already, and its usual reply. The client gets an error such as "Index already exists" only if no
+/// shard has changed. So the command can be repeated until all shards agree, and the router does that itself after a failover.
+/// </para>
+/// <para>
+/// A router makes one change at a time; see <see cref="DefinitionChangeQueue"/>. The first shard decides between routers that create different indexes of one name at the same time.
+/// The change is complete when the owner of every slot has made it: a shard that gets its first slots later gets the definitions with them.
+/// </para>
+/// </remarks>
+internal sealed class IndexDefinitionChange(RoutedClient client, Request request) : MultiRoundRequest(client, request)
+{
+    private readonly HashSet<RoutedShard> _done = [];
+    private readonly BitArray _covered = new(KeySlot.Count);
+
+    /// <summary>The reply of a shard that has changed.</summary>
+    private byte[]? _success;
+
+    /// <summary>The reply of a shard that had nothing to change.</summary>
+    private byte[]? _repetition;
+
+    /// <summary>Whether a shard may have made the change although its reply was lost.</summary>
+    private bool _isInDoubt;
+
+    /// <summary>Whether the change does not fit a shard's definitions, as opposed to a shard that cannot write at present.</summary>
+    private bool _isRejected;
+
+    /// <summary>While a shard is known to be down, the change is not started at any shard.</summary>
+    public override RoutedShard? AwaitedShard => !IsAccepted && !_isInDoubt ? Shards.All.FirstOrDefault(shard => shard is { HasSlots: true, IsUp: false }) : null;
+
+    private bool IsAccepted => (_success ?? _repetition) is not null;
+
+    private bool IsComplete => IsAccepted && Enumerable.Range(0, KeySlot.Count).All(slot => _covered[slot] || Shards.Map!.IndexOfOwner(slot) < 0);
+
+    public override void OnAnswered(List<Request> parts)
+    {
+        var errors = TakeReplies(parts);
+        if (errors.Find(error => !RouterErrors.HidesReply(error)) is { } refusal)
+        {
+            Fail(refusal);
+        }
+        else if (errors.Count > 0)
+        {
+            if (!TryAgain(RetryTimeoutMs))
+                Fail(errors[0]);
+        }
+        else if (IsComplete)
+        {
+            // If the first reply was lost, the other shards' replies show whether the change was new. A single shard cannot show that, so answer OK.
+            Client.Replies.Answer(Request, _success ?? (_isInDoubt && _done.Count == 1 ? "+OK\r\n"u8 : _repetition));
+        }
+        else if (!ListOwners().TrueForAll(_done.Contains))
+        {
+            Continue();
+        }
+        else
+        {
+            // Slots have moved meanwhile, or the router's slot map is out of date.
+            _done.Clear();
+            if (!TryAgain(RetryTimeoutMs))
+                Fail(RouterErrors.SlotMoved.Reply);
+        }
+    }
+
+    protected override void OnInterrupted(List<Request> parts) => TakeReplies(parts);
+
+    protected override void AddParts()
+    {
+        // The last remaining shard may have left meanwhile. Asking another one again changes nothing.
+        var owners = ListOwners();
+        foreach (var shard in owners.Where(shard => !_done.Contains(shard)).Take(IsAccepted ? owners.Count : 1).DefaultIfEmpty(owners[0]))
+            AddPart(shard).Write(Request.Bytes.Span);
+    }
+
+    /// <summary>Returns the errors of the shards that have not made the change.</summary>
+    private List<byte[]> TakeReplies(List<Request> parts)
+    {
+        var errors = new List<byte[]>();
+        foreach (var (part, shard) in parts.Zip(Asked).Where(pair => pair.First.State == RequestState.Answered))
+        {
+            _isInDoubt |= RouterErrors.HidesReply(part.Reply.Span);
+            if (TakeReply(part.Reply) is { } error)
+                errors.Add(error);
+            else
+                _done.Add(shard);
+        }
+
+        return errors;
+    }
+
+    private byte[]? TakeReply(ByteBuffer reply)
+    {
+        if (reply.Span[0] != '*' || ReplyMerge.Slices(reply) is not [var owned, var wasInEffect, var usual] || ShardQueryReply.ReadSlots(owned) is not { } slots)
+            return RouterErrors.IsError(reply.Span) ? reply.Span.ToArray() : SearchErrors.NotUnderstood.Reply;
+
+        // The definitions of a shard without slots do not count.
+        if (slots.Count == 0)
+            return null;
+        var isRepetition = wasInEffect.Span.StartsWith(":1"u8);
+        if (!isRepetition && RouterErrors.IsError(usual.Span))
+        {
+            _isRejected = true;
+            return usual.ToArray();
+        }
+
+        if (isRepetition)
+            _repetition ??= usual.ToArray();
+        else
+            _success ??= usual.ToArray();
+        foreach (var slot in slots.SelectMany(range => Enumerable.Range(range.First, range.Count)))
+            _covered[slot] = true;
+        return null;
+    }
+
+    private void Fail(byte[] error)
+    {
+        if (_success is null && !_isInDoubt)
+            Client.Replies.Answer(Request, error);
+        else if (_isRejected && IsAccepted)
+            Client.Replies.Fail(Request, SearchErrors.PartlyRejected(ReplyMerge.ReasonOf(error)));
+        else
+            Client.Replies.Fail(Request, SearchErrors.PartlyChanged(ReplyMerge.ReasonOf(error)));
+    }
+}

@@ -1,0 +1,92 @@
+using AkkaKv.Routing.Clients;
+using AkkaKv.Routing.Masters;
+using AkkaKv.Routing.Requests;
+
+namespace AkkaKv.Routing.Searching;
+
+/// <summary>A multi-round request to several shards, in which each round depends on the replies to the previous one. It runs alone, so the client has no other request in flight between rounds.</summary>
+internal abstract class MultiRoundRequest(RoutedClient client, Request request)
+{
+    /// <summary>Another client's FT.CREATE or FT.ALTER may be on its way to some of the shards.</summary>
+    protected const long DisagreementMs = 1_000;
+
+    /// <summary>Minimum number of attempts, because one slow round may use up the whole retry time.</summary>
+    private const int AttemptsMin = 3;
+
+    /// <summary>The pause grows by this much with each attempt, because each attempt loads all shards again.</summary>
+    private const long PauseStepMs = 20;
+
+    private int _failedAttempts;
+    private long _firstFailedAtMs;
+
+    /// <summary>Whether the parts are answered and the next round is due.</summary>
+    public bool IsRoundOver { get; private set; } = true;
+
+    /// <summary>A shard that must be up before the parts are sent, although it gets none of them; null if there is none.</summary>
+    public virtual RoutedShard? AwaitedShard => null;
+
+    protected RoutedClient Client => client;
+
+    protected Request Request => request;
+
+    protected ShardTable Shards => client.Loop.Shards;
+
+    /// <summary>The retry time, the same as for any refused request.</summary>
+    protected long RetryTimeoutMs => Math.Max(client.Loop.Limits.ParkTimeoutMs, client.Loop.Limits.HandoverTimeoutMs);
+
+    /// <summary>The shard of each part. A part that the router has answered itself has no lane any more.</summary>
+    protected List<RoutedShard> Asked { get; } = [];
+
+    /// <summary>Replaces the parts by those of the next round, or of the same round after a change of the slot map. None may be in flight.</summary>
+    public void ReplaceParts()
+    {
+        var parts = request.Details!.Parts ??= [];
+        List<Request> former = [.. parts];
+        if (!IsRoundOver)
+            OnInterrupted(former);
+        parts.Clear();
+        Asked.Clear();
+        AddParts();
+        former.ForEach(client.Queue.ReleasePart);
+        parts.ForEach(client.Queue.CountPart);
+        IsRoundOver = false;
+    }
+
+    /// <summary>Called when all parts are answered. Either answers the request or starts another round.</summary>
+    public abstract void OnAnswered(List<Request> parts);
+
+    /// <summary>The slot map has changed while some of these parts waited to be sent.</summary>
+    protected virtual void OnInterrupted(List<Request> parts)
+    {
+    }
+
+    /// <summary>Adds at least one part. The replies of the former parts are still valid.</summary>
+    protected abstract void AddParts();
+
+    /// <summary>Returns the buffer for the part's request.</summary>
+    protected ByteBuffer AddPart(RoutedShard shard)
+    {
+        Asked.Add(shard);
+        return client.Forwarder.FanOut.AddPart(request, client.Lanes.Of(shard)).Bytes;
+    }
+
+    /// <summary>The shards that have slots. If none has, the home shard, which replies with the error.</summary>
+    protected List<RoutedShard> ListOwners() => [.. Shards.All.Where(shard => shard.HasSlots).DefaultIfEmpty(client.Lanes.Home!.Shard)];
+
+    protected void Continue(long pauseMs = 0)
+    {
+        IsRoundOver = true;
+        client.Forwarder.SendAgain(request, pauseMs);
+    }
+
+    /// <summary>Continues after a pause. Returns false instead if attempts have failed for too long.</summary>
+    protected bool TryAgain(long patienceMs)
+    {
+        if (_failedAttempts++ == 0)
+            _firstFailedAtMs = client.Loop.NowMs;
+        if (_failedAttempts >= AttemptsMin && client.Loop.NowMs - _firstFailedAtMs >= patienceMs)
+            return false;
+        Continue(_failedAttempts * PauseStepMs);
+        return true;
+    }
+}

@@ -1,0 +1,60 @@
+using System.Text;
+using AkkaKv.Commands.Search.Shards;
+using AkkaKv.Routing.Merging;
+using AkkaKv.Routing.Requests;
+using AkkaKv.Slots;
+
+namespace AkkaKv.Routing.Searching;
+
+/// <summary>A master's reply to a stage of a query; see <see cref="ShardQueryProtocol"/>.</summary>
+/// <param name="Fingerprint">Identifies the index definition; empty if the master does not have the index.</param>
+/// <param name="NextStage">The stage that takes <paramref name="Payload"/>.</param>
+/// <param name="Slots">The slots that were searched.</param>
+/// <param name="Payload">A string or an error, in RESP. It is valid until the part is released.</param>
+internal sealed record ShardQueryReply(string Fingerprint, string NextStage, List<SlotRange> Slots, ReadOnlyMemory<byte> Payload)
+{
+    public bool IsError => RouterErrors.IsError(Payload.Span);
+
+    /// <summary>Null if the reply has another form.</summary>
+    public static ShardQueryReply? Read(ByteBuffer reply)
+    {
+        if (reply.Span[0] != '*' || ReplyMerge.Slices(reply) is not [var fingerprint, var stage, var slots, var payload])
+            return null;
+        return TextOf(fingerprint) is { } print && TextOf(stage) is { } next && ReadSlots(slots) is { } ranges && payload.Span is [(byte)'-', ..] or [(byte)'$', not (byte)'-', ..]
+            ? new ShardQueryReply(print, next, ranges, payload)
+            : null;
+    }
+
+    /// <summary>Parses a space-separated list of slot ranges; null if the value is something else.</summary>
+    public static List<SlotRange>? ReadSlots(ReadOnlyMemory<byte> value)
+    {
+        if (TextOf(value) is not { } text)
+            return null;
+        var ranges = new List<SlotRange>();
+        foreach (var word in text.Split(' ', StringSplitOptions.RemoveEmptyEntries))
+        {
+            if (!SlotRange.TryParse(word, out var range))
+                return null;
+            ranges.Add(range);
+        }
+
+        return ranges;
+    }
+
+    /// <summary>Whether each slot was searched by exactly one master.</summary>
+    public static bool CoverEachSlotOnce(List<ShardQueryReply> replies)
+    {
+        var next = 0;
+        foreach (var range in replies.SelectMany(reply => reply.Slots).OrderBy(range => range.First))
+        {
+            if (range.First != next)
+                return false;
+            next = range.Last + 1;
+        }
+
+        return next == KeySlot.Count;
+    }
+
+    private static string? TextOf(ReadOnlyMemory<byte> value) =>
+        value.Span is [(byte)'$', not (byte)'-', ..] ? Encoding.Latin1.GetString(value.Span[(value.Span.IndexOf((byte)'\n') + 1)..^2]) : null;
+}

@@ -1,0 +1,97 @@
+using System.Numerics;
+using AkkaKv.Search.Expressions;
+
+namespace AkkaKv.Search.Aggregation.Running;
+
+/// <summary>Assigns consecutive numbers from 0 to distinct byte strings. It uses linear hashing: each new key splits one bucket, so no step waits for a resize. Keys are packed into blocks, which avoids a managed object for each.</summary>
+internal sealed class DistinctKeyTable(QueryBudget budget)
+{
+    private const int None = -1;
+    private const int BlockBytesMax = 64 * 1024;
+
+    // Slot n has key n, and the head of bucket n.
+    private readonly ChunkList<Slot> _slots = new(budget);
+    private byte[] _block = [];
+    private int _blockUsed;
+
+    public int Count => _slots.Count;
+
+    /// <summary>A key as a text.</summary>
+    public Value this[int number] => Value.OfText(_slots[number].Block, _slots[number].Start, _slots[number].Length);
+
+    /// <summary>The number of a key. A new one gets what <see cref="Count"/> was before.</summary>
+    public int NumberOf(ReadOnlySpan<byte> key)
+    {
+        // The seed differs between processes, so that no client can choose keys that collide. No result depends on it.
+        var hasher = default(HashCode);
+        hasher.AddBytes(key);
+        uint hash = (uint)hasher.ToHashCode();
+        budget.Meter.AddBytes(128 + (4L * key.Length));
+        for (int number = Count == 0 ? None : _slots[BucketOf(hash)].Head; number != None; number = _slots[number].Next)
+        {
+            if (_slots[number].Hash == hash && this[number].Bytes.SequenceEqual(key))
+            {
+                return number;
+            }
+        }
+
+        int added = Count;
+        Store(key, hash);
+        if (added > 0)
+        {
+            Split(added - (1 << BitOperations.Log2((uint)added)));
+        }
+
+        Link(added);
+        return added;
+    }
+
+    private int BucketOf(uint hash)
+    {
+        uint mask = BitOperations.RoundUpToPowerOf2((uint)Count) - 1;
+        return (int)((hash & mask) < Count ? hash & mask : hash & (mask >> 1));
+    }
+
+    private void Store(ReadOnlySpan<byte> key, uint hash)
+    {
+        if (key.Length > _block.Length - _blockUsed)
+        {
+            int size = Math.Max(key.Length, Math.Clamp(2 * _block.Length, 256, BlockBytesMax));
+            budget.Take(size + QueryBudget.ArrayOverheadBytes);
+            (_block, _blockUsed) = (new byte[size], 0);
+        }
+
+        key.CopyTo(_block.AsSpan(_blockUsed));
+        _slots.Add(new Slot { Block = _block, Start = _blockUsed, Length = key.Length, Hash = hash, Head = None });
+        _blockUsed += key.Length;
+    }
+
+    private void Split(int bucket)
+    {
+        int number = _slots[bucket].Head;
+        _slots[bucket].Head = None;
+        while (number != None)
+        {
+            int next = _slots[number].Next;
+            Link(number);
+            number = next;
+        }
+    }
+
+    private void Link(int number)
+    {
+        ref int head = ref _slots[BucketOf(_slots[number].Hash)].Head;
+        _slots[number].Next = head;
+        head = number;
+    }
+
+    private struct Slot
+    {
+        public byte[] Block;
+        public int Start;
+        public int Length;
+        public uint Hash;
+        public int Next;
+        public int Head;
+    }
+}

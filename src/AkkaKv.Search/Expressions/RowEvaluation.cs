@@ -1,0 +1,50 @@
+namespace AkkaKv.Search.Expressions;
+
+/// <summary>State shared by the expressions of one row. A failure is recorded instead of thrown, because an index's filter often meets documents without a field and must not allocate for them. Results after a failure are meaningless.</summary>
+internal sealed class RowEvaluation
+{
+    /// <summary>The bytes that all expressions may read and build for one row. A row is computed in one step, and this bounds that step.</summary>
+    public const int RowWorkMaxBytes = 8 * 1024 * 1024;
+
+    /// <summary>The work of an operator or a call beside that of its texts, in bytes.</summary>
+    public const int OperationBytes = 32;
+
+    private static readonly string TooMuchWork = $"The expressions read or build more than {RowWorkMaxBytes} bytes for one row";
+
+    /// <summary>The properties, by their columns.</summary>
+    public Value[] Row { get; private set; } = [];
+
+    /// <summary>Holds the texts that are built for the row.</summary>
+    public ValueWriter Texts { get; } = new();
+
+    /// <summary>The first error of the row, or null.</summary>
+    public string? Failure { get; private set; }
+
+    /// <summary>The work spent on the row, in bytes.</summary>
+    public long WorkBytes { get; private set; }
+
+    /// <summary>Switches to the next row. The texts of the last one are overwritten.</summary>
+    public void Begin(Value[] row)
+    {
+        (Row, Failure, WorkBytes) = (row, null, 0);
+        Texts.Reset();
+    }
+
+    public Value Fail(string message)
+    {
+        Failure ??= message;
+        return Value.Null;
+    }
+
+    /// <summary>Counts work before it is done. False if the row has failed, now or earlier.</summary>
+    public bool TrySpend(long bytes)
+    {
+        WorkBytes += bytes;
+        if (WorkBytes > RowWorkMaxBytes)
+        {
+            Fail(TooMuchWork);
+        }
+
+        return Failure is null;
+    }
+}

@@ -1,0 +1,44 @@
+namespace AkkaKv.Search.Indexes;
+
+/// <summary>The counts and sizes of an index, for FT.INFO. In all its strings, a character is one byte.</summary>
+public sealed record IndexStatistics
+{
+    /// <summary>Indexed keys, including those that have expired and are not removed yet.</summary>
+    public long Documents { get; init; }
+
+    /// <summary>The highest id in use, counted from 1.</summary>
+    public long DocumentIdMax { get; init; }
+
+    /// <summary>Distinct words and stems.</summary>
+    public long Terms { get; init; }
+
+    /// <summary>Pairs of a document and one of its words, stems, tags, numbers or points.</summary>
+    public long Records { get; init; }
+
+    /// <summary>All native memory of the index.</summary>
+    public long TotalBytes { get; init; }
+
+    /// <summary>Bytes of the inverted index.</summary>
+    public long InvertedBytes { get; init; }
+
+    /// <summary>Bytes of the documents' keys and indexed values.</summary>
+    public long DocumentBytes { get; init; }
+
+    /// <summary>Bytes of vectors and their graphs.</summary>
+    public long VectorBytes { get; init; }
+
+    /// <summary>How often a key could not be indexed.</summary>
+    public long Failures { get; init; }
+
+    /// <summary>The reason of the last failure, or null.</summary>
+    public string? LastError { get; init; }
+
+    /// <summary>The key of the last failure, or null.</summary>
+    public string? LastErrorKey { get; init; }
+
+    /// <summary>The failures of each field, by <see cref="Schema.FieldDefinition.Number"/>.</summary>
+    public IReadOnlyList<FieldFailures> Fields { get; init; } = [];
+}
+
+/// <summary>How often a field's value kept a key out of the index, and the reason and key of the last time.</summary>
+public readonly record struct FieldFailures(long Count, string? LastError, string? LastErrorKey);

@@ -1,0 +1,17 @@
+namespace AkkaKv.Search.Queries;
+
+/// <summary>The rules that patterns of words and of tags share.</summary>
+internal static class TermPatterns
+{
+    /// <summary>The pattern of a token whose text is <paramref name="term"/>; null for an empty affix, which matches nothing.</summary>
+    public static TermPattern? Of(in QueryToken token, byte[] term) => token.Pattern switch
+    {
+        PatternKind.Wildcard when term.Length > QueryLimits.WildcardLengthMax =>
+            throw QueryReader.Error($"Wildcard is longer than {QueryLimits.WildcardLengthMax} bytes", token),
+        not PatternKind.Wildcard when term.Length == 0 => null,
+        _ => new TermPattern(token.Pattern, term),
+    };
+
+    /// <summary>The error for an empty string in a field without INDEXEMPTY.</summary>
+    public static SearchException EmptyIsNotIndexed() => new("Use `INDEXEMPTY` in field creation in order to index and query for empty strings");
+}

@@ -1,0 +1,36 @@
+namespace AkkaKv.Sentinel;
+
+/// <summary>ODOWN: this sentinel and enough of its peers see the master down. Peers push their opinion when it changes and repeat it.</summary>
+internal sealed class ObjectiveDownDetector(MonitorState monitor)
+{
+    public void Check()
+    {
+        var master = monitor.Master;
+        var agreeing = 0;
+        if (master.IsDown)
+        {
+            agreeing = monitor.Peers.Count(peer => peer.IsVoter && (peer.SeesMasterDown || TakesAnotherForMaster(peer)));
+            if (monitor.Voters.Includes(monitor.Identity.Id))
+                agreeing++;
+        }
+        var isDown = master.IsDown && agreeing >= monitor.Settings.Quorum;
+        if (isDown && !master.IsObjectivelyDown)
+        {
+            master.IsObjectivelyDown = true;
+            master.ObjectivelyDownSince = monitor.Now;
+            monitor.Event(EventLevel.Warning, "+odown", $"{master.Details} #quorum {agreeing}/{monitor.Settings.Quorum}");
+        }
+        else if (!isDown && master.IsObjectivelyDown)
+        {
+            master.IsObjectivelyDown = false;
+            monitor.Event(EventLevel.Warning, "-odown", master.Details);
+        }
+    }
+
+    /// <summary>Whether a peer's choice of another master counts as agreeing that this one is down. It does if our master reports itself as a replica and the peer has the same config epoch. The peer's choice is irrelevant: handovers before the first election, while sentinels are paused, can leave each sentinel with a different master.</summary>
+    private bool TakesAnotherForMaster(PeerSentinel peer) => monitor.Master.ReportedRole == InstanceRole.Replica
+        && peer.Hello is { } hello
+        && hello.MasterAddress != monitor.Master.Address
+        && hello.ConfigEpoch == monitor.ConfigEpoch
+        && monitor.Now - peer.HelloAt <= 5 * monitor.Timings.AskPeriodMs;
+}

@@ -1,0 +1,100 @@
+namespace AkkaKv.Sentinel;
+
+/// <summary>The candidate's side of an election (state wait_start): ask for votes, count them, win or lose as soon as that is certain.</summary>
+internal sealed class ElectionCampaign(MonitorState monitor, VoterState votes, FailoverMachine failover, ElectionSchedule schedule)
+{
+    private readonly Dictionary<string, bool> _answers = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, string> _votesForOthers = new(StringComparer.Ordinal);
+    private long _askedAt;
+
+    public long NextDeadline => Math.Min(failover.StateSince + ElectionTimeoutMs, _askedAt + monitor.Timings.VoteRequestPeriodMs);
+
+    /// <summary>Opens the epoch, votes for itself and asks the others.</summary>
+    public long Open()
+    {
+        _answers.Clear();
+        _votesForOthers.Clear();
+        // Sent before the vote, which waits for the disk: meanwhile another sentinel could become a candidate too.
+        monitor.Outbox.Add(new TellPeers(new CandidacyNotice(monitor.Settings.Name, monitor.Identity.Id)));
+        var epoch = votes.OpenEpoch();
+        Ask(epoch);
+        return epoch;
+    }
+
+    public void OnVote(VoteReply reply)
+    {
+        if (failover.State != FailoverState.WaitStart || reply.RequestedEpoch != failover.Epoch)
+            return;
+        if (!monitor.Voters.Includes(reply.SenderId))
+            return;
+        var isGranted = reply.Leader == monitor.Identity.Id && reply.LeaderEpoch == failover.Epoch;
+        if (!isGranted && reply.Leader.Length > 0 && reply.LeaderEpoch == failover.Epoch)
+            _votesForOthers[reply.SenderId] = reply.Leader;
+        // Requests are repeated, and so are the answers.
+        if (_answers.TryGetValue(reply.SenderId, out var known) && known == isGranted)
+            return;
+        if (reply.Leader.Length > 0 && reply.LeaderEpoch == failover.Epoch)
+            monitor.Outbox.Add(new WriteLog(EventLevel.Warning, $"{reply.SenderId} voted for {reply.Leader} {reply.LeaderEpoch}"));
+        _answers[reply.SenderId] = isGranted;
+    }
+
+    public void Advance()
+    {
+        var won = (monitor.Voters.Includes(monitor.Identity.Id) ? 1 : 0) + CountAnswers(granted: true);
+        if (monitor.LeaderEpoch != failover.Epoch || monitor.Leader != monitor.Identity.Id)
+        {
+            // A newer epoch's candidate has this sentinel's vote by now.
+            failover.Abort("-failover-abort-not-elected");
+        }
+        else if (won >= monitor.NeededVotes || IsOverriddenByUser())
+        {
+            failover.Clock.ElectedAt = monitor.Now;
+            monitor.Event(EventLevel.Warning, "+elected-leader", monitor.Master.Details);
+            monitor.CrashIfSimulated(1);
+            failover.Enter(FailoverState.SelectReplica);
+            monitor.Event(EventLevel.Warning, "+failover-state-select-slave", monitor.Master.Details);
+        }
+        else if (IsLost(won) || monitor.Now - failover.StateSince >= ElectionTimeoutMs)
+        {
+            failover.Abort("-failover-abort-not-elected");
+            if (HasAnotherWon())
+                schedule.LostTo(failover.Epoch);
+        }
+        else if (monitor.Now - _askedAt >= monitor.Timings.VoteRequestPeriodMs)
+        {
+            Ask(failover.Epoch);
+        }
+    }
+
+    private long ElectionTimeoutMs => Math.Min(monitor.Timings.ElectionTimeoutMs, monitor.Settings.FailoverTimeoutMs);
+
+    private void Ask(long epoch)
+    {
+        _askedAt = monitor.Now;
+        monitor.Outbox.Add(new TellPeers(new VoteRequest(monitor.Settings.Name, monitor.Identity.Id, epoch, monitor.ConfigEpoch)
+        {
+            SparesLease = failover.IsManual || monitor.Master.FollowedAddress is not null || IsMasterWaitingForAnother,
+        }));
+    }
+
+    /// <summary>With a quorum, a replica's link stays down until its master leads. Until then the link does not show whether that master has a lease.</summary>
+    private bool IsMasterWaitingForAnother => QuorumReplicaSelection.IsNeeded(monitor) && monitor.Master.ReportedRole == InstanceRole.Replica;
+
+    /// <summary>Whether a majority is out of reach even with all outstanding votes.</summary>
+    private bool IsLost(int won)
+    {
+        var total = monitor.Voters.Count;
+        var refused = CountAnswers(granted: false);
+        return total - refused < monitor.NeededVotes && won < monitor.NeededVotes;
+    }
+
+    /// <summary>An undeclared voter may have restarted with another id since it answered. Its old vote must not be counted as well as its new one.</summary>
+    private int CountAnswers(bool granted) => _answers.Count(answer => answer.Value == granted && monitor.Voters.Includes(answer.Key));
+
+    /// <summary>Whether another candidate was elected in this epoch. With discovered voters, a leader is invisible until it has promoted a replica, and another election meanwhile would create a second leader.</summary>
+    private bool HasAnotherWon() => monitor.Voters.AreDiscovered
+        && _votesForOthers.Values.CountBy(leader => leader).Any(votes => votes.Value >= monitor.NeededVotes);
+
+    /// <summary>SENTINEL FAILOVER needs no agreement in Redis. Here it asks for votes like any failover, and proceeds without a majority only if a majority is unreachable. That is then the user's decision and responsibility.</summary>
+    private bool IsOverriddenByUser() => failover is { IsManual: true, IsCoordinated: false, IsAskedByMaster: false } && monitor.LiveVotingPeers + 1 < monitor.NeededVotes;
+}

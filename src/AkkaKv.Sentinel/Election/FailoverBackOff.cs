@@ -1,0 +1,63 @@
+namespace AkkaKv.Sentinel;
+
+/// <summary>The back-off after failed failovers, both this sentinel's and those it voted for. The first few are retried quickly, because votes split and leaders die. Then the pause grows up to Redis's pause after the first failure, because each attempt runs an election and notification scripts at every sentinel. A change that may help ends the pause.</summary>
+internal sealed class FailoverBackOff(MonitorState monitor)
+{
+    /// <summary>Consecutive failures that are retried quickly.</summary>
+    private const int QuickRetriesMax = 5;
+
+    private int _count;
+    private int _wantOfReplica;
+    private FailoverConditions _chances;
+
+    /// <summary>The longest pause between two attempts.</summary>
+    private long PauseMaxMs => Math.Max(monitor.Timings.NoReplicaPauseMs, monitor.Timings.FutilePauseFactor * monitor.Settings.FailoverTimeoutMs);
+
+    /// <summary>The pause before the next attempt.</summary>
+    public long PauseMs
+    {
+        get
+        {
+            var quickMs = Math.Min(25L << Math.Min(_count, 10), monitor.Timings.ElectionBackOffMaxMs);
+            return _count <= QuickRetriesMax ? quickMs : Math.Min(quickMs << Math.Min(_count - QuickRetriesMax, 20), PauseMaxMs);
+        }
+    }
+
+    /// <summary>Records a failed failover.</summary>
+    public void Count()
+    {
+        _count++;
+        _chances = ReadConditions();
+    }
+
+    /// <summary>Records a failover that found no replica to promote. Returns the pause before the next attempt while there is still none.</summary>
+    public long CountNoReplica() => Math.Min(monitor.Timings.NoReplicaPauseMs << Math.Min(_wantOfReplica++, 20), PauseMaxMs);
+
+    /// <summary>Whether conditions have improved since the last failover. Replicas that only reconnected do not count, because the promotion command itself closes their connections.</summary>
+    public bool HaveConditionsImproved()
+    {
+        var now = ReadConditions();
+        if (!now.IsBetterThan(_chances))
+            return false;
+        _chances = now;
+        _count = Math.Min(_count, QuickRetriesMax / 2);
+        return true;
+    }
+
+    private FailoverConditions ReadConditions() => new(
+        monitor.Replicas.Count(replica => ReplicaSelection.IsEligible(monitor, replica)),
+        monitor.Instances.Count(instance => instance.Quorum is { IsWhole: true, IsLoading: false }),
+        monitor.LiveVotingPeers,
+        monitor.MasterEpoch.Number,
+        monitor.Settings);
+
+    /// <summary>Clears the counts, because the master is not down or has been replaced.</summary>
+    public void Reset() => (_count, _wantOfReplica) = (0, 0);
+
+    /// <summary>The conditions on which a failover depends. The quorum's epoch rises when a user accepts a loss.</summary>
+    private readonly record struct FailoverConditions(int Replicas, int WholeMembers, int Voters, long QuorumEpoch, MasterSettings? Settings)
+    {
+        public bool IsBetterThan(FailoverConditions other) =>
+            Replicas > other.Replicas || WholeMembers > other.WholeMembers || Voters > other.Voters || QuorumEpoch > other.QuorumEpoch || Settings != other.Settings;
+    }
+}

@@ -1,0 +1,92 @@
+namespace AkkaKv.Sentinel;
+
+/// <summary>The voter's side of an election: epochs only grow, there is one vote per epoch, and a vote is durable before it is sent.</summary>
+/// <remarks>Two rules beyond Redis's keep elections stable. A voter does not vote for another candidate while an elected leader is active (Raft's leader stickiness), nor for a candidate with an older configuration, which would fail over a former master. A sentinel that lost its state does not vote until it has heard from every voter; it then assumes that it voted in the newest epoch seen, and votes only in later ones. If a voter stays unreachable, it skips more epochs than the two could plausibly have opened without the others.</remarks>
+internal sealed class VoterState(MonitorState monitor)
+{
+    /// <summary>Whether this sentinel may vote, for others or for itself.</summary>
+    public bool MayVote => !monitor.MayHaveForgotten;
+
+    /// <summary>Allows voting again after a loss of state, once that is safe. The vote of the newest known epoch is withheld, because it may have been cast before.</summary>
+    public void ResumeVotingIfSafe()
+    {
+        if (!monitor.MayHaveForgotten)
+            return;
+        if (!HasHeardFromEveryVoter())
+        {
+            if (monitor.Now - monitor.StartedAt < monitor.Timings.LostMemoryGraceMs)
+                return;
+            AdoptEpoch(monitor.CurrentEpoch + monitor.Timings.LostMemoryEpochs);
+        }
+
+        monitor.MayHaveForgotten = false;
+        if (monitor.LeaderEpoch < monitor.CurrentEpoch)
+            (monitor.Leader, monitor.LeaderEpoch) = ("", monitor.CurrentEpoch);
+        monitor.Persist();
+    }
+
+    /// <summary>Advances to a newer epoch, which ends voting in older ones.</summary>
+    public void AdoptEpoch(long epoch)
+    {
+        if (!TryRaise(epoch))
+            return;
+        monitor.Persist();
+        monitor.Event(EventLevel.Warning, "+new-epoch", $"{epoch}");
+    }
+
+    /// <summary>Opens a new epoch as its candidate and votes for itself. Returns the epoch.</summary>
+    public long OpenEpoch()
+    {
+        monitor.CurrentEpoch++;
+        monitor.Event(EventLevel.Warning, "+new-epoch", $"{monitor.CurrentEpoch}");
+        monitor.Event(EventLevel.Warning, "+try-failover", monitor.Master.Details);
+        Grant(monitor.Identity.Id, monitor.CurrentEpoch);
+        return monitor.CurrentEpoch;
+    }
+
+    /// <summary>Votes for the candidate if that is still possible. Returns true if this call cast the vote.</summary>
+    /// <param name="candidate">The candidate's id.</param>
+    /// <param name="epoch">The epoch it asks for.</param>
+    public bool TryVote(string candidate, long epoch)
+    {
+        if (!MayVote)
+            return false;
+        // Epoch and vote are persisted in one write, because the voter's disk is on the critical path of every failover.
+        var isNew = TryRaise(epoch);
+        if (isNew)
+            monitor.Event(EventLevel.Warning, "+new-epoch", $"{epoch}");
+        if (monitor.LeaderEpoch >= epoch || monitor.CurrentEpoch > epoch)
+        {
+            if (isNew)
+                monitor.Persist();
+            return false;
+        }
+        Grant(candidate, epoch);
+        return true;
+    }
+
+    private bool TryRaise(long epoch)
+    {
+        if (epoch <= monitor.CurrentEpoch)
+            return false;
+        monitor.CurrentEpoch = epoch;
+        return true;
+    }
+
+    private void Grant(string candidate, long epoch)
+    {
+        monitor.Leader = candidate;
+        monitor.LeaderEpoch = epoch;
+        monitor.Persist();
+        monitor.Event(EventLevel.Warning, "+vote-for-leader", $"{candidate} {epoch}");
+    }
+
+    /// <summary>Whether every voter has sent a hello since this process started. Discovered voters count as complete once each has had time to send one.</summary>
+    public bool HasHeardFromEveryVoter()
+    {
+        if (monitor.Voters.AreDiscovered && monitor.Now - monitor.StartedAt < monitor.Timings.FirstGreetingsMs)
+            return false;
+        var others = monitor.Voters.Count - (monitor.Voters.Includes(monitor.Identity.Id) ? 1 : 0);
+        return monitor.Peers.Count(peer => peer.IsVoter && peer.Hello is not null) >= others;
+    }
+}

@@ -1,0 +1,23 @@
+namespace AkkaKv.Sentinel;
+
+/// <summary>The times at which the running failover reached each step; becomes a <see cref="FailoverTimeline"/>.</summary>
+internal sealed class FailoverTimestamps
+{
+    public long? LastReplyAt { get; init; }
+
+    public long? DetectedAt { get; init; }
+
+    public long? AgreedAt { get; init; }
+
+    public long? TriedAt { get; set; }
+
+    public long? ElectedAt { get; set; }
+
+    public long? SelectedAt { get; set; }
+
+    public long? PromotedAt { get; set; }
+
+    public long? LastReconfiguredAt { get; set; }
+
+    public long? SwitchedAt { get; set; }
+}

@@ -1,0 +1,91 @@
+namespace AkkaKv.Sentinel;
+
+/// <summary>Chooses the replica to promote in a shard with a quorum. The reports of a majority of the members show which nodes have every acknowledged write. Among those it prefers one that has already taken over, then the smallest priority (0 last), then the most data, then the smallest run id.</summary>
+/// <remarks>The new master verifies this itself (QuorumLeadership). Checking here as well avoids a promotion that must fail, and tells the operator why.</remarks>
+internal static class QuorumReplicaSelection
+{
+    /// <summary>Whether the shard has a quorum. A mark on a data node proves it to sentinels that lost their state.</summary>
+    public static bool IsNeeded(MonitorState monitor) =>
+        monitor.MasterEpoch.IsEstablished || (Newest(monitor) is { } newest && (monitor.MasterEpoch.Number > 0 || newest.Epoch > 0));
+
+    /// <summary>The report with the latest mark, which names the members; null if no data node has reported.</summary>
+    /// <remarks>Members can change within an epoch, and a node that lags or has restarted from an old snapshot reports the former ones. Offsets are comparable only after a mark.</remarks>
+    public static QuorumReport? Newest(MonitorState monitor) => monitor.Instances
+        .Where(instance => instance.Quorum is not null)
+        .MaxBy(instance => AmountOf(instance) is { Epoch: > 0 } amount ? amount : default)?.Quorum;
+
+    /// <summary>The nodes that may re-establish the shard: the newest members, and the members known to the master, since it waits for any of them that has more data.</summary>
+    public static IReadOnlyList<string> BootstrapMembers(MonitorState monitor) => [.. (Newest(monitor)?.Members ?? []).Union(monitor.Master.Quorum?.Members ?? [])];
+
+    /// <summary>The node to promote; null if no safe choice is known. It may be the configured master, if that was ordered to follow another node or started as a replica.</summary>
+    /// <param name="monitor">This sentinel's state for the master.</param>
+    /// <param name="since">Reports requested before this time are ignored as stale.</param>
+    /// <param name="problem">The reason if no node is chosen.</param>
+    public static WatchedInstance? Choose(MonitorState monitor, long since, out string problem)
+    {
+        var newest = Newest(monitor);
+
+        // If the sentinels know of no acknowledged write, the node with the most data is promoted, and checks itself whether it may lead.
+        var isEstablished = monitor.MasterEpoch.IsEstablished;
+        var members = isEstablished ? newest?.Members ?? [] : BootstrapMembers(monitor);
+        var heard = monitor.Instances
+            .Where(instance => IsHeard(instance, since) && instance.Quorum is { } report && (report.IsWhole || !isEstablished) && members.Contains(report.Name))
+            .Where(instance => instance is not WatchedMaster { IsBlocked: true })
+            .DistinctBy(instance => instance.Quorum!.Name)
+            .ToList();
+        var needed = isEstablished ? newest?.Majority ?? 1 : 1;
+        if (newest is null || heard.Count < needed)
+        {
+            problem = newest is null
+                ? "no data node has reported its quorum state"
+                : $"{heard.Count} of {members.Count} data nodes say that they have everything they ever confirmed, and {needed} are needed to find a node with every acknowledged write. {DataLossPlan.Advice(monitor)}";
+            return null;
+        }
+
+        if (!isEstablished && heard.Find(instance => instance.Quorum!.IsLoading) is { } loading)
+        {
+            problem = $"{loading.Address} is still loading its files, and may have the most data";
+            return null;
+        }
+
+        problem = "";
+        if (!isEstablished)
+            return WithMost(monitor, heard);
+
+        // Every acknowledged write is on a majority. So a node has them all if no member of some majority, itself included, has more data.
+        return Prefer(monitor, heard, heard.Select(AmountOf).Order().ElementAt(newest.Majority - 1));
+    }
+
+    /// <summary>The preferred node among those with the most data.</summary>
+    public static WatchedInstance WithMost(MonitorState monitor, List<WatchedInstance> nodes) => Prefer(monitor, nodes, nodes.Max(AmountOf));
+
+    /// <summary>A sort key for how much data a member has.</summary>
+    public static (long Epoch, bool HasUnmarkedKeys, long Offset) AmountOf(WatchedInstance instance) =>
+        (instance.Quorum!.Epoch, instance.Quorum.HasUnmarkedKeys, instance is WatchedReplica replica ? replica.Offset : ((WatchedMaster)instance).Offset);
+
+    /// <summary>Why the master could not be replaced if it failed now, judged by the data nodes' last reports; null if it could.</summary>
+    public static string? Shortage(MonitorState monitor)
+    {
+        if (!monitor.MasterEpoch.IsEstablished && !(Newest(monitor) is { Epoch: > 0 } marked && !DataLossPlan.Covers(monitor, marked)))
+            return null;
+        var reports = monitor.Replicas.Where(replica => !replica.IsDown && replica.Link.IsUp).Select(replica => replica.Quorum).OfType<QuorumReport>().ToList();
+        if ((monitor.Master.Quorum ?? reports.MaxBy(report => report.Epoch)) is not { } newest)
+            return "no data node has reported its quorum state";
+        var whole = reports.Where(report => report.IsWhole && newest.Members.Contains(report.Name)).DistinctBy(report => report.Name).Count();
+        return whole >= newest.Majority ? null
+            : $"{whole} replicas of {newest.Members.Count} data nodes say that they have everything they ever confirmed, and {newest.Majority} are needed. {DataLossPlan.Advice(monitor)}";
+    }
+
+    /// <summary>A node that has answered counts, even if it is marked down for another reason.</summary>
+    private static bool IsHeard(WatchedInstance instance, long since) => instance.Link.IsUp && instance.RefreshAskedAt >= since;
+
+    private static WatchedInstance Prefer(MonitorState monitor, List<WatchedInstance> nodes, (long, bool, long) amountMin) => nodes
+        .Where(instance => AmountOf(instance).CompareTo(amountMin) >= 0)
+        .OrderByDescending(instance => instance is WatchedReplica replica ? ReplicaSelection.RankOfRole(monitor.Master, replica) : 0)
+        .ThenBy(instance => instance is WatchedMaster)
+        .ThenBy(instance => instance is WatchedReplica { Priority: 0 })
+        .ThenBy(instance => (instance as WatchedReplica)?.Priority)
+        .ThenByDescending(AmountOf)
+        .ThenBy(instance => instance.RunId, StringComparer.Ordinal)
+        .First();
+}

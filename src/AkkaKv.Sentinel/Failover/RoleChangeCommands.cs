@@ -1,0 +1,45 @@
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Sentinel;
+
+/// <summary>The commands with which Redis Sentinel changes an instance's role: one transaction sets the role, tries CONFIG REWRITE, and closes all client connections so that clients look up the master again. INFO follows on the same link, so the result is known after one round trip instead of at the next poll.</summary>
+internal static class RoleChangeCommands
+{
+    public static void BecomeMaster(InstanceLink link) => Send(link, "NO", "ONE", disconnects: true);
+
+    /// <summary>Confirms a node that is already the master, without disconnecting the clients that have found it.</summary>
+    public static void RemainMaster(InstanceLink link) => Send(link, "NO", "ONE", disconnects: false);
+
+    public static void Follow(InstanceLink link, HostPort master) =>
+        Send(link, master.Host, master.Port.ToString(System.Globalization.CultureInfo.InvariantCulture), disconnects: true);
+
+    /// <summary>The master waits until the replica has caught up, and hands over to it. After a timeout it continues as master.</summary>
+    public static void HandOver(InstanceLink master, HostPort replica, long pauseMaxMs) => master.Send(
+        CommandTag.Handover,
+        "FAILOVER",
+        "TO",
+        replica.Host,
+        replica.Port.ToString(System.Globalization.CultureInfo.InvariantCulture),
+        "TIMEOUT",
+        pauseMaxMs.ToString(System.Globalization.CultureInfo.InvariantCulture));
+
+    /// <summary>Disconnects clients so that they look up the master again. A master that handed over its role itself still has them.</summary>
+    public static void DisconnectClients(InstanceLink link)
+    {
+        link.Send(CommandTag.Discard, "CLIENT", "KILL", "TYPE", "normal");
+        link.Send(CommandTag.Discard, "CLIENT", "KILL", "TYPE", "pubsub");
+    }
+
+    // SLAVEOF and not REPLICAOF: servers older than Redis 5 know no other name.
+    private static void Send(InstanceLink link, string host, string port, bool disconnects)
+    {
+        link.Send(CommandTag.Discard, "MULTI");
+        link.Send(CommandTag.Discard, "SLAVEOF", host, port);
+        // Fails inside the transaction on an instance without a configuration file; that is expected and harmless.
+        link.Send(CommandTag.Discard, "CONFIG", "REWRITE");
+        if (disconnects)
+            DisconnectClients(link);
+        link.Send(CommandTag.RoleChange, "EXEC");
+        link.RequestInfo();
+    }
+}

@@ -1,0 +1,94 @@
+namespace AkkaKv.Sentinel;
+
+/// <summary>
+/// Decides that a master counts as down although it answers PING: it does not belong to its shard any more, or, with a quorum, it cannot serve and the other data nodes could,
+/// or it must not lead after an accepted loss.
+/// </summary>
+/// <remarks>A sentinel cannot see whether the replicas reach each other. If the successor turns out to be cut off as well, further attempts back off exponentially.</remarks>
+internal sealed class UnfitMasterDetector(MonitorState monitor)
+{
+    /// <summary>Time for replicas that have just come back to reconnect, and for the master to report that.</summary>
+    private const long GraceMinMs = 3_000;
+
+    private const long SecondAttemptMs = 30_000;
+    private const int DoublingsMax = 4;
+
+    private WatchedMaster? _master;
+    private long? _blockedSince;
+    private long _blockedEpoch;
+    private bool _hasTried;
+    private int _attempts;
+
+    /// <summary>Whether the master must be replaced. Call at every step.</summary>
+    public bool Check()
+    {
+        var master = monitor.Master;
+        if (master != _master)
+        {
+            _attempts += _hasTried ? 1 : 0;
+            (_master, _blockedSince, _hasTried) = (master, null, false);
+        }
+
+        // A mark of a newer epoch shows that a master has reached a majority since: the next obstacle is a new incident.
+        if (master.Quorum?.Epoch > _blockedEpoch)
+            (_attempts, _hasTried) = (0, false);
+
+        var answers = master is { ReportedRole: InstanceRole.Master, Link.IsUp: true };
+        var obstacle = answers ? LastingObstacle(master) : null;
+        var reason = obstacle ?? (answers && master.Quorum is not null ? Rivalry() : null) ?? (master.IsElsewhere ? Departure() : null);
+        if (reason is not null && !master.IsDeposed)
+            monitor.Outbox.Add(new WriteLog(EventLevel.Warning, $"The master '{monitor.Settings.Name}' at {master.Address} answers, but counts as down: {reason}"));
+        _hasTried |= obstacle is not null;
+        master.IsBlocked = obstacle is not null;
+        master.IsDeposed = reason is not null;
+        return master.IsDeposed;
+    }
+
+    private string Departure() => "it does not belong to this shard any more, and has probably lost its disk. "
+        + $"If no node has the shard's data, send each sentinel SENTINEL REMOVE {monitor.Settings.Name} to let empty nodes take its slots";
+
+    private string? Rivalry() => DataLossPlan.FindRival(monitor) is not { } rival ? null
+        : rival.Quorum!.IsLoading ? $"{rival.Address} is still loading its files, and may have more data"
+        : $"{rival.Address} has more data, and leads after the accepted loss";
+
+    private string? LastingObstacle(WatchedMaster master)
+    {
+        if (Obstacle(master) is not { } obstacle)
+        {
+            _blockedSince = null;
+            return null;
+        }
+
+        _blockedEpoch = master.Quorum?.Epoch ?? _blockedEpoch;
+        _blockedSince ??= monitor.Now;
+        var pauseMs = _attempts == 0 ? 0 : SecondAttemptMs << Math.Min(_attempts - 1, DoublingsMax);
+        return monitor.Now - _blockedSince >= Math.Max(GraceMinMs, monitor.Settings.DownAfterMs) + pauseMs ? obstacle : null;
+    }
+
+    private string? Obstacle(WatchedMaster master)
+    {
+        if (master.Quorum is not { } quorum)
+        {
+            // A node with a new disk can answer at the master's address while it waits for a shard assignment.
+            var followed = monitor.Replicas.Select(replica => replica.Quorum).FirstOrDefault(report => report is { IsWhole: true, Epoch: > 0 });
+            return master.RefreshedAt is not null && followed is not null && HasMajority(master, followed, needsClusterPort: false)
+                ? "it belongs to no quorum, while a majority of the shard's data nodes runs and has all its data"
+                : null;
+        }
+
+        if (quorum.IsCutOff && HasMajority(master, quorum, needsClusterPort: false))
+            return "it does not hear from a majority of its data nodes, which run and have all their data. Check the network between the data nodes";
+        if (master is { HasLostLease: true, PushesStatus: false } && HasMajority(master, quorum, needsClusterPort: true))
+            return "it gets no lease, because it does not reach the sentinels' cluster port, while its replicas do. Check the network between it and the sentinels";
+        return null;
+    }
+
+    /// <summary>Whether the replicas alone are a majority that could elect one of them.</summary>
+    private bool HasMajority(WatchedMaster master, QuorumReport quorum, bool needsClusterPort) => monitor.Replicas
+        .Where(replica => replica is { IsDown: false, Link.IsUp: true, ReportedRole: InstanceRole.Replica, Quorum.IsWhole: true }
+            && replica.MasterAddress == master.Address
+            && quorum.Members.Contains(replica.Quorum.Name)
+            && (replica.PushesStatus || !needsClusterPort))
+        .DistinctBy(replica => replica.Quorum!.Name)
+        .Count() >= quorum.Majority;
+}

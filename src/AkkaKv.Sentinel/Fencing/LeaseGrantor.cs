@@ -1,0 +1,217 @@
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Sentinel;
+
+/// <summary>The sentinel's side of a master's lease. It grants the lease to one node at a time: the current master, or the replica that the leader it voted for is promoting. While a grant is valid, it does not vote for a failover that replaces that node without the node's consent.</summary>
+/// <remarks>The single-writer guarantee rests on the grants alone (see <see cref="WriteLease"/>), not on elections: a promotion command may arrive late, when another node is already the master. Grants are not persisted. After a restart, the possible holder is the configured master, unless the sentinel had voted in a failover whose outcome it does not know, or another node held the grant when the configuration was saved. No other node gets a grant until any such grant has expired.</remarks>
+internal sealed class LeaseGrantor
+{
+    private readonly MonitorState _monitor;
+    private readonly VoterState _votes;
+    private readonly FailoverMachine _failover;
+    private readonly ElectionSchedule _schedule;
+    private readonly ProcessExitDetector _witness;
+    private readonly List<(LeaseRequest Request, long ArrivedAt)> _waiting = [];
+    private HostPort? _formerHolder;
+    private LeaseRequest? _holder;
+    private long _holderSince;
+    private long _until;
+    private (string RunId, int Term) _returned = ("", 0);
+    private string _lastHolder = "";
+    private (bool IsDead, long Until)? _replacement;
+
+    public LeaseGrantor(MonitorState monitor, VoterState votes, FailoverMachine failover, ElectionSchedule schedule, MasterState? restored)
+    {
+        (_monitor, _votes, _failover, _schedule) = (monitor, votes, failover, schedule);
+        _witness = new ProcessExitDetector(monitor);
+        _formerHolder = monitor.LeaseHolder = monitor.Master.Address;
+        monitor.HasUnknownLeaseHolder = restored is null
+            || restored.MayHaveForgotten
+            || restored.HasPromisedElsewhere
+            || restored.LeaderEpoch > restored.ConfigEpoch;
+    }
+
+    /// <summary>Whether this sentinel has no valid grant to the current master, and so may take part in replacing it.</summary>
+    public bool IsFree => _holder is null;
+
+    /// <summary>Whether the master refuses connections, but this sentinel waits for its grant to expire because the shard has a quorum.</summary>
+    public bool IsWaitingOutPromise => _holder is { Epoch: > 0 } holder && _monitor.Master.Link.IsRefusedAfterLoss && !IsSuccessor(AddressOf(holder));
+
+    /// <inheritdoc cref="ProcessExitDetector.EndedRunId"/>
+    public string EndedRunId => _witness.EndedRunId;
+
+    /// <summary>When the grant expires, or its holder must be probed again.</summary>
+    public long NextDeadline => _holder is not null ? Math.Min(_until, _witness.NextDeadline) : long.MaxValue;
+
+    /// <summary>The lease length: down-after-milliseconds minus the longest PING interval. Silence counts from the last reply, so a dead master can be marked down that much earlier, and the failover should not have to wait for its lease.</summary>
+    private long LengthMs => Math.Clamp(_monitor.Settings.DownAfterMs * 4 / 5, _monitor.Timings.LeaseMinMs, _monitor.Timings.LeaseMaxMs);
+
+    /// <summary>Whether the sender holds this sentinel's grant.</summary>
+    public bool IsHolder(LeaseMessage message) => _holder is { } holder && holder.RunId == message.RunId && holder.Term == message.Term;
+
+    public void OnRequest(LeaseRequest request)
+    {
+        var isOvertaken = request.RunId == _returned.RunId && request.Term <= _returned.Term;
+        if (isOvertaken || !_monitor.Voters.Includes(_monitor.Identity.Id))
+            return;
+        _waiting.RemoveAll(waiting => waiting.Request.Address == request.Address);
+        _waiting.Add((request, _monitor.Now));
+    }
+
+    public void OnReturned(LeaseReturned returned)
+    {
+        _returned = (returned.RunId, returned.Term);
+        _waiting.RemoveAll(waiting => waiting.Request.RunId == returned.RunId && waiting.Request.Term <= returned.Term);
+        if (_holder is { } holder && holder.RunId == returned.RunId && holder.Term <= returned.Term)
+            Release();
+    }
+
+    /// <summary>Records a vote to replace the master. Until the failover ends, a master presumed dead gets no lease, and a live one only if it has not restarted.</summary>
+    public void VotedForReplacement(bool isDead) => _replacement = (isDead, _monitor.Now + _monitor.Timings.ElectionTimeoutMs);
+
+    /// <summary>Releases the grant of a process that is proven to have exited. Call before down detection.</summary>
+    public void ReleaseEnded()
+    {
+        if (_holder is not { } holder || !_witness.HasEnded())
+            return;
+        Release();
+        _monitor.Outbox.Add(new WriteLog(EventLevel.Notice, $"The process of the master {holder.Address} has exited, so the failover need not wait for its lease to expire"));
+        if (_monitor.Master.RunId == holder.RunId)
+            _monitor.Master.Link.ProcessEnded();
+    }
+
+    /// <summary>Releases expired grants. Call before votes are decided.</summary>
+    public void Expire()
+    {
+        if (_holder is { } holder && (_monitor.Now >= _until || IsDead(holder)))
+            Release();
+        if (_monitor.Now - _monitor.StartedAt >= _monitor.Timings.LeaseMaxMs)
+            ForgetFormerHolder();
+        else if (IsFirstStart())
+            _monitor.HasUnknownLeaseHolder = false;
+        // The grant to another node has expired by now. It is cleared on disk later than necessary, so that the write does not delay a failover.
+        if (_monitor.PromisedElsewhereSince is { } since && _monitor.Now - since >= _monitor.Timings.LeaseMaxMs)
+            _monitor.Persist();
+    }
+
+    /// <summary>Answers the waiting requests that can be granted. Call at the end of a step, so that the state behind a grant is persisted first.</summary>
+    public void Grant()
+    {
+        for (var index = _waiting.Count - 1; index >= 0; index--)
+        {
+            var (request, arrivedAt) = _waiting[index];
+            if (_monitor.Now - arrivedAt >= LengthMs || request.RunId == EndedRunId)
+                _waiting.RemoveAt(index);
+            else if (IsMaster(request) && IsFreeFor(request) && (request.Epoch == 0 || _votes.MayVote))
+            {
+                _waiting.RemoveAt(index);
+                Grant(request, arrivedAt);
+            }
+        }
+    }
+
+    /// <summary>The master counts its lease from when it asked, so the time that a request has waited is deducted from the grant.</summary>
+    private void Grant(LeaseRequest request, long arrivedAt)
+    {
+        if (!_monitor.MasterEpoch.Allows(request))
+        {
+            Answer(request, lengthMs: 0);
+            return;
+        }
+
+        if (_monitor.MasterEpoch.After(request) is var epoch && epoch != _monitor.MasterEpoch)
+        {
+            _monitor.MasterEpoch = epoch;
+            _monitor.Persist();
+        }
+
+        // A grant is never shortened, even if SENTINEL SET has lowered down-after since.
+        var isRenewal = _holder?.RunId == request.RunId;
+        _until = isRenewal ? Math.Max(_until, arrivedAt + LengthMs) : arrivedAt + LengthMs;
+        if (!isRenewal)
+            _holderSince = _monitor.Now;
+        _holder = request;
+        _witness.Watch(request);
+        _lastHolder = request.RunId;
+        _formerHolder = null;
+        _monitor.LeaseHolder = AddressOf(request);
+        Answer(request, LengthMs);
+    }
+
+    private void Answer(LeaseRequest request, long lengthMs)
+    {
+        var needed = _monitor.Voters.HasRedisSentinels ? 0 : _monitor.Voters.Majority;
+        _monitor.Outbox.Add(new GrantLease(request.Address, new LeaseGrant(
+            request.MasterName, request.RunId, request.Term, request.AskedAt, _monitor.Identity.Id, lengthMs, needed)
+        {
+            Epoch = _monitor.MasterEpoch.Number,
+            IsEstablished = _monitor.MasterEpoch.IsEstablished,
+        }));
+    }
+
+    private void Release() => (_holder, _monitor.LeaseHolder) = (null, null);
+
+    private bool IsFreeFor(LeaseRequest request)
+    {
+        if (_holder is { } holder)
+            return holder.RunId == request.RunId;
+        return !_monitor.HasUnknownLeaseHolder && (_formerHolder is null || AddressOf(request) == _formerHolder);
+    }
+
+    /// <summary>Any grant from before this sentinel's restart has expired.</summary>
+    private void ForgetFormerHolder()
+    {
+        _monitor.HasUnknownLeaseHolder = false;
+        if (_formerHolder is not null)
+            (_formerHolder, _monitor.LeaseHolder) = (null, null);
+    }
+
+    private bool IsMaster(LeaseRequest request)
+    {
+        if (Find(request) is { IsDown: true })
+            return false;
+        var address = AddressOf(request);
+        return address == _monitor.CurrentAddress ? !IsBeingReplaced(request) : IsSuccessor(address);
+    }
+
+    /// <summary>Finds the requesting node by address or by run id, because this sentinel may know it by a host name.</summary>
+    private WatchedInstance? Find(LeaseRequest request) =>
+        _monitor.Instances.FirstOrDefault(instance => instance.Address == request.Address || instance.RunId == request.RunId);
+
+    private HostPort AddressOf(LeaseRequest request) => Find(request)?.Address ?? request.Address;
+
+    /// <summary>Whether this sentinel has voted for a running failover that presumes the master dead, or for a handover after which the master has restarted. The old process's takeover request may still be in transit, and the new process's writes would then be lost.</summary>
+    private bool IsBeingReplaced(LeaseRequest request)
+    {
+        if (_monitor.NewMaster is not null)
+            return false;
+        var isNewcomer = request.RunId != _lastHolder;
+        if (_failover.IsRunning)
+            return !_failover.IsManual || isNewcomer;
+        return _replacement is { } replacement
+            && (replacement.IsDead || isNewcomer)
+            && _monitor.LeaderEpoch > _monitor.ConfigEpoch
+            && (_monitor.Now < replacement.Until || _schedule.ActiveLeader() is not null);
+    }
+
+    /// <summary>Whether the leader that has this sentinel's vote is promoting this node. Waiting for the leader's announcement would add a few milliseconds to every failover.</summary>
+    private bool IsSuccessor(HostPort address)
+    {
+        if (_failover.State >= FailoverState.SendReplicaOfNoOne)
+            return _failover.Promoted?.Address == address;
+        return _schedule.ActiveLeader() is { Hello: { } hello }
+            && hello.Successor == address
+            && hello.SenderId == _monitor.Leader
+            && hello.FailoverEpoch == _monitor.LeaderEpoch;
+    }
+
+    /// <summary>A refused reconnection after a broken link proves that the process is gone, if no proxy can have refused it. An attempt that started before this process's first grant does not count: it may have been meant for its predecessor at the same address. A rejecting firewall looks the same while the master is alive. A quorum guarantees that reads are never stale, so there the grant runs until it expires, unless <see cref="ProcessExitDetector"/> has a proof.</summary>
+    private bool IsDead(LeaseRequest holder) => holder.IsDirect
+        && holder.Epoch == 0
+        && _monitor.Settings.TrustHardEvidence
+        && Find(holder) is { Link: { IsRefusedAfterLoss: true } link }
+        && link.RefusedAttemptAt > _holderSince;
+
+    /// <summary>All voters confirm that there has been no election, so only the configured master can have had a lease.</summary>
+    private bool IsFirstStart() => _monitor.CurrentEpoch == 0 && _votes.HasHeardFromEveryVoter();
+}

@@ -1,0 +1,55 @@
+using AkkaKv.Platform;
+
+namespace AkkaKv.Sentinel;
+
+/// <summary>Proves that a lease holder's process has exited, so that sentinels need not wait for the lease to expire.</summary>
+/// <remarks>A master names its beacon (<see cref="IBeacons"/>) in each request. A sentinel that has found it present runs on the same kernel; if it is later absent, the process has no thread left that could answer a client. Absence alone proves nothing, because every beacon of another machine is absent. A run id belongs to one process, so the proof stays valid however late it arrives, and one witness is enough for all sentinels.</remarks>
+internal sealed class ProcessExitDetector(MonitorState monitor)
+{
+    /// <summary>The kernel closes a process's sockets one by one, so the beacon may outlast the link by a moment.</summary>
+    private const long ProbeEveryMs = 5;
+
+    private LeaseRequest? _watched;
+    private bool _wasPresent;
+
+    /// <summary>The run id of the last lease holder that is proven to have exited; empty: none.</summary>
+    public string EndedRunId { get; private set; } = "";
+
+    /// <summary>When <see cref="HasEnded"/> should be asked again.</summary>
+    public long NextDeadline => IsWorthProbing ? monitor.Now + ProbeEveryMs : long.MaxValue;
+
+    private bool IsWorthProbing => _wasPresent && !monitor.Master.Link.IsUp;
+
+    /// <summary>Starts watching the process that now holds this sentinel's lease grant.</summary>
+    public void Watch(LeaseRequest holder)
+    {
+        if (_watched?.RunId == holder.RunId)
+            return;
+        _watched = holder;
+        _wasPresent = Probe(holder) == BeaconState.Present;
+    }
+
+    /// <summary>Whether this sentinel or a peer has seen the end of the watched process.</summary>
+    public bool HasEnded()
+    {
+        if (_watched is not { } holder || !monitor.Settings.TrustHardEvidence)
+            return false;
+        if (!IsReported(holder.RunId) && !(IsWorthProbing && Probe(holder) == BeaconState.Absent))
+            return false;
+        EndedRunId = holder.RunId;
+        return true;
+    }
+
+    private bool IsReported(string runId)
+    {
+        foreach (var peer in monitor.Peers)
+        {
+            if (peer.Hello is { EndedRunId.Length: > 0 } hello && hello.EndedRunId == runId)
+                return true;
+        }
+
+        return false;
+    }
+
+    private BeaconState Probe(LeaseRequest request) => request.Beacon.Length > 0 && monitor.Beacons is { } beacons ? beacons.Probe(request.Beacon) : BeaconState.Unknown;
+}

@@ -1,0 +1,30 @@
+namespace AkkaKv.Sentinel;
+
+/// <summary>Leases for masters that this sentinel does not watch, because they were removed by SENTINEL REMOVE or never configured. It never fails such a master over, so it grants the lease to the first node that asks, still to one node at a time.</summary>
+/// <param name="myId">This sentinel's id.</param>
+/// <param name="voters">The configured voters.</param>
+public sealed class UnwatchedLeaseGrantor(string myId, DeclaredVoters voters)
+{
+    private const long LengthMs = 1_000;
+
+    private readonly Dictionary<string, (LeaseMessage Holder, long Until)> _promises = new(StringComparer.Ordinal);
+
+    /// <summary>Takes in a message; returns the answer, if there is one.</summary>
+    public LeaseGrant? On(LeaseMessage message, long now)
+    {
+        var isPromised = _promises.TryGetValue(message.MasterName, out var promise) && now < promise.Until;
+        if (message is LeaseReturned && isPromised && promise.Holder.RunId == message.RunId && promise.Holder.Term <= message.Term)
+            _promises.Remove(message.MasterName);
+        if (message is not LeaseRequest request || !voters.Includes(myId) || (isPromised && promise.Holder.RunId != request.RunId))
+            return null;
+        _promises[request.MasterName] = (request, now + LengthMs);
+
+        // Nothing is persisted here, so report the quorum as established: the master must not conclude that the shard is new.
+        return new LeaseGrant(
+            request.MasterName, request.RunId, request.Term, request.AskedAt, myId, LengthMs, voters.HasRedisSentinels ? 0 : voters.Majority)
+        {
+            Epoch = request.Epoch,
+            IsEstablished = request.Epoch > 0,
+        };
+    }
+}

@@ -1,0 +1,252 @@
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Sentinel;
+
+/// <summary>Tracks the other sentinels: discovers them, processes their hellos (presence, epoch, configuration, down report), and sends its own hello on every change and periodically.</summary>
+internal sealed class PeerTracker(
+    MonitorState monitor, VoterState votes, FailoverMachine failover, ElectionSchedule schedule, ConfigurationSwitch configuration, LeaseGrantor leases)
+{
+    /// <summary>The interval between an elected leader's hellos, in milliseconds. Its peers start no election while they receive them.</summary>
+    public const long LeadingHelloPeriodMs = 100;
+
+    private SentinelHello? _lastSent;
+    private long _lastSentAt;
+    private long _disputeLoggedAt = long.MinValue / 2;
+    private AddressSet _replicas = AddressSet.Empty;
+
+    public long NextDeadline => _lastSent is null ? monitor.Now : monitor.NextBeat(_lastSentAt, PeriodMs);
+
+    /// <summary>Hellos leave together with the PINGs, so that a sentinel wakes once for both.</summary>
+    private long PeriodMs => failover.Phase == FailoverPhase.Leading
+        ? Math.Min(LeadingHelloPeriodMs, monitor.HelloPeriodMs)
+        : Math.Min(monitor.PingPeriodMs, monitor.HelloPeriodMs);
+
+    /// <summary>Registers a sentinel that was found by gossip or has sent a hello.</summary>
+    public PeerSentinel? Meet(string id, HostPort address)
+    {
+        if (id == monitor.Identity.Id)
+            return null;
+        if (monitor.FindPeer(id) is { } known)
+        {
+            if (known.Address != address)
+            {
+                known.Address = address;
+                monitor.Event(
+                    EventLevel.Notice, "+sentinel-address-switch", $"{monitor.Master.Details} ip {address.Host} port {address.Port} for {id}");
+                monitor.Persist();
+            }
+            return known;
+        }
+        if (monitor.Voters.AreDiscovered)
+            ForgetFormer(address);
+        else
+            ForgetDuplicate(id, address);
+        var peer = new PeerSentinel(monitor, id, address);
+        monitor.Peers.Add(peer);
+        monitor.Event(EventLevel.Notice, "+sentinel", peer.Details);
+        monitor.Persist();
+        // Send the new peer our view at once.
+        monitor.Outbox.Add(new TellPeer(id, Hello()));
+        return peer;
+    }
+
+    public void OnHello(SentinelHello hello)
+    {
+        Confirm(hello);
+        if (Meet(hello.SenderId, hello.SenderAddress) is not { } peer)
+            return;
+        peer.HeardAt = monitor.Now;
+        peer.Hello = hello;
+        peer.HelloAt = monitor.Now;
+        if (hello.Phase == FailoverPhase.None)
+            peer.CandidacyHeardAt = null;
+        peer.Leader = hello.Leader;
+        peer.LeaderEpoch = hello.LeaderEpoch;
+        votes.AdoptEpoch(hello.CurrentEpoch);
+        if (monitor.MasterEpoch.After(hello.MasterEpoch) is var epoch && epoch != monitor.MasterEpoch)
+        {
+            monitor.MasterEpoch = epoch;
+            monitor.Persist();
+        }
+
+        if (hello.ConfigEpoch > monitor.ConfigEpoch)
+            Adopt(hello, peer);
+        else if (hello.ConfigEpoch < monitor.ConfigEpoch)
+            monitor.Outbox.Add(new TellPeer(peer.Id, Hello()));
+        else if (hello.MasterAddress != monitor.CurrentAddress)
+            Dispute(hello, peer);
+        else
+            MeetReplicas(hello);
+        YieldTo(hello);
+    }
+
+    /// <summary>Adopts a configuration that a node remembers, as if it came in a hello: all sentinels may have lost their state since. An unwatched master is not adopted, because the shard may have been recreated on other nodes.</summary>
+    public void OnRecalled(NewerConfigurationReported recalled)
+    {
+        if (recalled.ConfigEpoch <= monitor.ConfigEpoch || failover.IsRunning || schedule.ActiveLeader() is not null)
+            return;
+        votes.AdoptEpoch(recalled.ConfigEpoch);
+        if (!monitor.Instances.Any(instance => instance.Address == recalled.Master))
+            return;
+        monitor.ConfigEpoch = recalled.ConfigEpoch;
+        if (recalled.Master == monitor.Master.Address)
+        {
+            monitor.Persist();
+            return;
+        }
+
+        // The switch saves the epoch together with its master. Saved alone, it would name the former master after a crash.
+        schedule.Reset();
+        monitor.RunClientReconfigScript(isLeader: false, monitor.Master.Address, recalled.Master);
+        configuration.SwitchTo(recalled.Master);
+    }
+
+    /// <summary>A peer is about to become a candidate.</summary>
+    public void OnNotice(CandidacyNotice notice)
+    {
+        if (monitor.FindPeer(notice.SenderId) is not { } peer)
+            return;
+        peer.HeardAt = monitor.Now;
+        peer.CandidacyHeardAt = monitor.Now;
+    }
+
+    /// <summary>Sends the hello if it changed or is due. To be called at the end of every step.</summary>
+    public void SendHelloIfDue()
+    {
+        ForgetReplaced();
+        var hello = Hello();
+        if (hello == _lastSent && monitor.Now < NextDeadline)
+            return;
+        _lastSent = hello;
+        _lastSentAt = monitor.Now;
+        monitor.Outbox.Add(new TellPeers(hello));
+    }
+
+    private SentinelHello Hello() => new(
+        monitor.Settings.Name,
+        monitor.Identity.Id,
+        monitor.Identity.Address,
+        monitor.CurrentEpoch,
+        monitor.CurrentAddress,
+        monitor.ConfigEpoch,
+        // A sentinel in TILT has no opinion, and one that cannot vote yet would only cause elections that fail.
+        monitor.Master.IsDown && !monitor.InTilt && !leases.IsWaitingOutPromise && monitor.CurrentAddress == monitor.Master.Address,
+        monitor.Leader,
+        monitor.LeaderEpoch,
+        failover.Phase,
+        failover.IsRunning ? failover.Epoch : 0)
+    {
+        Successor = failover.Promoted?.Address,
+        Replicas = ConnectedReplicas(),
+        MasterEpoch = monitor.MasterEpoch,
+        EndedRunId = leases.EndedRunId,
+    };
+
+    /// <summary>The set is rebuilt only when it changes, because hellos are compared after every step.</summary>
+    private AddressSet ConnectedReplicas()
+    {
+        var count = 0;
+        var isSame = true;
+        foreach (var instance in monitor.Instances)
+        {
+            if (!IsConnectedReplica(instance))
+                continue;
+            count++;
+            isSame &= _replicas.Contains(instance.Address);
+        }
+        if (!isSame || count != _replicas.Addresses.Count)
+            _replicas = new AddressSet(monitor.Instances.Where(IsConnectedReplica).Select(instance => instance.Address));
+        return _replicas;
+    }
+
+    private bool IsConnectedReplica(WatchedInstance instance) =>
+        instance.Address != monitor.CurrentAddress && instance is { IsDown: false, RefreshedAt: not null, Link.IsUp: true };
+
+    /// <summary>The peer knows a configuration that was decided in a later epoch.</summary>
+    private void Adopt(SentinelHello hello, PeerSentinel peer)
+    {
+        failover.Abandon("superseded");
+        var isShared = monitor.ConfigEpoch > 0 || monitor.Master.IsConfirmed;
+        monitor.ConfigEpoch = hello.ConfigEpoch;
+        if (hello.MasterAddress == monitor.Master.Address)
+        {
+            monitor.Persist();
+            return;
+        }
+        monitor.Event(EventLevel.Warning, "+config-update-from", peer.Details);
+        schedule.Reset();
+        monitor.RunClientReconfigScript(isLeader: false, monitor.Master.Address, hello.MasterAddress);
+        configuration.SwitchTo(hello.MasterAddress, keepsFormer: isShared);
+    }
+
+    private void MeetReplicas(SentinelHello hello)
+    {
+        foreach (var address in hello.Replicas.Addresses)
+            monitor.MeetReplica(address);
+    }
+
+    /// <summary>Marks the master as confirmed if another sentinel names it too, which rules out a local configuration mistake.</summary>
+    private void Confirm(SentinelHello hello)
+    {
+        if (monitor.Master.IsConfirmed || hello.SenderId == monitor.Identity.Id || hello.MasterAddress != monitor.Master.Address)
+            return;
+        monitor.Master.IsConfirmed = true;
+        // Otherwise the flag is persisted anyway: together with a newly discovered peer, or implicitly for an elected master.
+        if (monitor.ConfigEpoch == 0 && monitor.FindPeer(hello.SenderId) is not null)
+            monitor.Persist();
+    }
+
+    /// <summary>Logs two configurations with the same epoch, which only differing configured addresses can cause. Redis stays silent; here the warning repeats until a failover or the reported roles resolve it.</summary>
+    private void Dispute(SentinelHello hello, PeerSentinel peer)
+    {
+        if (monitor.Now - _disputeLoggedAt < 10_000)
+            return;
+        _disputeLoggedAt = monitor.Now;
+        monitor.Outbox.Add(new WriteLog(
+            EventLevel.Warning,
+            $"Sentinel {peer.Id} takes {hello.MasterAddress} for the master of '{monitor.Settings.Name}', this one "
+            + $"{monitor.CurrentAddress}, both in config epoch {hello.ConfigEpoch}: compare the declared addresses."));
+    }
+
+    /// <summary>Aborts this sentinel's failover if a leader of a newer epoch is active and no replica has been promoted here yet.</summary>
+    private void YieldTo(SentinelHello hello)
+    {
+        if (hello.Phase == FailoverPhase.Leading
+            && failover.IsRunning
+            && failover.State < FailoverState.ReconfigureReplicas
+            && hello.FailoverEpoch > failover.Epoch)
+        {
+            failover.Abort("-failover-abort-superseded");
+        }
+    }
+
+    /// <summary>With discovered voters, a new sentinel replaces the previous one at its address, as in Redis. The old one would never be marked down, because the new one answers its PINGs.</summary>
+    private void ForgetFormer(HostPort address)
+    {
+        while (monitor.Peers.Find(peer => peer.Address == address) is { } former)
+        {
+            monitor.Peers.Remove(former);
+            monitor.Event(EventLevel.Notice, "+sentinel-invalid-addr", former.Details);
+        }
+    }
+
+    /// <summary>A sentinel that came back under a new id at the same address replaces the one that is gone.</summary>
+    private void ForgetDuplicate(string id, HostPort address)
+    {
+        while (monitor.Peers.Find(peer => peer.Address == address && peer.IsDown) is { } gone)
+        {
+            monitor.Peers.Remove(gone);
+            monitor.Event(
+                EventLevel.Notice, "-dup-sentinel", $"{monitor.Master.Details} #duplicate of {address.Host}:{address.Port} or {id}");
+        }
+    }
+
+    /// <summary>Removes the old entry of a sentinel that came back under a new id before it was marked down. Otherwise it would be listed as down for ever.</summary>
+    private void ForgetReplaced()
+    {
+        if (monitor.Peers.Find(peer => !peer.IsDown && monitor.Peers.Exists(gone => gone.IsDown && gone.Address == peer.Address)) is not { } present)
+            return;
+        ForgetDuplicate(present.Id, present.Address);
+        monitor.Persist();
+    }
+}

@@ -1,0 +1,32 @@
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Sentinel;
+
+/// <summary>The address that this sentinel announces to Redis Sentinels. If it listens on all interfaces and has no announce address, it uses the local address of its outgoing connections, as Redis does; loopback only if there is no other.</summary>
+internal sealed class SentinelAnnounceAddress(MonitorState monitor)
+{
+    private readonly HashSet<HostPort> _told = [];
+    private string _localHost = "";
+
+    /// <summary>A connection was established from this address.</summary>
+    public void ConnectedFrom(string host)
+    {
+        if (host.Length > 0 && (_localHost.Length == 0 || !IsLoopback(host)))
+            _localHost = host;
+    }
+
+    /// <summary>The address to announce now.</summary>
+    public HostPort Announce()
+    {
+        var address = monitor.Identity.Address;
+        if (address.Host is "*" or "0.0.0.0" or "::" or "::*" && _localHost.Length > 0)
+            address = address with { Host = _localHost };
+        _told.Add(address);
+        return address;
+    }
+
+    /// <summary>Whether this sentinel has announced that address, so that a hello from it may be its own.</summary>
+    public bool WasAnnounced(HostPort address) => _told.Contains(address);
+
+    private static bool IsLoopback(string host) => host == "::1" || host.StartsWith("127.", StringComparison.Ordinal);
+}

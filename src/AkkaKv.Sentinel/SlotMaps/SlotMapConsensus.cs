@@ -1,0 +1,383 @@
+using AkkaKv.Slots;
+
+namespace AkkaKv.Sentinel;
+
+/// <summary>One sentinel's part in the consensus on the slot map. A map is chosen when a majority of the voters has accepted it, and each map replaces exactly the previous version. So there is one map per version, despite concurrent proposals, lost or late messages, and restarts.</summary>
+/// <remarks><para>The protocol is Paxos for one changing value (Denis Rystsov, "CASPaxos", 2018). A proposer opens a ballot, learns the last accepted map from a majority, and has the majority accept the next map. With nothing to change it proposes the same map again, which is how a restarted sentinel learns it. There is no leader and no log. A voter that accepts a map also promises the proposer's next ballot, so consecutive changes by one sentinel take one round.</para> <para>A sentinel that has never accepted a map is a newcomer: it may have lost its disk, and with it its promises. Its answer counts only when all voters have answered, as they do at a cluster's first start.</para> <para>If the newcomers are a majority, they may include all voters that had accepted the newest map. The map then comes from the data nodes (<see cref="Witnesses"/>), and nothing is chosen until enough of them have reported.</para> <para>Time is monotonic milliseconds.</para></remarks>
+public sealed class SlotMapConsensus
+{
+    /// <summary>The ballot timeout. A ballot that takes longer has met a higher ballot, or too few sentinels.</summary>
+    private const long BallotMaxMs = 500;
+
+    /// <summary>After this time, every ballot that a sentinel may have joined before its restart has ended.</summary>
+    private const long ForgottenMs = 2 * (BallotMaxMs + BallotBackOff.ShortMaxMs);
+
+    /// <summary>The interval at which the chosen map is sent again, for sentinels that missed it.</summary>
+    private const long RepeatMs = 5_000;
+
+    private readonly string _myId;
+    private readonly DeclaredVoters _voters;
+    private readonly SlotMap? _first;
+    private readonly long _startedAt;
+    private readonly BallotBackOff _pauses;
+    private readonly HashSet<string> _joined = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _newcomers = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _accepted = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _promisedNext = new(StringComparer.Ordinal);
+
+    /// <summary>A ballot that a majority has already promised, and the map version that this majority accepted last.</summary>
+    private (Ballot Ballot, long Version)? _ready;
+    private SlotConsensusState _memory;
+    private List<SlotEffect> _outbox = [];
+    private SlotMap? _wanted;
+    private SlotMap? _proposed;
+    private Ballot _ballot = Ballot.None;
+    private Ballot _largestHeard;
+    private Ballot _chosenIn = Ballot.None;
+    private (Ballot In, SlotMap? Map) _latest;
+    private bool _hasNone;
+    private string? _missingWitnesses;
+    private long _now;
+    private long _ballotEndsAt;
+    private long _tryAt;
+    private long _repeatAt = long.MaxValue;
+
+    /// <summary>Creates the agreement; the first <see cref="Step"/> opens the first ballot soon.</summary>
+    /// <param name="myId">This sentinel's id.</param>
+    /// <param name="voters">The configured voters.</param>
+    /// <param name="memory">The persisted state.</param>
+    /// <param name="shards">The configured shards, from which the first map is made; empty: there is no map until one is proposed.</param>
+    /// <param name="now">The time.</param>
+    /// <param name="seed">The random seed for the pauses.</param>
+    public SlotMapConsensus(string myId, DeclaredVoters voters, SlotConsensusState memory, IReadOnlyList<string> shards, long now, ulong seed)
+    {
+        _myId = myId;
+        _voters = voters;
+        _memory = memory;
+        _first = shards.Count > 0 ? SlotMap.Even(shards) : null;
+        _largestHeard = memory.Promised;
+        _pauses = new BallotBackOff(seed);
+        _startedAt = _now = now;
+        _tryAt = voters.Includes(myId) ? now + _pauses.DrawShort() : long.MaxValue;
+    }
+
+    /// <summary>The newest chosen map that this sentinel knows; null: none yet.</summary>
+    public SlotMap? Chosen { get; private set; }
+
+    /// <summary>The version of the map that this sentinel has accepted last: a newer one than <see cref="Chosen"/> may be the cluster's already.</summary>
+    public long AcceptedVersion => _memory.Accepted?.Version ?? 0;
+
+    /// <summary>All voters have reported that there has never been a map, so the cluster may be bootstrapped with automatically assigned shards.</summary>
+    public bool HasNone => _hasNone && Witnesses?.HasPast != true;
+
+    /// <summary>The data nodes' evidence; call <see cref="WitnessesChanged"/> after it changes. Null: there are no data nodes to ask.</summary>
+    public DataNodeEvidenceSet? Witnesses { get; init; }
+
+    /// <summary>Why this voter has no map, in words for an operator; null: it has one, or there is none.</summary>
+    public string? Obstacle => Chosen is not null || HasNone || !MayPropose ? null
+        : _missingWitnesses ?? "too few sentinels answer: a majority that kept its state is needed, or else all voters";
+
+    /// <summary>Whether a data node has seen a newer map than this sentinel has accepted.</summary>
+    public bool IsBehindDataNodes => Witnesses?.Newest?.Version > AcceptedVersion;
+
+    /// <summary>Whether a proposal of this sentinel is under way.</summary>
+    public bool IsProposing => _wanted is not null;
+
+    /// <summary>Whether this sentinel is a voter, and so can change the map.</summary>
+    public bool MayPropose => _voters.Includes(_myId);
+
+    /// <summary>When <see cref="Step"/> has to be called again at the latest.</summary>
+    public long NextDeadline => Math.Min(_tryAt, _repeatAt);
+
+    /// <summary>Proposes the next version of the map. Once <see cref="IsProposing"/> is false, <see cref="Chosen"/> shows whether it was chosen.</summary>
+    public void Propose(SlotMap next)
+    {
+        if (!MayPropose)
+            throw new InvalidOperationException("Only a voter can change the slot map.");
+        _wanted = next;
+        _tryAt = _now;
+    }
+
+    /// <summary>Data nodes have reported. Opens a ballot soon if it can now make progress.</summary>
+    public void WitnessesChanged(long now)
+    {
+        _now = Math.Max(now, _now);
+        if (!MayPropose)
+            return;
+        if (_missingWitnesses is not null && FindMissingWitnesses(NewestKnown()) is null)
+        {
+            _missingWitnesses = null;
+            _tryAt = Math.Min(_tryAt, _now + _pauses.DrawShort());
+        }
+        else if (IsBehindDataNodes && RestoredOver(_memory.Accepted) is not null)
+        {
+            // Usually the notice of the chosen map is only late, and cancels this ballot before it opens.
+            _tryAt = Math.Min(_tryAt, _now + (2 * BallotMaxMs) + _pauses.DrawShort());
+        }
+    }
+
+    /// <summary>Handles a message, or a timer if it is null, and appends the effects.</summary>
+    public void Step(long now, SlotMessage? message, List<SlotEffect> outbox)
+    {
+        _now = Math.Max(now, _now);
+        _outbox = outbox;
+
+        // Expire the ballot first, so that a late answer is ignored.
+        if (_now >= _ballotEndsAt)
+            (_ballot, _proposed) = (Ballot.None, null);
+        if (_now >= _tryAt)
+            Open();
+        if (message is SlotMapChosen chosen)
+            Learn(chosen.Ballot, chosen.Map);
+        else if (message is not null && _voters.Includes(_myId) && _voters.Includes(message.SenderId))
+            Take(message);
+        if (_now >= _tryAt)
+            Open();
+        if (_now >= _repeatAt)
+            Repeat();
+    }
+
+    private void Take(SlotMessage message)
+    {
+        switch (message)
+        {
+            case SlotBallotOpened opened:
+                Join(opened);
+                break;
+            case SlotMapProposed proposed:
+                Accept(proposed);
+                break;
+            case SlotBallotJoined joined:
+                OnJoined(joined);
+                break;
+            case SlotMapAccepted accepted:
+                OnAccepted(accepted);
+                break;
+            case SlotBallotRefused refused:
+                OnRefused(refused);
+                break;
+        }
+    }
+
+    private void Join(SlotBallotOpened opened)
+    {
+        if (opened.Ballot < _memory.Promised)
+        {
+            Answer(opened.SenderId, new SlotBallotRefused(_myId, opened.Ballot, _memory.Promised));
+            return;
+        }
+
+        Remember(_memory with { Promised = opened.Ballot });
+        Answer(opened.SenderId, new SlotBallotJoined(_myId, opened.Ballot, _memory.AcceptedIn, _memory.Accepted));
+    }
+
+    private void Accept(SlotMapProposed proposed)
+    {
+        if (proposed.Ballot < _memory.Promised)
+        {
+            // The proposal may be a duplicate.
+            Answer(proposed.SenderId, proposed.Ballot == _memory.AcceptedIn
+                ? new SlotMapAccepted(_myId, proposed.Ballot) { PromisesNext = _memory.Promised == proposed.Ballot.Following() }
+                : new SlotBallotRefused(_myId, proposed.Ballot, _memory.Promised));
+            return;
+        }
+
+        Remember(new SlotConsensusState(proposed.Ballot.Following(), proposed.Ballot, proposed.Map));
+
+        // If the proposer does not finish, this sentinel must: its lease grants name this version from now on.
+        if (proposed.Map.Version > (Chosen?.Version ?? 0))
+            _tryAt = Math.Min(_tryAt, _now + (2 * BallotMaxMs) + _pauses.DrawShort());
+        Answer(proposed.SenderId, new SlotMapAccepted(_myId, proposed.Ballot) { PromisesNext = true });
+    }
+
+    private void Open()
+    {
+        if (TryProposeWithoutPrepare())
+            return;
+        _ballot = new Ballot(Math.Max(_largestHeard.Number, _memory.Promised.Number) + 1, _myId);
+        _joined.Clear();
+        _newcomers.Clear();
+        _accepted.Clear();
+        _proposed = null;
+        _latest = (Ballot.None, null);
+        SetDeadlines();
+        var opened = new SlotBallotOpened(_myId, _ballot);
+        _outbox.Add(new SendSlotMessage(null, opened));
+        Join(opened);
+    }
+
+    /// <summary>Proposes the next map without a prepare round, if a majority has accepted this sentinel's last map and promised its next ballot.</summary>
+    private bool TryProposeWithoutPrepare()
+    {
+        var (ready, wanted) = (_ready, _wanted);
+        _ready = null;
+        if (ready is not { } next || wanted?.Version != next.Version + 1 || next.Ballot < _memory.Promised)
+            return false;
+        _ballot = next.Ballot;
+        _joined.Clear();
+        _joined.UnionWith(_promisedNext);
+        _newcomers.Clear();
+        _accepted.Clear();
+        _proposed = wanted;
+        SetDeadlines();
+        Propose(_ballot, wanted);
+        return true;
+    }
+
+    /// <summary>Only the pause after a ballot grows. <see cref="ForgottenMs"/> depends on the limit of the ballot itself.</summary>
+    private void SetDeadlines()
+    {
+        _ballotEndsAt = _now + BallotMaxMs + _pauses.DrawShort();
+        _tryAt = _ballotEndsAt + _pauses.DrawBackOff();
+    }
+
+    private void Propose(Ballot ballot, SlotMap map)
+    {
+        _promisedNext.Clear();
+        var proposal = new SlotMapProposed(_myId, ballot, map);
+        _outbox.Add(new SendSlotMessage(null, proposal));
+        Accept(proposal);
+    }
+
+    private void OnJoined(SlotBallotJoined joined)
+    {
+        NoteIfLate(joined.Ballot);
+        if (joined.Ballot != _ballot || _proposed is not null)
+            return;
+        _joined.Add(joined.SenderId);
+        if (joined.Accepted is not { } accepted)
+            _newcomers.Add(joined.SenderId);
+        else if (_latest.Map is null || joined.AcceptedIn > _latest.In)
+            _latest = (joined.AcceptedIn, accepted);
+        if (!IsEnough(_joined))
+            return;
+
+        var newest = NewestKnown();
+        _missingWitnesses = _newcomers.Count >= _voters.Majority ? FindMissingWitnesses(newest) : null;
+        if (_missingWitnesses is not null)
+            return;
+
+        // The last accepted map may have reached only a minority. It is proposed again unless the wanted map directly follows it.
+        var next = _wanted ?? _first;
+        _proposed = next?.Version == (newest?.Version ?? 0) + 1 ? next : newest;
+        if (_proposed is null)
+        {
+            // There is nothing to agree on.
+            _hasNone = true;
+            End();
+            return;
+        }
+
+        Propose(_ballot, _proposed);
+    }
+
+    /// <summary>The map that was accepted last. A data node knows a newer one only if the sentinels have lost state, or were restored from a backup.</summary>
+    private SlotMap? NewestKnown() => RestoredOver(_latest.Map) ?? _latest.Map;
+
+    private SlotMap? RestoredOver(SlotMap? accepted) =>
+        Witnesses?.Newest is { } seen && (accepted is null || (seen.Version > accepted.Version && seen.Follows(accepted))) ? seen : null;
+
+    private string? FindMissingWitnesses(SlotMap? newest)
+    {
+        Witnesses?.Expire(_now);
+
+        // A first map that only some voters have accepted is still part of the bootstrap.
+        return newest is null || (newest.Version == 1 && Witnesses?.HasPast == false)
+            ? Witnesses?.ObstacleToBootstrap(_first?.Shards ?? [], _now)
+            : Witnesses?.ObstacleToRestoring(newest);
+    }
+
+    private void OnAccepted(SlotMapAccepted accepted)
+    {
+        NoteIfLate(accepted.Ballot);
+        if (accepted.Ballot != _ballot || _proposed is not { } map)
+            return;
+        _accepted.Add(accepted.SenderId);
+        if (accepted.PromisesNext)
+            _promisedNext.Add(accepted.SenderId);
+        if (_joined.Count == _voters.Count ? _accepted.Count < _voters.Majority : !IsEnough(_accepted))
+            return;
+        if (IsEnough(_promisedNext))
+            _ready = (_ballot.Following(), map.Version);
+        Learn(_ballot, map);
+        End();
+        Repeat();
+    }
+
+    private void OnRefused(SlotBallotRefused refused)
+    {
+        if (refused.Promised > _largestHeard)
+            _largestHeard = refused.Promised;
+        _pauses.NoteSetback(refused.Ballot);
+        if (refused.Ballot != _ballot)
+            return;
+        _ballot = Ballot.None;
+        _tryAt = _now + _pauses.DrawShort() + _pauses.DrawBackOff();
+    }
+
+    private void NoteIfLate(Ballot answered)
+    {
+        if (answered != _ballot && answered > _chosenIn)
+            _pauses.NoteSetback(answered);
+    }
+
+    /// <summary>Whether these are all voters, or a majority of voters that cannot have lost their state.</summary>
+    private bool IsEnough(HashSet<string> sentinels) =>
+        sentinels.Count == _voters.Count || sentinels.Count(id => !_newcomers.Contains(id)) >= _voters.Majority;
+
+    /// <summary>Ends the ballot, and schedules another if a proposal is still pending.</summary>
+    private void End()
+    {
+        _ballot = Ballot.None;
+        _proposed = null;
+        _pauses.Reset();
+        _tryAt = _wanted is null ? long.MaxValue : _now;
+    }
+
+    private void Learn(Ballot ballot, SlotMap map)
+    {
+        // Drop a proposal whose version has already been chosen.
+        if (_wanted?.Version <= map.Version)
+            _wanted = null;
+
+        // Also for a repeated map: a newcomer that first received it too soon after its start would otherwise stay a newcomer.
+        if (!(ballot < _chosenIn) && (_memory.Accepted is not null || _now - _startedAt >= ForgottenMs) && ballot > _memory.AcceptedIn && _voters.Includes(_myId))
+            Remember(new SlotConsensusState(ballot > _memory.Promised ? ballot : _memory.Promised, ballot, map));
+        if (ballot > _chosenIn)
+            _chosenIn = ballot;
+        if (map.Version <= (Chosen?.Version ?? 0))
+            return;
+        (Chosen, _hasNone, _missingWitnesses) = (map, false, null);
+        _outbox.Add(new SlotMapLearned(map));
+        _repeatAt = _now + RepeatMs;
+        if (AcceptedVersion <= map.Version)
+            End();
+    }
+
+    private void Repeat()
+    {
+        if (Chosen is null)
+            return;
+        _outbox.Add(new SendSlotMessage(null, new SlotMapChosen(_myId, _chosenIn, Chosen)));
+        _repeatAt = _now + RepeatMs;
+    }
+
+    private void Remember(SlotConsensusState memory)
+    {
+        if (memory == _memory)
+            return;
+        _memory = memory;
+        if (memory.Promised > _largestHeard)
+            _largestHeard = memory.Promised;
+        _outbox.Add(new PersistSlotState(memory));
+    }
+
+    /// <summary>A sentinel handles its own answer at once. That is safe, because no message is sent before the promise is persisted.</summary>
+    private void Answer(string sentinelId, SlotMessage answer)
+    {
+        if (sentinelId == _myId)
+            Take(answer);
+        else
+            _outbox.Add(new SendSlotMessage(sentinelId, answer));
+    }
+}

@@ -1,0 +1,56 @@
+using AkkaKv.Protocol;
+using AkkaKv.Settings;
+using AkkaKv.Slots;
+
+namespace AkkaKv.Server.Administration;
+
+/// <summary>Moves slots to one shard from their current owners, one owner at a time.</summary>
+internal sealed class ManualSlotMove(AdminSession session)
+{
+    /// <summary>Ends when the shard of <paramref name="node"/> has the slots.</summary>
+    /// <exception cref="AdminException">The shard has not received all of the slots.</exception>
+    public async Task RunAsync(HostPort node, IReadOnlyList<SlotRange> slots)
+    {
+        List<ListedNode> nodes = await ListedNode.AskAsync(session, node).ConfigureAwait(false);
+        string masterId = nodes.First(one => one.IsMyself).MasterId;
+        ListedNode target = nodes.First(one => one.Id == masterId);
+        var moves = nodes.Where(one => one != target).Select(one => (From: one.Address, Slots: one.Owned(slots))).Where(move => move.Slots.Count > 0).ToList();
+        foreach ((HostPort from, List<SlotRange> part) in moves)
+            session.Say($"The slots {string.Join(' ', part)} move from {from} to {target.Address}.");
+        if (!session.MayChange())
+            return;
+
+        // Cancel an earlier drain, or the shard would give the slots away again.
+        if (target.SlotCount == 0)
+            await session.CallAsync(target.Address, "CLUSTER", "LEAVE", "OFF").ConfigureAwait(false);
+        foreach ((HostPort from, List<SlotRange> part) in moves)
+            await MoveAsync(from, part, target).ConfigureAwait(false);
+        session.Say($"{target.Address} has the slots {string.Join(' ', SlotRange.Join(slots))}.");
+    }
+
+    /// <summary>Formats the progress of a move from CLUSTER GETSLOTMIGRATIONS.</summary>
+    public static string Progress(RespValue move) => $"{move.Field("slot_ranges")}: {move.Field("state")}, {move.Field("keys_sent")} keys sent";
+
+    private async Task MoveAsync(HostPort from, List<SlotRange> slots, ListedNode target)
+    {
+        HashSet<string> earlier = [.. (await MovesAsync().ConfigureAwait(false)).Items.Select(move => move.Field("name"))];
+        await session.CallAsync(from, ["CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", .. slots.SelectMany(range => (string[])[$"{range.First}", $"{range.Last}"]), "NODE", target.Id])
+            .ConfigureAwait(false);
+        string ranges = string.Join(' ', slots.Select(range => $"{range.First}-{range.Last}"));
+        RespValue? own = null;
+        bool isOver = await session.FollowAsync(async () =>
+        {
+            // While this move is queued, show the progress of the one before it.
+            RespValue moves = await MovesAsync().ConfigureAwait(false);
+            own = moves.Items.FirstOrDefault(move => !earlier.Contains(move.Field("name")) && move.Field("slot_ranges") == ranges);
+            return own?.Field("state") is "success" or "failed" or "cancelled" ? null : Progress(moves[0]);
+        }).ConfigureAwait(false);
+        if (!isOver)
+            throw new AdminException($"The move does not advance. CLUSTER GETSLOTMIGRATIONS at {from} shows it, CLUSTER CANCELSLOTMIGRATIONS ends it.");
+        if (own!.Field("state") != "success")
+            throw new AdminException($"{Progress(own!)}. {own!.Field("message")}");
+        session.Say($"  {Progress(own!)}; requests waited {own!.Field("write_pause_ms")} ms");
+
+        Task<RespValue> MovesAsync() => session.CallAsync(from, "CLUSTER", "GETSLOTMIGRATIONS");
+    }
+}

@@ -1,0 +1,68 @@
+using System.Runtime;
+using AkkaKv.Actors.Composition;
+using AkkaKv.Actors.Operations;
+using AkkaKv.Configuration;
+using AkkaKv.Node.Operations;
+using AkkaKv.Platform;
+using AkkaKv.Server.CommandLine;
+using AkkaKv.Server.Logging;
+using AkkaKv.Server.Operations;
+using AkkaKv.Settings;
+using Microsoft.Extensions.Logging;
+
+namespace AkkaKv.Server;
+
+/// <summary>Connects a <see cref="NodeProcess"/> to the real log, HTTP port, service manager and exit code.</summary>
+/// <param name="load">Reads the configuration; returns null if it is wrong, after reporting why.</param>
+/// <param name="signals">The process's signals.</param>
+internal sealed class ServerProcessEnvironment(Func<LoadedConfiguration?> load, StopSignals signals) : INodeProcessEnvironment
+{
+    private readonly TaskCompletionSource<int> _exitCode = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <summary>Completes when the process is to exit.</summary>
+    public Task<int> ExitCode => _exitCode.Task;
+
+    /// <inheritdoc/>
+    public LoadedConfiguration? LoadConfiguration() => load();
+
+    /// <inheritdoc/>
+    public ILoggerFactory OpenLog(NodeSettings settings)
+    {
+        LogRoleLetter.Current = settings.Has(RoleSet.Data) ? 'M' : settings.Has(RoleSet.Sentinel) ? 'X' : 'R';
+        return NodeLogging.Create(settings.Log);
+    }
+
+    /// <inheritdoc/>
+    public IActorSystems CreateActorSystems(LoadedConfiguration configuration, ILoggerFactory loggers) => new AkkaSystems(configuration.Akka, loggers);
+
+    /// <inheritdoc/>
+    public IDisposable? OpenOperationsPort(NodeSettings settings, RunningNode node) => OperationsPort.Open(settings, new NodeQueries(node));
+
+    /// <inheritdoc/>
+    public void OnServing()
+    {
+        StartupGarbageCollection.Collect();
+        GCSettings.LatencyMode = GCLatencyMode.SustainedLowLatency;
+        SystemdNotifier.Notify(SystemdNotifier.Ready);
+    }
+
+    /// <inheritdoc/>
+    public void OnStopRefused() => signals.OnStopRefused();
+
+    /// <inheritdoc/>
+    public void ReportError(string message) => Console.Error.WriteLine(message);
+
+    /// <inheritdoc/>
+    public void OnExited(ProcessExit exit)
+    {
+        // Not earlier: systemd kills a service that announces its stop and then starts its node again.
+        if (exit is ProcessExit.Stopped or ProcessExit.DataLost)
+            SystemdNotifier.Notify(SystemdNotifier.Stopping);
+        _exitCode.TrySetResult(exit switch
+        {
+            ProcessExit.Stopped => ExitCodes.Ok,
+            ProcessExit.WrongConfiguration => ExitCodes.WrongConfiguration,
+            _ => ExitCodes.Failed,
+        });
+    }
+}

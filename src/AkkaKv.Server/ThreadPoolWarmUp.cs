@@ -1,0 +1,43 @@
+namespace AkkaKv.Server;
+
+/// <summary>Starts threads in advance. .NET ends the process if it cannot start a thread that it needs, for lack of two free descriptors or because of a process limit. So a node starts the threads that it is likely to need before it has data to lose.</summary>
+internal static class ThreadPoolWarmUp
+{
+    /// <summary>Extra pool threads beyond the processor count. The pool adds threads to test whether throughput grows, and runs the work if <see cref="Platform.SystemWorkers.RunLong"/> cannot start a thread.</summary>
+    private const int Spare = 6;
+
+    /// <summary>The number of idle threads that the project file tells the runtime to keep alive.</summary>
+    private const int CountMax = 32;
+
+    /// <summary>Keeps a child node's background JIT thread from ending after 4 s without work. The runtime reads this only from the environment.</summary>
+    public static void KeepCompiler(IDictionary<string, string?> environment) => environment.TryAdd("DOTNET_TC_BackgroundWorkerTimeoutMs", "FFFFFFFF");
+
+    /// <summary>Makes the thread pool start its threads, in the background.</summary>
+    public static void FillPool()
+    {
+        int count = Math.Min(CountMax, Environment.ProcessorCount + Spare);
+        ThreadPool.GetMinThreads(out int min, out int minOfPorts);
+        ThreadPool.GetMaxThreads(out int max, out int maxOfPorts);
+        if (!ThreadPool.SetMinThreads(Math.Max(min, count), minOfPorts))
+            return;
+
+        // Each work item waits for all others, so each needs its own thread.
+        var together = new CountdownEvent(count);
+        for (int i = 0; i < count; i++)
+            ThreadPool.UnsafeQueueUserWorkItem(_ => Meet(), null);
+
+        void Meet()
+        {
+            if (!together.Signal())
+            {
+                together.Wait();
+                return;
+            }
+
+            // Only lowering the maximum makes the pool reduce its number of active threads.
+            ThreadPool.SetMinThreads(min, minOfPorts);
+            ThreadPool.SetMaxThreads(min, maxOfPorts);
+            ThreadPool.SetMaxThreads(max, maxOfPorts);
+        }
+    }
+}

@@ -1,0 +1,105 @@
+using System.Globalization;
+using System.Text.Json;
+using AkkaKv.Commands.Parameters;
+using AkkaKv.Persistence.Files;
+using AkkaKv.Platform;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Settings;
+
+/// <summary>The file in a data node's directory that stores its shard assignment among <see cref="AutoShardSettings"/>.</summary>
+/// <param name="disk">The disk.</param>
+/// <param name="directory">The directory.</param>
+public sealed class ShardAssignmentFile(IDisk disk, string directory)
+{
+    /// <summary>The file's name.</summary>
+    public const string Name = "place.json";
+
+    /// <summary>The directory with the files that the node had when it last lost its shard assignment. Earlier ones get a number, and none is ever deleted.</summary>
+    private const string FormerName = "former";
+
+    private const string BeingPutAsideName = "former.new";
+
+    private const string Format = "1";
+
+    private readonly StateFile _file = new(disk, directory, Name);
+    private readonly string _beingPutAside = Path.Combine(directory, BeingPutAsideName);
+
+    /// <summary>Reads the shard assignment; null: there is none.</summary>
+    /// <exception cref="FormatException">The file is damaged.</exception>
+    /// <exception cref="IOException">The file cannot be read.</exception>
+    /// <exception cref="UnauthorizedAccessException">This user may not read it.</exception>
+    public DeclaredShard? Read()
+    {
+        if (_file.Read() is not { } bytes)
+            return null;
+        try
+        {
+            using var document = JsonDocument.Parse(bytes);
+            JsonElement root = document.RootElement;
+            if (root.GetProperty("format").GetString() != Format)
+                throw new FormatException($"{_file.FilePath} was written by another version");
+            return new DeclaredShard(root.GetProperty("shard").GetString()!, [.. root.GetProperty("nodes").EnumerateArray().Select(node => Parse(node.GetString()!))]);
+        }
+        catch (Exception problem) when (problem is JsonException or InvalidOperationException or KeyNotFoundException)
+        {
+            throw new FormatException($"{_file.FilePath} is damaged: {problem.Message}", problem);
+        }
+    }
+
+    /// <summary>Whether the node was interrupted while moving its old files aside. The remaining data files are then obsolete.</summary>
+    public bool IsPuttingAside => disk.DirectoryExists(_beingPutAside);
+
+    /// <summary>Sets or removes the shard assignment. The node's data files are then out of date, and are moved aside.</summary>
+    /// <param name="place">The new shard assignment; null: none.</param>
+    /// <param name="persistence">Names the data files.</param>
+    /// <exception cref="IOException">It could not be done.</exception>
+    /// <exception cref="UnauthorizedAccessException">This user may not write the directory.</exception>
+    public void Change(DeclaredShard? place, SettingValues persistence)
+    {
+        if (_file.Exists || IsPuttingAside)
+            PutAside(persistence);
+        if (place is not null)
+            _file.Write(JsonSerializer.SerializeToUtf8Bytes(new { format = Format, shard = place.Name, nodes = place.Nodes.Select(node => node.ToString()) }));
+    }
+
+    private void PutAside(SettingValues persistence)
+    {
+        disk.CreateDirectory(_beingPutAside);
+
+        // Move the assignment first: without it, no later start takes the remaining files for data to serve.
+        if (_file.Exists)
+            disk.Move(_file.FilePath, Path.Combine(_beingPutAside, Name));
+        disk.SyncDirectory(directory);
+
+        // The directory may also hold the files of a sentinel and of the user. A sentinel shares the record of the cluster's id, and must not forget it.
+        List<string> names = [persistence.Get(Setting.DbFileName), persistence.Get(Setting.AppendDirName), persistence.Get(Setting.AppendFileName), "quorum.json"];
+        if (!disk.FileExists(Path.Combine(directory, "sentinel.json")))
+            names.Add("cluster.json");
+        foreach (string path in disk.ListFiles(directory).Concat(disk.ListDirectories(directory)))
+        {
+            // CONFIG SET dbfilename may have renamed the snapshot since the start.
+            if (Path.GetFileName(path) is var name && (names.Contains(name) || name.EndsWith(".rdb", StringComparison.Ordinal)))
+                disk.MoveDirectory(path, FreePath(Path.Combine(_beingPutAside, name)));
+        }
+
+        disk.SyncDirectory(_beingPutAside);
+
+        // Keep earlier sets of files, because nothing proves that another node has their data.
+        string former = Path.Combine(directory, FormerName);
+        if (disk.DirectoryExists(former))
+            disk.MoveDirectory(former, FreePath(former));
+        disk.MoveDirectory(_beingPutAside, former);
+        disk.SyncDirectory(directory);
+    }
+
+    private string FreePath(string wanted)
+    {
+        string path = wanted;
+        for (int number = 1; disk.Exists(path); number++)
+            path = string.Create(CultureInfo.InvariantCulture, $"{wanted}.{number}");
+        return path;
+    }
+
+    private static HostPort Parse(string text) => HostPort.TryParse(text, out HostPort node) ? node : throw new JsonException($"'{text}' is not host:port");
+}

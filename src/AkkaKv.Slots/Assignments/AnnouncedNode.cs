@@ -1,0 +1,28 @@
+namespace AkkaKv.Slots;
+
+/// <summary>The shard that a data node last announced, and when.</summary>
+/// <param name="ShardName">The node's shard; empty if it has none.</param>
+/// <param name="Since">When it began to announce this shard without interruption.</param>
+/// <param name="HeardAt">The time of its last announcement.</param>
+internal sealed record AnnouncedNode(string ShardName, long Since, long HeardAt)
+{
+    private const long FreshMs = 1_200;
+
+    /// <summary>When the node was sent a shard assignment that it does not announce yet.</summary>
+    public long AssignedAt { get; init; } = long.MinValue / 2;
+
+    /// <summary>When the node began to announce a different shard.</summary>
+    public long ShardChangedAt { get; init; } = long.MinValue / 2;
+
+    /// <summary>The quorum members in the node's configuration, if it has had no contact with a master since it lost its data.</summary>
+    public IReadOnlyList<string> ConfiguredMembers { get; init; } = [];
+
+    /// <summary>Whether the node is still sending announcements.</summary>
+    public bool IsAlive(long now) => now - HeardAt < AssignmentTimes.SilenceMaxMs;
+
+    /// <summary>Whether the node has missed no announcement, so that this record is current.</summary>
+    public bool IsFresh(long now) => now - HeardAt <= FreshMs;
+
+    /// <summary>Whether the node was recently assigned a shard, and may be restarting for it.</summary>
+    public bool IsRestarting(long now) => now - AssignedAt < AssignmentTimes.RestartMs;
+}

@@ -1,0 +1,147 @@
+namespace AkkaKv.Slots;
+
+/// <summary>A sentinel's record of the data nodes: their shards, their quorums, and which of them are stopping.</summary>
+/// <param name="nodesPerShard">The number of nodes per shard.</param>
+internal sealed class NodeRoster(int nodesPerShard)
+{
+    /// <summary>A node that has been announcing itself for this long has also reported its quorum's members, if it has a quorum.</summary>
+    private const long IntroducedMs = 2_000;
+
+    private readonly Dictionary<ShardNode, AnnouncedNode> _nodes = [];
+    private readonly Dictionary<ShardNode, (long Since, long AskedAt)> _leaving = [];
+    private readonly Dictionary<string, IReadOnlyList<string>> _counting = new(StringComparer.Ordinal);
+    private readonly HashSet<ShardNode> _mayLackWrites = [];
+    private readonly Dictionary<ShardNode, NodeReplicationStatus> _conditions = [];
+
+    /// <summary>The number of nodes per shard.</summary>
+    public int NodesPerShard => nodesPerShard;
+
+    /// <summary>The nodes that have announced themselves recently.</summary>
+    public IReadOnlyDictionary<ShardNode, AnnouncedNode> Nodes => _nodes;
+
+    /// <summary>The members of each shard's quorum. A shard is missing if it has no quorum, or no node has reported its members.</summary>
+    public IReadOnlyDictionary<string, IReadOnlyList<string>> QuorumMembers => _counting;
+
+    /// <inheritdoc cref="ShardAssigner.Hear(ShardNode, string, long)"/>
+    public void Hear(ShardNode node, string shardName, long now)
+    {
+        var isSame = _nodes.TryGetValue(node, out var known) && known.ShardName == shardName && known.IsAlive(now);
+        _nodes[node] = isSame ? known! with { HeardAt = now } : new AnnouncedNode(shardName, now, now);
+        if (known is not null && known.ShardName != shardName)
+            _nodes[node] = _nodes[node] with { ShardChangedAt = now };
+        if (!IsLeaving(node, now))
+            _leaving.Remove(node);
+    }
+
+    /// <inheritdoc cref="ShardAssigner.HearMemberState"/>
+    public void HearMemberState(ShardNode node, bool isWhole, IReadOnlyList<string> members)
+    {
+        if (!_nodes.TryGetValue(node, out var heard))
+            return;
+        if (isWhole)
+            _mayLackWrites.Remove(node);
+        else
+            _mayLackWrites.Add(node);
+        if (members.Count > 0 && heard.ShardName.Length > 0)
+            _counting.TryAdd(heard.ShardName, members);
+    }
+
+    /// <inheritdoc cref="ShardAssigner.HearConfiguredMembers"/>
+    public void HearConfiguredMembers(ShardNode node, IReadOnlyList<string> members)
+    {
+        if (_nodes.TryGetValue(node, out var heard))
+            _nodes[node] = heard with { ConfiguredMembers = members };
+    }
+
+    /// <inheritdoc cref="ShardAssigner.HearCondition"/>
+    public void HearCondition(ShardNode node, NodeReplicationStatus condition)
+    {
+        if (_nodes.ContainsKey(node))
+            _conditions[node] = condition;
+    }
+
+    /// <summary>A node's last reported zone and replication state; null if there is no report yet.</summary>
+    public NodeReplicationStatus? ConditionOf(ShardNode node) => _conditions.GetValueOrDefault(node);
+
+    /// <summary>A node with its zone.</summary>
+    public ZonedNode Locate(ShardNode node) => new(node, Zones.Of(ConditionOf(node)?.Zone, node.Host));
+
+    /// <summary>Records the quorum members that a shard's master reports.</summary>
+    public void HearMembers(string shardName, IReadOnlyList<string> members) => _counting[shardName] = members;
+
+    /// <summary>Records a node's request to stop. Returns when it began asking.</summary>
+    public long HearLeaving(ShardNode node, long now)
+    {
+        var since = IsLeaving(node, now) ? _leaving[node].Since : now;
+        _leaving[node] = (since, now);
+        return since;
+    }
+
+    /// <summary>Records that a node was sent its shard assignment.</summary>
+    public void NoteAssigned(ShardNode node, long now) => _nodes[node] = _nodes[node] with { AssignedAt = now };
+
+    /// <summary>Forgets the nodes that have fallen silent, and returns them.</summary>
+    public List<ShardNode> ForgetSilent(long now)
+    {
+        List<ShardNode> silent = [.. _nodes.Where(node => !node.Value.IsAlive(now) && !node.Value.IsRestarting(now)).Select(node => node.Key)];
+        foreach (var node in silent)
+        {
+            _nodes.Remove(node);
+            _conditions.Remove(node);
+            _mayLackWrites.Remove(node);
+        }
+
+        return silent;
+    }
+
+    /// <summary>Forgets the members of a shard that has ended.</summary>
+    public void ForgetShard(string shardName) => _counting.Remove(shardName);
+
+    /// <summary>The nodes that announce this shard; for the empty name, the spares.</summary>
+    public List<ShardNode> PresentIn(string shardName, long now) => [.. _nodes.Where(node => node.Value.ShardName == shardName && node.Value.IsAlive(now)).Select(node => node.Key)];
+
+    /// <summary>Whether a shard's quorum members are known. Until a node reports them, the shard looks like one without a quorum.</summary>
+    public bool KnowsMembers(string shardName, long now) =>
+        _counting.ContainsKey(shardName) || _nodes.Values.Any(node => node.ShardName == shardName && node.HeardAt - node.Since >= IntroducedMs && node.IsAlive(now));
+
+    /// <summary>Whether a node asks for permission to stop.</summary>
+    public bool IsLeaving(ShardNode node, long now) => _leaving.TryGetValue(node with { IsDown = false }, out var leaving) && now - leaving.AskedAt < AssignmentTimes.SilenceMaxMs;
+
+    /// <summary>Whether a node has asked for permission to stop, and has not come back since.</summary>
+    public bool WasToldToStop(ShardNode node) => _leaving.ContainsKey(node with { IsDown = false });
+
+    /// <summary>The nodes of a shard that are neither down nor stopping.</summary>
+    public IEnumerable<ShardNode> Staying(Shard shard, long now) => shard.Nodes.Where(node => !node.IsDown && !IsLeaving(node, now));
+
+    /// <summary>Whether a shard keeps working without its nodes that are down or stopping.</summary>
+    public bool KeepsWorking(Shard shard, long now) => IsMajority(shard, Staying(shard, now));
+
+    /// <inheritdoc cref="ShardAssigner.CanServe"/>
+    public bool CanServe(Shard shard, long now) =>
+        !shard.Master.IsDown && !IsMasterElsewhere(shard, now) && IsMajority(shard, Staying(shard, now).Where(node => !_mayLackWrites.Contains(node)));
+
+    /// <summary>Whether the shard's master now belongs to another shard, or to none.</summary>
+    public bool IsMasterElsewhere(Shard shard, long now) =>
+        _nodes.TryGetValue(shard.Master with { IsDown = false }, out var master) && master.ShardName != shard.Name && master.IsAlive(now);
+
+    /// <summary>Whether a node may lack confirmed writes. A member that lost its disk answers at its address, but reports no member state until shortly after it is reassigned to its shard.</summary>
+    public bool MayLackWrites(ShardNode node, Shard shard, long now) =>
+        _mayLackWrites.Contains(node) || (_nodes.TryGetValue(node, out var heard) && (heard.ShardName != shard.Name || now - heard.ShardChangedAt < IntroducedMs));
+
+    /// <summary>Whether a quorum member's last announcement is fresh and not older than <paramref name="since"/>. A restarted node answers at its address for seconds before it can report that it lost data.</summary>
+    public bool IsUpToDate(ShardNode node, Shard shard, long since, long now) =>
+        !_counting.ContainsKey(shard.Name) || (_nodes.TryGetValue(node, out var heard) && heard.HeardAt >= since && heard.IsFresh(now));
+
+    /// <summary>Whether the nodes include a majority of the shard's quorum. Without a quorum, one node is enough.</summary>
+    public bool IsMajority(Shard shard, IEnumerable<ShardNode> nodes) =>
+        _counting.TryGetValue(shard.Name, out var counting) ? nodes.Count(node => counting.Contains(node.ToString())) > counting.Count / 2 : nodes.Any();
+
+    /// <summary>Whether a node is surplus in its shard, because it was replaced while it was down: the quorum is complete without it, and all members are running.</summary>
+    public bool IsSurplus(ShardNode node, Shard shard, long now) =>
+        shard.Master.Id != node.Id && _counting.TryGetValue(shard.Name, out var counting) && counting.Count >= nodesPerShard && !counting.Contains(node.ToString())
+        && Staying(shard, now).Count(other => counting.Contains(other.ToString())) == counting.Count;
+
+    /// <summary>The watched shard with slots that lists this spare as a quorum member, which happens when a member has lost its disk.</summary>
+    public Shard? FindShardOfMember(ShardNode spare, ClusterView view, IAssignmentEffects effects) =>
+        view.Shards.FirstOrDefault(shard => _counting.GetValueOrDefault(shard.Name, []).Contains(spare.ToString()) && view.HasOrAwaitsSlots(shard.Name) && effects.IsWatched(shard.Name));
+}

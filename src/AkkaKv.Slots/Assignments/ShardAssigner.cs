@@ -1,0 +1,183 @@
+namespace AkkaKv.Slots;
+
+/// <summary>Assigns data nodes to shards in a cluster without declared shards. New nodes fill vacancies or form new shards, a node that stays down is replaced, and a shard whose nodes are stopping first moves its slots away.</summary>
+/// <remarks>Safety does not depend on this class: leases decide which node writes, and the slot map decides which shard owns a slot. So the sentinels need not agree on assignments. Each acts a few seconds after the previous one in the list of voters, and finds nothing to do if that one has acted.</remarks>
+public sealed class ShardAssigner
+{
+    private const long LookEveryMs = 500;
+
+    private readonly Dictionary<(string Shard, string Node), long> _awaySince = [];
+    private readonly IAssignmentEffects _effects;
+    private readonly AssignmentTimes _times;
+    private readonly NodeRoster _roster;
+    private readonly LeavePermission _leaving;
+    private readonly NodeRelease _release;
+    private readonly SpareAssignment _spares;
+    private readonly ZoneRepair _repair;
+    private bool _isNew;
+    private long _lookAt;
+    private long? _readySince;
+
+    /// <summary>Starts with no known nodes.</summary>
+    /// <param name="effects">Carries out the decisions.</param>
+    /// <param name="nodesPerShard">The number of nodes per shard.</param>
+    /// <param name="replaceAfterMs">How long a node must be down before it is replaced.</param>
+    /// <param name="turn">This sentinel's index among the voters, from 0.</param>
+    public ShardAssigner(IAssignmentEffects effects, int nodesPerShard, long replaceAfterMs, int turn)
+    {
+        _effects = effects;
+        _times = new AssignmentTimes(replaceAfterMs, turn);
+        _roster = new NodeRoster(nodesPerShard);
+        _repair = new ZoneRepair(_roster, _times, effects);
+        _leaving = new LeavePermission(_roster, _repair, _times, effects);
+        _release = new NodeRelease(_roster, _repair, _times, effects);
+        _spares = new SpareAssignment(_roster, _leaving, _release, _repair, _times, effects);
+    }
+
+    /// <summary>Whether replicas may change their shards, so that each shard is spread over the zones.</summary>
+    public bool RepairsZones
+    {
+        get => _repair.IsOn;
+        set => _repair.IsOn = value;
+    }
+
+    /// <summary>Whether a shard has ended: it was in the slot map, has no slots left, and its master is no longer watched. A node of that shard that comes back is released.</summary>
+    public static bool IsOver(string shardName, ClusterView view) =>
+        view.Map is { } map && map.Shards.Contains(shardName) && view.Find(shardName) is null && !view.HasOrAwaitsSlots(shardName);
+
+    /// <summary>Whether a shard is being drained of its slots because its nodes are stopping.</summary>
+    public bool IsEmptied(string shardName, long now) => _leaving.IsEmptied(shardName, now);
+
+    /// <summary>Whether a shard has its master, and a majority of nodes that stay and have lost no write.</summary>
+    public bool CanServe(Shard shard, long now) => _roster.CanServe(shard, now);
+
+    /// <summary>Records a data node's announcement, which arrives every second.</summary>
+    /// <param name="node">The node.</param>
+    /// <param name="shardName">The node's shard; empty if it has none.</param>
+    /// <param name="now">The time.</param>
+    public void Hear(ShardNode node, string shardName, long now)
+    {
+        _roster.Hear(node, shardName, now);
+        if (shardName.Length > 0)
+            _spares.Reserve(shardName);
+    }
+
+    /// <summary>Records a data node's quorum member state.</summary>
+    /// <param name="node">The node.</param>
+    /// <param name="isWhole">Whether the node has every write that it ever confirmed.</param>
+    /// <param name="members">The members as of the node's last contact with a master; empty if it never had one. Used until the shard's master reports.</param>
+    public void HearMemberState(ShardNode node, bool isWhole, IReadOnlyList<string> members) => _roster.HearMemberState(node, isWhole, members);
+
+    /// <summary>Records the configured members of a node that has had no contact with a master since it lost its data. They may be stale, so they are used only to keep those spares out of other shards.</summary>
+    public void HearConfiguredMembers(ShardNode node, IReadOnlyList<string> members) => _roster.HearConfiguredMembers(node, members);
+
+    /// <summary>A data node reports its zone and the state of its replication.</summary>
+    public void HearCondition(ShardNode node, NodeReplicationStatus condition) => _roster.HearCondition(node, condition);
+
+    /// <summary>The nodes that have no shard.</summary>
+    public IReadOnlyList<ZonedNode> GetSpares(long now) => [.. _roster.PresentIn("", now).OrderBy(node => node.ToString(), StringComparer.Ordinal).Select(_roster.Locate)];
+
+    /// <summary>Records the quorum members that a master reports, and sends it a new member list if one is needed.</summary>
+    public void Hear(ShardNode master, IReadOnlyList<string> members, ClusterView view, long now)
+    {
+        if (!_roster.Nodes.TryGetValue(master, out var node) || view.Find(node.ShardName) is not { } shard || shard.Master.Id != master.Id)
+            return;
+        var hasShrunk = members.Count < _roster.QuorumMembers.GetValueOrDefault(shard.Name, []).Count;
+        _roster.HearMembers(shard.Name, members);
+
+        // A replica that was just lent to another shard must not be added back to the quorum.
+        if (hasShrunk)
+            _repair.Tick(view, now);
+        if (members.Count < _roster.NodesPerShard && shard.Replicas.Any(replica => (_repair.DestinationOf(replica) ?? shard.Name) != shard.Name))
+            return;
+        var alive = shard.Nodes.Where(one => !one.IsDown).Select(one => one.ToString()).ToList();
+        var gone = new HashSet<string>(StringComparer.Ordinal);
+        var isRelieved = _leaving.IsBeingReplaced(shard.Name, now);
+        foreach (var member in members)
+        {
+            if (isRelieved && shard.Nodes.Any(one => one.ToString() == member && _roster.IsLeaving(one, now)))
+                gone.Add(member);
+            else if (alive.Contains(member))
+                _awaySince.Remove((shard.Name, member));
+            else if (!_awaySince.TryAdd((shard.Name, member), now) && now - _awaySince[(shard.Name, member)] >= _times.ReplaceAfterMs)
+                gone.Add(member);
+        }
+
+        // A leaving node that was just taken out of the quorum must not replace the next one.
+        if (NodePlacement.NextMembers(members, [.. _roster.Staying(shard, now).Select(one => one.ToString())], gone, _roster.NodesPerShard) is { } next)
+            _effects.SetMembers(master, shard.Name, next);
+    }
+
+    /// <summary>Answers a node's request to stop. Until this sentinel's delay has passed it answers "stay", which also shows the node that a sentinel is alive.</summary>
+    /// <param name="node">The node.</param>
+    /// <param name="shardName">The node's shard.</param>
+    /// <param name="waitedMs">How long the node has been asking.</param>
+    /// <param name="view">The sentinel's view of the cluster.</param>
+    /// <param name="now">The time.</param>
+    /// <returns>Null if this sentinel does not know enough. It then sends no answer, and the node treats it as absent.</returns>
+    public LeaveVerdict? MayLeave(ShardNode node, string shardName, long waitedMs, ClusterView view, long now)
+    {
+        _times.Start(now);
+        return _leaving.Decide(node, shardName, waitedMs, view, _isNew, now);
+    }
+
+    /// <summary>Performs the assignments, releases and zone repairs that are due.</summary>
+    /// <param name="view">The sentinel's view of the cluster.</param>
+    /// <param name="isNew">Whether there has never been a slot map.</param>
+    /// <param name="now">The time.</param>
+    public void Tick(ClusterView view, bool isNew, long now)
+    {
+        _times.Start(now);
+        _isNew = isNew;
+        if (now < _lookAt)
+            return;
+        _lookAt = now + LookEveryMs;
+        foreach (var node in _roster.ForgetSilent(now))
+        {
+            _release.Forget(node);
+            _effects.Forget(node);
+        }
+
+        if (view.Map is null)
+            BeginCluster(view, isNew, now);
+        if (view.Map is null && !isNew)
+            return;
+        _repair.Tick(view, now);
+        _release.Tick(view, now);
+        _spares.Tick(view, now);
+    }
+
+    /// <summary>Describes the waiting spares and the vacancies in shards for an operator.</summary>
+    public IEnumerable<string> Explain(ClusterView view, long now)
+    {
+        foreach (var shard in view.Shards)
+        {
+            if (IsEmptied(shard.Name, now))
+                yield return $"{shard.Name} gives its slots away, because its nodes are told to stop";
+            else if (_times.ReplaceAfterMs - _spares.IncompleteForMs(shard.Name, now) is { } leftMs)
+                yield return $"{shard.Name} lacks a node: a spare is assigned to it {(leftMs > 0 ? $"in {leftMs / 1000} s" : "as soon as there is one")}";
+        }
+
+        if (_repair.Explain() is { } step)
+            yield return step;
+        var waiting = _roster.PresentIn("", now).Select(node => node.ToString()).Order(StringComparer.Ordinal).ToList();
+        if (waiting.Count == 0)
+            yield break;
+        yield return $"{string.Join(", ", waiting)} {(waiting.Count == 1 ? "is a spare" : "are spares")}; {_roster.NodesPerShard} make a shard";
+        if (_spares.FindUnknown(view, now) is { } unknown)
+            yield return $"the spares may be members of {unknown}, and are not assigned elsewhere until one of its nodes is back or it is removed";
+    }
+
+    /// <summary>Proposes the first slot map, with the current shards, once their masters are known.</summary>
+    private void BeginCluster(ClusterView view, bool isNew, long now)
+    {
+        var isReady = isNew && view.Shards.Count > 0
+            && view.Shards.All(shard => !shard.Master.IsDown && _roster.KeepsWorking(shard, now) && (_roster.QuorumMembers.ContainsKey(shard.Name) || IsHalfThere(shard)));
+        _readySince = isReady ? _readySince ?? now : null;
+        if (now - _readySince >= AssignmentTimes.GatherMs + _times.StaggerMs)
+            _effects.Bootstrap([.. view.Shards.Select(shard => shard.Name)]);
+    }
+
+    /// <summary>Used when the shard's quorum members are unknown, or it has no quorum. Some of its initial nodes may have been assigned elsewhere.</summary>
+    private bool IsHalfThere(Shard shard) => 2 * shard.Nodes.Count(node => !node.IsDown) >= _roster.NodesPerShard;
+}

@@ -1,0 +1,130 @@
+namespace AkkaKv.Slots;
+
+/// <summary>Carries out the steps of the <see cref="ZonePlanner"/>, one at a time in the whole cluster.</summary>
+/// <remarks>The next order follows from the current layout, so any sentinel can continue a repair. While a member is down there is no step, and the normal rules refill the shards. Write safety does not depend on this class: a master changes its quorum safely whatever it is ordered, and a quorum member refuses to leave.</remarks>
+internal sealed class ZoneRepair(NodeRoster roster, AssignmentTimes times, IAssignmentEffects effects)
+{
+    /// <summary>How long all shards must have been healthy before a step begins.</summary>
+    private const long CalmMs = 5_000;
+
+    /// <summary>The longer wait before a shard lends a replica, because more nodes may be about to start, or another node about to restart.</summary>
+    private const long CalmBeforeLendingMs = 30_000;
+
+    /// <summary>A step that takes longer than this is suspended for the same time, so that its node can be assigned where it is needed.</summary>
+    private const long StepMaxMs = 30 * 60_000;
+
+    /// <summary>The wait doubles with each repetition of an order, up to this many times, because a sentinel with a different view may be undoing it.</summary>
+    private const int DoublingsMax = 10;
+
+    private readonly ZoneSurvey _survey = new(roster, times, effects);
+    private readonly ZonePlanner _planner = new(roster.NodesPerShard);
+    private readonly Dictionary<(ZoneStep, Stage), int> _attempts = [];
+    private (ZoneLayout? Layout, ZoneStep? Step) _plan;
+    private (ZoneStep Step, long Since)? _begun;
+    private ((ZoneStep, Stage) Order, long Since)? _ready;
+    private (string ShardName, long SeenAt)? _refilled;
+    private ZoneStep? _active;
+    private long? _activeAt;
+
+    private enum Stage
+    {
+        /// <summary>The incoming node leaves the shard that does not need it.</summary>
+        Release,
+
+        /// <summary>The incoming node becomes a replica in its new shard.</summary>
+        Join,
+
+        /// <summary>The incoming node has the data, and the member list changes.</summary>
+        Switch,
+    }
+
+    /// <summary>Whether steps may begin. One that is under way when this is turned off is finished.</summary>
+    public bool IsOn { get; set; } = true;
+
+    /// <summary>The shard that the current step moves this free node to; null if the step does not use it.</summary>
+    public string? DestinationOf(ShardNode node) => _active?.Incoming?.Node == node ? _active.ShardName : null;
+
+    /// <summary>Whether a shard that lacks a member is about to get one.</summary>
+    public bool IsRefilling(string shardName, long now) => _refilled is { } refilled && refilled.ShardName == shardName && now - refilled.SeenAt < AssignmentTimes.RestartMs;
+
+    /// <summary>Describes the next step for an operator; null if there is none.</summary>
+    public string? Explain() => _plan.Step is not { } step ? null
+        : $"to spread the shards over the zones, {step}{(_active is not null ? "" : IsOn ? "; this has taken too long, and is tried again later" : " when the balance is resumed")}";
+
+    /// <summary>Finds the current step, and issues its next order if that is due.</summary>
+    public void Tick(ClusterView view, long now)
+    {
+        var layout = _survey.Read(view, now);
+        if (layout != _plan.Layout)
+            _plan = (layout, layout is null ? null : _planner.Next(layout));
+        _active = null;
+        if (layout is null || _plan.Step is not { } step)
+        {
+            _ready = null;
+            if (layout is null)
+                return;
+            (_begun, _refilled) = (null, null);
+            _attempts.Clear();
+            return;
+        }
+
+        var origin = step.Incoming is { } incoming ? roster.Nodes[incoming.Node].ShardName : step.ShardName;
+        var lacking = _planner.FindShort(layout);
+        var isUnderWay = lacking is not null || (step.Incoming is not null && origin == step.ShardName);
+        var mayAct = IsOn || (isUnderWay && now - _activeAt < AssignmentTimes.RestartMs);
+        _begun = !mayAct ? null : _begun?.Step == step ? _begun : (step, now);
+        if (_begun is not { } begun || (now - begun.Since) / StepMaxMs % 2 == 1)
+        {
+            _ready = null;
+            return;
+        }
+
+        (_active, _activeAt) = (step, now);
+        _refilled = lacking is null ? null : (lacking.Name, now);
+        Advance(step, origin, isUnderWay, layout, view, now);
+    }
+
+    private void Advance(ZoneStep step, string origin, bool isUnderWay, ZoneLayout layout, ClusterView view, long now)
+    {
+        var shard = layout.Shards.First(one => one.Name == step.ShardName);
+        var stage = origin == shard.Name ? Stage.Switch : origin.Length == 0 ? Stage.Join : Stage.Release;
+        var concerned = layout.Shards.Where(one => one == shard || one.Name == origin).ToList();
+        var isReady = (isUnderWay ? concerned : layout.Shards).All(one => one.Members.All(member => _survey.IsInStep(member.Node, view.Find(one.Name)!, now)))
+            && (stage != Stage.Switch || step.Incoming is null || _survey.IsInStep(step.Incoming.Node, view.Find(shard.Name)!, now))
+            && (isUnderWay || (view.Map!.Moves.Count == 0 && view.HasOrAwaitsSlots(shard.Name)));
+        var order = (step, stage);
+        _ready = !isReady ? null : _ready?.Order == order ? _ready : (order, now);
+
+        var attempts = _attempts.GetValueOrDefault(order);
+        var isLending = step.Incoming is null && shard.Members.Count == roster.NodesPerShard;
+        var waitMs = (isLending ? CalmBeforeLendingMs : isUnderWay ? AssignmentTimes.GatherMs : CalmMs) << Math.Min(attempts, DoublingsMax);
+        var nodes = concerned.SelectMany(one => one.Members).Append(step.Incoming).OfType<ZonedNode>();
+        if (!(now - _ready?.Since >= waitMs + times.StaggerMs) || !nodes.All(node => roster.Nodes[node.Node].IsFresh(now)))
+            return;
+        (_attempts[order], _ready) = (attempts + 1, null);
+        Order(step, stage, shard, now);
+    }
+
+    private void Order(ZoneStep step, Stage stage, ZonedShard shard, long now)
+    {
+        List<ShardNode> members = [.. shard.With(step.Incoming, step.Outgoing).Members.Select(member => member.Node)];
+        switch (stage)
+        {
+            case Stage.Release:
+                effects.Assign(step.Incoming!.Node, "", []);
+                break;
+            case Stage.Join:
+                effects.Log($"To spread the shards over the zones, {step.Incoming} becomes a replica in {shard.Name}");
+                effects.Assign(step.Incoming!.Node, shard.Name, members);
+                roster.NoteAssigned(step.Incoming.Node, now);
+                break;
+            case Stage.Switch:
+                effects.Log($"To spread the shards over the zones, {step}");
+                if (shard.HasQuorum)
+                    effects.SetMembers(members[0], shard.Name, [.. members.Select(member => member.ToString())]);
+                else
+                    effects.Assign(step.Outgoing!.Node, "", members);
+                break;
+        }
+    }
+}

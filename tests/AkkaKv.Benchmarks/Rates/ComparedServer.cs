@@ -1,0 +1,192 @@
+using System.Net.Sockets;
+using AkkaKv.Benchmarks.Load;
+using AkkaKv.Benchmarks.SideBySide;
+
+namespace AkkaKv.Benchmarks.Rates;
+
+/// <summary>A server's role in the comparison.</summary>
+internal enum ComparisonRole
+{
+    Ours,
+    Before,
+
+    /// <summary>Redis or Valkey; the better of them counts.</summary>
+    Peer,
+    Garnet,
+    Floor,
+}
+
+/// <summary>One server of a comparison with its data set and its clients. Its process is stopped except during its own turns, so it cannot disturb the others.</summary>
+internal sealed class ComparedServer : IDisposable
+{
+    /// <summary>Above this processor time for a small request, a single round with deep pipelines would take seconds.</summary>
+    private const double TooSlowMicroseconds = 300;
+
+    private const int WarmUpPassesMax = 8;
+
+    /// <summary>Unmeasured load at the start of a turn, during which overdue timers fire and the processor's caches fill.</summary>
+    private static readonly TimeSpan LeadIn = TimeSpan.FromMilliseconds(15);
+
+    private readonly ServerProcess _server;
+    private readonly SideBySideOptions _options;
+    private LoadGenerator? _generator;
+    private RateTest? _test;
+    private long _added;
+    private long _removed;
+
+    public ComparedServer(ComparisonRole side, ServerProcess server, SideBySideOptions options)
+    {
+        (Side, _server, _options) = (side, server, options);
+        Name = side switch { ComparisonRole.Before => "before", ComparisonRole.Floor => "floor", _ => Peers.Describe(server) };
+        server.Freeze(true);
+    }
+
+    public ComparisonRole Side { get; }
+
+    public string Name { get; }
+
+    public TimeSpan CompilerTime => _server.CompilerTime;
+
+    private RateTest Test => _test ?? throw new InvalidOperationException("No test is prepared.");
+
+    private int Keys => Math.Min(_options.Keys, Test.KeysMax);
+
+    /// <summary>The keys or elements at the start of a turn. Pops must not run out.</summary>
+    private long Stock => Test.Effect == DataEffect.Shrinks ? Math.Max(Keys, 10L * Math.Max(2 * _options.Requests, _options.Pipelines.Append(16).Max())) : Keys;
+
+    /// <summary>Fills the data set and warms the server up. Returns why it cannot take part in this test, or null.</summary>
+    public string? Prepare(RateTest test) => InTurn(test, () =>
+    {
+        using var connection = new RespConnection(_server.Port);
+        if (!connection.Serves(test.Command))
+            return "not served";
+        if (_test is not { Effect: DataEffect.None } || test.Effect != DataEffect.None || _test.Fill != test.Fill)
+        {
+            connection.Call("FLUSHALL SYNC");
+            _added = _removed = 0;
+        }
+
+        if (test.Command == "EVALSHA")
+            connection.Call("SCRIPT", "LOAD", RateTest.Script);
+        var isFirst = _test is null;
+        _test = test;
+        if (Side == ComparisonRole.Garnet && !test.IsLarge && IsTooSlow())
+            return $"more than {TooSlowMicroseconds} µs for a request";
+        _generator?.Dispose();
+        _generator = new LoadGenerator(_server.Port, test.Connections);
+        WarmUp(isFirst);
+        return null;
+    });
+
+    /// <summary>One round of the prepared test.</summary>
+    public Sample Measure(int pipeline) => InTurn(Test, () =>
+    {
+        var batch = Batch(pipeline);
+        RestoreData();
+        Run(_generator!, batch, LeadIn, Test.Effect == DataEffect.Shrinks ? Stock / 5 : long.MaxValue);
+        return _options.Requests == 0
+            ? Run(_generator!, batch, _options.RoundTime)
+            : Run(_generator!, batch, TimeSpan.MaxValue, (pipeline == 1 ? 1L : 10L) * _options.Requests / Test.Weight);
+    });
+
+    public void Dispose()
+    {
+        _generator?.Dispose();
+        _server.Dispose();
+    }
+
+    /// <summary>.NET compiles hot code again while it runs: the request path during the first test, and later each command's own code.</summary>
+    private void WarmUp(bool isFirst)
+    {
+        if (Side is ComparisonRole.Peer or ComparisonRole.Floor)
+        {
+            LoadFor(_options.WarmUp / 3, _options.Pipelines);
+            return;
+        }
+
+        // Code that runs once for a batch gets hot soonest without pipelining.
+        if (isFirst)
+            LoadFor(_options.WarmUp * 5, [1]);
+
+        // One quiet pass may be only the delay before .NET begins to count calls.
+        for (var (pass, quiet) = (0, 0); pass < WarmUpPassesMax && quiet < 2; pass++)
+        {
+            var before = _server.CompilerTime;
+            LoadFor(_options.WarmUp, _options.Pipelines);
+            quiet = _server.CompilerTime - before < _options.WarmUp / 50 ? quiet + 1 : 0;
+        }
+    }
+
+    private void LoadFor(TimeSpan time, int[] pipelines)
+    {
+        RestoreData();
+        foreach (var batch in pipelines.Select(Batch))
+        {
+            for (var left = time / pipelines.Length; left > TimeSpan.Zero; RestoreData())
+                left -= TimeSpan.FromSeconds(Run(_generator!, batch, left).Seconds);
+        }
+    }
+
+    private bool IsTooSlow()
+    {
+        RestoreData();
+        using var generator = new LoadGenerator(_server.Port, 1);
+        return Enumerable.Range(0, 5).All(_ => Run(generator, Batch(16), TimeSpan.Zero).ProcessorMicroseconds > TooSlowMicroseconds);
+    }
+
+    // The floor server would count XADD's asterisk as another request.
+    private RequestBatch Batch(int pipeline) => new(Side == ComparisonRole.Floor ? Test.Request.Replace('*', '0') : Test.Request, pipeline, Keys);
+
+    private void RestoreData()
+    {
+        var missing = Stock - (_added - _removed);
+        if (Test.Effect == DataEffect.Grows)
+        {
+            using var connection = new RespConnection(_server.Port);
+            connection.Call("DEL", Test.Request.Split(' ')[1]);
+        }
+        else if (Test.Fill is { } fill && missing > 0 && Side != ComparisonRole.Floor)
+        {
+            LoadGenerator.Fill(_server.Port, fill, missing, first: _added);
+        }
+
+        _added += missing;
+    }
+
+    private Sample Run(LoadGenerator generator, RequestBatch batch, TimeSpan time, long requestsMax = long.MaxValue)
+    {
+        var shrinks = Test.Effect == DataEffect.Shrinks;
+        var before = SettledProcessorTime();
+        var result = generator.Run(batch, time, shrinks ? Math.Min(requestsMax, _added - _removed) : requestsMax);
+        var used = SettledProcessorTime() - before;
+        if (shrinks)
+            _removed += result.Requests;
+        return new Sample(
+            result.Seconds, result.Rate, used.TotalMicroseconds / result.Requests, result.GeneratorLoad,
+            result.Latencies.Percentile(0.5) / 1e6, result.Latencies.Percentile(0.99) / 1e6, result.Latencies.Max / 1e6);
+    }
+
+    /// <summary>The kernel's count for a running thread is up to a tick behind, so the server gets a moment to fall asleep.</summary>
+    private TimeSpan SettledProcessorTime()
+    {
+        Thread.Sleep(1);
+        return _server.ProcessorTime;
+    }
+
+    private T InTurn<T>(RateTest test, Func<T> work)
+    {
+        _server.Freeze(false);
+        try
+        {
+            return work();
+        }
+        catch (Exception failure) when (failure is InvalidOperationException or TimeoutException or IOException or SocketException)
+        {
+            throw new InvalidOperationException($"{test.Name} on {Name}: {failure.Message}", failure);
+        }
+        finally
+        {
+            _server.Freeze(true);
+        }
+    }
+}

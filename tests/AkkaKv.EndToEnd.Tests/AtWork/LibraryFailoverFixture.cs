@@ -1,0 +1,177 @@
+using AkkaKv.EndToEnd.Tests.Harness;
+
+namespace AkkaKv.EndToEnd.Tests.AtWork;
+
+/// <summary>A cluster whose master in turn hands over, is killed, is stopped and is frozen, while all installed client libraries run jobs against it. LIBRARIES_AT_WORK sets the number of rounds. A separate test checks each library's result.</summary>
+public sealed class LibraryFailoverFixture : IAsyncLifetime
+{
+    private static int Rounds => int.TryParse(Environment.GetEnvironmentVariable("LIBRARIES_AT_WORK"), out int rounds) ? rounds : 0;
+
+    /// <summary>The reason to leave them out; null if they are wanted.</summary>
+    public static string? WhyOff { get; } =
+        Rounds > 0 ? null : "runs seventeen programs at once, for which the machine must have time; set LIBRARIES_AT_WORK=1";
+
+    /// <summary>Long, because all libraries load the machine at once.</summary>
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(40);
+
+    private static readonly (string Name, bool IsPlanned)[] Changes =
+    [
+        .. Enumerable.Repeat<(string, bool)[]>([("asked to hand over", true), ("killed", false), ("stopped", true), ("frozen", false), ("told itself to hand over", true)], Rounds).SelectMany(all => all),
+    ];
+
+    private readonly Dictionary<(string Library, string Way), TestProcess> _programs = [];
+    private readonly Dictionary<(string Library, string Way), string> _failures = [];
+    private readonly List<TestProcess> _restarted = [];
+    private readonly Dictionary<string, StackExchangeJobRunner> _stackExchange = [];
+    private LocalCluster _cluster = null!;
+
+    /// <summary>Replies other than a refusal that the restricted user received; must stay empty.</summary>
+    public List<string> GrownRights { get; } = [];
+
+    /// <inheritdoc/>
+    public async Task InitializeAsync()
+    {
+        // A class whose tests are all skipped is set up nevertheless.
+        if (WhyOff is not null)
+            return;
+        ClientLibrary[] libraries = [.. ClientLibrary.All.Where(library => library.WhyMissing() is null)];
+        _cluster = await LocalCluster.StartAsync();
+        foreach (int port in _cluster.DataPorts)
+            await RespConnection.OnceAsync(port, "ACL", "SETUSER", "app", "on", ">few", "~app:*", "+get");
+        foreach (ClientLibrary library in libraries)
+        {
+            _programs[(library.Name, "router")] = library.Start("router", [_cluster.RouterPort]);
+            _programs[(library.Name, "sentinel")] = library.Start("sentinel", _cluster.SentinelPorts);
+        }
+
+        _stackExchange["router"] = await StackExchangeJobRunner.StartAsync("router", [_cluster.RouterPort]);
+        _stackExchange["sentinel"] = await StackExchangeJobRunner.StartAsync("sentinel", _cluster.SentinelPorts);
+        using var end = new CancellationTokenSource();
+        Task peeping = PeepAsync(end.Token);
+        await AskAllAsync(0, "crash");
+        for (int change = 0; change < Changes.Length; change++)
+        {
+            await ChangeMasterAsync(Changes[change].Name);
+            await AskAllAsync(change + 1, Changes[change].IsPlanned ? "planned" : "crash");
+        }
+
+        await end.CancelAsync();
+        await peeping;
+    }
+
+    /// <summary>Fails with the problem and the end of the script's output if a library did not recover by itself or lost jobs.</summary>
+    public void AssertWentOn(string library, string way)
+    {
+        if (!_failures.TryGetValue((library, way), out string? failure))
+            return;
+        string output = _programs.GetValueOrDefault((library, way))?.Output ?? "";
+        Assert.Fail($"{failure}\n{string.Join('\n', output.Split('\n').Where(line => line.Contains("rror", StringComparison.Ordinal) || line.Contains("missing", StringComparison.Ordinal)).TakeLast(20))}\n{output[Math.Max(0, output.Length - 1500)..]}");
+    }
+
+    /// <inheritdoc/>
+    public async Task DisposeAsync()
+    {
+        foreach (StackExchangeJobRunner one in _stackExchange.Values)
+            await one.DisposeAsync();
+        foreach (TestProcess program in _programs.Values.Concat(_restarted))
+            program.Dispose();
+        _cluster?.Dispose();
+    }
+
+    private Task AskAllAsync(int round, string kind) => Task.WhenAll([.. _stackExchange.Keys.Select(way => AskStackExchangeAsync(way, round, kind)), AskProgramsAsync(round, kind)]);
+
+    private async Task AskStackExchangeAsync(string way, int round, string kind)
+    {
+        try
+        {
+            string? wrong = await _stackExchange[way].GoesOnAsync(Patience);
+            if (kind == "planned" && wrong is not null)
+                Fail(("StackExchange.Redis", way), $"after change {round} {wrong}");
+            if (kind == "crash")
+                _stackExchange[way].Forget();
+        }
+        catch (TimeoutException e)
+        {
+            Fail(("StackExchange.Redis", way), $"after change {round} it did not go on: {e.Message}");
+        }
+    }
+
+    private Task AskProgramsAsync(int round, string kind) => Task.WhenAll(_programs.Where(program => !_failures.ContainsKey(program.Key)).ToList().Select(async program =>
+    {
+        string after = round == 0 ? "at first" : $"after its master was {Changes[round - 1].Name}";
+        if (await ClientLibrary.GoOnAsync(program.Value, round, kind, Patience) is { } failure)
+            Fail(program.Key, $"{after} {failure}");
+    }));
+
+    private void Fail((string Library, string Way) program, string why)
+    {
+        lock (_failures)
+            _failures.TryAdd(program, why);
+    }
+
+    private async Task ChangeMasterAsync(string change)
+    {
+        int old = 0;
+        await Eventually.TrueAsync("two replicas", async () => await RespConnection.InfoAsync(old = await _cluster.MasterPortAsync(), "replication", "connected_slaves") == "2");
+        int process = await LocalCluster.ProcessIdAsync(old);
+        switch (change)
+        {
+            case "asked to hand over":
+                await PlannedFailover.RunAsync(_cluster.SentinelPorts[0], "mymaster", "COORDINATED");
+                break;
+            case "told itself to hand over":
+                await RespConnection.OnceAsync(old, "FAILOVER");
+                break;
+            default:
+                TestProcess.Signal(process, change switch { "killed" => "KILL", "stopped" => "TERM", _ => "STOP" });
+                break;
+        }
+
+        await _cluster.MasterOtherThanAsync(old);
+        if (change == "frozen")
+            TestProcess.Signal(process, "CONT");
+        else if (change is "killed" or "stopped")
+            await StartAgainAsync(old, process);
+    }
+
+    /// <summary>The old process locks the directory until it exits, so the start may need a retry. Until then the old process also answers as a replica.</summary>
+    private async Task StartAgainAsync(int port, int former)
+    {
+        _restarted.Add(_cluster.StartAgain(port));
+        await Eventually.TrueAsync(
+            "the old master as a replica",
+            async () =>
+            {
+                if (_restarted[^1].HasEnded)
+                    _restarted.Add(_cluster.StartAgain(port));
+                return await LocalCluster.ProcessIdAsync(port) != former && await RespConnection.InfoAsync(port, "replication", "role") == "slave";
+            },
+            Patience);
+    }
+
+    /// <summary>A restricted user keeps trying to read a forbidden key through all changes of master.</summary>
+    private async Task PeepAsync(CancellationToken end)
+    {
+        using var pace = new PeriodicTimer(TimeSpan.FromMilliseconds(10));
+        while (!end.IsCancellationRequested)
+        {
+            try
+            {
+                using RespConnection client = await RespConnection.OpenAsync(_cluster.RouterPort);
+                if ((await client.CallAsync("AUTH", "app", "few")).Text != "OK")
+                    continue;
+                while (!end.IsCancellationRequested)
+                {
+                    AkkaKv.Protocol.RespValue reply = await client.CallAsync("GET", "secret");
+                    if (reply.Kind != AkkaKv.Protocol.RespKind.Error)
+                        GrownRights.Add(reply.Text);
+                    await pace.WaitForNextTickAsync(CancellationToken.None);
+                }
+            }
+            catch (Exception e) when (e is IOException or System.Net.Sockets.SocketException or TimeoutException)
+            {
+                // Any change of master may close the connection; log in again.
+            }
+        }
+    }
+}

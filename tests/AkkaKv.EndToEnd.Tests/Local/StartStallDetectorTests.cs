@@ -1,0 +1,45 @@
+using AkkaKv.EndToEnd.Tests.Harness;
+using AkkaKv.Server.Local;
+
+namespace AkkaKv.EndToEnd.Tests.Local;
+
+/// <summary>When the start of a local topology counts as failed, given a timeout of one minute without progress.</summary>
+[Trait(Suites.Name, Suites.Core)]
+public sealed class StartStallDetectorTests
+{
+    private readonly StartStallDetector _patience = new(TimeSpan.FromSeconds(60));
+
+    [Fact]
+    public void A_process_that_does_nothing_for_a_minute_has_failed()
+    {
+        Assert.False(IsOver(1, 5, 0.5));
+        Assert.False(IsOver(60, 5, 0.6));
+        Assert.True(IsOver(62, 5, 0.6));
+    }
+
+    [Fact]
+    public void A_topology_that_goes_on_logging_is_waited_for()
+    {
+        for (var seconds = 0; seconds < 600; seconds += 30)
+            Assert.False(IsOver(seconds, seconds, 0));
+    }
+
+    [Fact]
+    public void A_process_that_gets_little_of_the_processor_is_waited_for()
+    {
+        for (var seconds = 1; seconds < 90; seconds++)
+            Assert.False(IsOver(seconds, 0, seconds * 0.1));
+    }
+
+    [Fact]
+    public void A_process_that_works_without_end_has_failed()
+    {
+        var seconds = 0;
+        while (!IsOver(seconds, 0, seconds))
+            seconds++;
+        Assert.InRange(seconds, 61, 80);
+    }
+
+    private bool IsOver(double seconds, long progress, double processorSeconds) =>
+        _patience.IsOver(TimeSpan.FromSeconds(seconds), progress, TimeSpan.FromSeconds(processorSeconds));
+}

@@ -1,0 +1,47 @@
+using AkkaKv.EndToEnd.Tests.Harness;
+
+namespace AkkaKv.EndToEnd.Tests.Shards;
+
+/// <summary>What an operator can tell a node of a shard: to follow a node of another one, by a mistake, and to take its master's role.</summary>
+[Collection(SharedShards.Collection)]
+public sealed class RoleChangeCommandsTests(SharedShards shared)
+{
+    [Fact]
+    public async Task A_node_does_not_follow_the_master_of_another_shard()
+    {
+        int master = await shared.MasterPortAsync("shard1");
+        int other = await shared.MasterPortAsync("shard2");
+        Assert.Equal($"ERR 127.0.0.1:{other} is the master of shard2, and this node belongs to shard1", (await RespConnection.OnceAsync(master, "REPLICAOF", "127.0.0.1", $"{other}")).Text);
+    }
+
+    [Fact]
+    public async Task Nothing_of_another_shard_is_loaded()
+    {
+        int master = await shared.MasterPortAsync("shard1");
+        int replica = await ReplicaPortAsync("shard1");
+        int other = await ReplicaPortAsync("shard2");
+        string? syncs = await RespConnection.InfoAsync(master, "stats", "sync_full");
+
+        Assert.Equal("OK", (await RespConnection.OnceAsync(replica, "REPLICAOF", "127.0.0.1", $"{other}")).Text);
+        await Eventually.TrueAsync("the replica is led back", async () =>
+            await RespConnection.InfoAsync(replica, "replication", "master_port") == $"{master}" && await RespConnection.InfoAsync(replica, "replication", "master_link_status") == "up");
+
+        // It goes on with what it had.
+        Assert.Equal(syncs, await RespConnection.InfoAsync(master, "stats", "sync_full"));
+    }
+
+    [Fact]
+    public async Task A_replica_takes_the_role_of_its_master_when_it_is_asked_to()
+    {
+        int replica = await ReplicaPortAsync("shard3");
+        Assert.Equal("OK", (await RespConnection.OnceAsync(replica, "CLUSTER", "FAILOVER")).Text);
+        await Eventually.TrueAsync("the replica is the master", async () => await shared.MasterPortAsync("shard3") == replica);
+    }
+
+    private async Task<int> ReplicaPortAsync(string shard)
+    {
+        int master = await shared.MasterPortAsync(shard);
+        int first = shared.SeedPorts.ElementAt(shard[^1] - '1');
+        return first == master ? first + 1 : first;
+    }
+}

@@ -1,0 +1,31 @@
+using System.Text.RegularExpressions;
+
+namespace AkkaKv.Proof.Mutations;
+
+/// <summary>Runs the tests that are listed for each mutant. One that they do not find is a hole in the checks.</summary>
+/// <param name="output">Gets the table, a row at a time.</param>
+internal sealed partial class MutantTestRun(TextWriter output)
+{
+    private static readonly TimeSpan RunTimeMax = TimeSpan.FromMinutes(4);
+
+    /// <summary>False if one was not found.</summary>
+    public async Task<bool> RunAsync(IReadOnlyList<Mutant> mutants)
+    {
+        using var sources = new SourceCopy();
+        var found = 0;
+        await output.WriteLineAsync("| mistake | found by |\n|---|---|");
+        foreach (var mutant in mutants)
+        {
+            using var built = await sources.BuildMutantAsync(mutant, mutant.Tests!.Project);
+            var (code, written) = await sources.RunAsync(RunTimeMax, "dotnet", "test", SourceCopy.AssemblyOf(mutant.Tests.Project), "--filter", mutant.Tests.Filter);
+            var finder = FailedTest().Match(written) is { Success: true } failed ? failed.Groups["name"].Value.Replace('_', ' ') : "a test that crashes or never ends";
+            found += code == 0 ? 0 : 1;
+            await output.WriteLineAsync($"| {mutant.Name} | {(code == 0 ? "**nobody**" : finder)} |");
+        }
+        await output.WriteLineAsync($"\n{found} of {mutants.Count} found");
+        return found == mutants.Count;
+    }
+
+    [GeneratedRegex(@"^\s+Failed [\w.]+\.(?<name>\w+)", RegexOptions.Multiline)]
+    private static partial Regex FailedTest();
+}

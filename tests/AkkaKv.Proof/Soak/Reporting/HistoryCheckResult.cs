@@ -1,0 +1,55 @@
+using AkkaKv.Proof.Checkers;
+using AkkaKv.Proof.Histories;
+using AkkaKv.Proof.Soak.Workloads;
+
+namespace AkkaKv.Proof.Soak.Reporting;
+
+/// <summary>The results of the history checks.</summary>
+/// <param name="Acknowledged">Additions to lists and sets that were acknowledged.</param>
+/// <param name="Lost">Those of them that were lost while the master was replaced.</param>
+/// <param name="Safe">Additions that all replicas had when they were acknowledged; none of them may be lost.</param>
+/// <param name="Stretches">Stretches of history between failovers whose linearizability was checked.</param>
+/// <param name="Undecided">Those that were given up.</param>
+/// <param name="Violations">The violations found.</param>
+internal sealed record HistoryCheckResult(int Acknowledged, int Lost, int Safe, int Stretches, int Undecided, IReadOnlyList<Violation> Violations)
+{
+    /// <summary>Checks everything that the clients of a run saw.</summary>
+    /// <param name="operations">Their operations.</param>
+    /// <param name="final">What the master holds at the end.</param>
+    /// <param name="replaced">When the master was replaced.</param>
+    public static HistoryCheckResult Of(IReadOnlyList<Operation> operations, FinalState final, IReadOnlyList<FailoverWindow> replaced)
+    {
+        ILookup<string, Operation> byKey = operations.ToLookup(operation => operation.Key);
+        var violations = new List<Violation>();
+        int acknowledged = 0, lost = 0, stretches = 0, undecided = 0;
+        foreach (string key in WorkloadPlan.Collections)
+        {
+            AddsCheckResult account = AcknowledgedAdds.Account(key, byKey[key], final.Collections[key], replaced);
+            acknowledged += account.Acknowledged;
+            lost += account.LostAsAllowed;
+            violations.AddRange(account.Violations);
+        }
+        AddsCheckResult safe = AcknowledgedAdds.Account(WorkloadPlan.SafeList, byKey[WorkloadPlan.SafeList], final.Collections[WorkloadPlan.SafeList], []);
+        violations.AddRange(safe.Violations);
+        foreach (string key in WorkloadPlan.Counters)
+        {
+            violations.AddRange(CounterTotals.Violations(key, byKey[key], final.Counters[key], replaced));
+            violations.AddRange(MonotonicReads.Violations(key, byKey[key], replaced));
+        }
+        violations.AddRange(QueueElements.Violations(WorkloadPlan.Queue, byKey[WorkloadPlan.Queue], final.Collections[WorkloadPlan.Queue], replaced));
+        violations.AddRange(DeletedKeys.Violations(
+            operations.Where(operation => operation.Key.StartsWith(WorkloadPlan.DeletePrefix, StringComparison.Ordinal)), final.NotDeleted, replaced));
+        foreach (string key in WorkloadPlan.Registers.Concat(WorkloadPlan.Counters))
+        {
+            LinearizabilityResult result = Linearizability.Examine(key, [.. byKey[key].Where(IsAnsweredByTheMaster)], replaced);
+            stretches += result.Stretches;
+            undecided += result.Undecided;
+            violations.AddRange(result.Violations);
+        }
+        return new HistoryCheckResult(acknowledged, lost, safe.Acknowledged, stretches, undecided, violations);
+
+        // Counters are read at replicas too, which may be behind.
+        bool IsAnsweredByTheMaster(Operation operation) =>
+            operation.Kind != OperationKind.Read || WorkloadPlan.Registers.Contains(operation.Key);
+    }
+}

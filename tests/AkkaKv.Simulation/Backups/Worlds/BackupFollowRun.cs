@@ -1,0 +1,74 @@
+using AkkaKv.Backup;
+using AkkaKv.Backup.Archives;
+using AkkaKv.Backup.Recording;
+using AkkaKv.Simulation.Clusters;
+using AkkaKv.Simulation.Engine;
+using AkkaKv.Simulation.Failures;
+
+namespace AkkaKv.Simulation.Backups.Worlds;
+
+/// <summary><c>backup follow</c> runs as a service.</summary>
+internal sealed class BackupFollowRun(ClusterWorld source, BackupPlan plan, LossBudget budget) : ArchiveRun(source, plan, budget)
+{
+    /// <summary>Unix times around which a data node has ended or a move has made a step.</summary>
+    private readonly List<long> _eventTimesMs = [];
+    private JobProgress _progress = new();
+    private ToolProcess? _follower;
+    private long? _firstStoredMs;
+    private bool _isStopped;
+
+    public override void Start()
+    {
+        base.Start();
+        Source.Ended += _ => NoteEvent();
+        Source.Moves.Entered += _ => NoteEvent();
+        Supervise(StartFollower, _ =>
+        {
+            NoteProgress();
+            Verify();
+            return _isStopped;
+        });
+    }
+
+    public override void Recover()
+    {
+        var nowMs = Tool.UnixMs;
+        Await("new point", () => _progress.CompleteUntilMs > nowMs && _follower is { HasEnded: false, WasSignalled: false });
+        NoteProgress();
+    }
+
+    /// <summary>Without retention the follower keeps running during the restores. With retention it is stopped, because their restore points would expire.</summary>
+    protected override void StoreFinalData()
+    {
+        Recover();
+        if (Plan.Archive.RetentionMs is null)
+            return;
+        _isStopped = true;
+        _follower!.Terminate();
+        Await("end of the follower", () => _follower.HasEnded);
+    }
+
+    protected override IEnumerable<long> DrawTimes(IReadOnlyList<RestorableRange> listed)
+    {
+        var (fromMs, toMs) = (listed[0].FromMs, listed[^1].ToMs);
+        if (fromMs > Math.Max(_firstStoredMs!.Value, (Tool.UnixMs - Plan.Archive.RetentionMs) ?? 0))
+            throw new InvariantViolation("archive", $"the times before {TrueMsOf(fromMs)} ms are gone too early");
+        return _eventTimesMs.Where(timeMs => timeMs >= fromMs && timeMs <= toMs).Concat(listed.SelectMany(range => new[] { range.FromMs, range.ToMs, Random.Between(range.FromMs, range.ToMs) }));
+    }
+
+    private void NoteEvent() => _eventTimesMs.Add(Tool.UnixMs + Random.Between(-200, 100));
+
+    private void NoteProgress()
+    {
+        _firstStoredMs ??= _progress.CompleteUntilMs;
+        StoredUntilMs = Math.Max(StoredUntilMs, _progress.CompleteUntilMs ?? 0);
+    }
+
+    private ToolProcess<bool> StartFollower()
+    {
+        _progress = new JobProgress();
+        var started = Tool.Start((loop, stop) => BackupJob.FollowAsync(loop, DrawAccess(Source), StoreOf(loop), Plan.Recorder, Plan.Archive, _progress, stop), "follow");
+        _follower = started;
+        return started;
+    }
+}

@@ -1,0 +1,131 @@
+using AkkaKv.Backup;
+using AkkaKv.Backup.Servers;
+using AkkaKv.Simulation.Clusters;
+using AkkaKv.Simulation.Engine;
+using AkkaKv.Simulation.Failures;
+
+namespace AkkaKv.Simulation.Backups.Worlds;
+
+/// <summary>Runs a backup or copy tool during a simulation, with the simulated cluster as its source.</summary>
+internal abstract class BackupToolRun
+{
+    /// <summary>How long a tool may need once the faults have ended.</summary>
+    protected const long PatienceMs = 90_000;
+
+    private const long RestartDelayMaxMs = 1_500;
+
+    private readonly ScratchClient _scratch;
+
+    protected BackupToolRun(ClusterWorld source, BackupPlan plan, LossBudget budget)
+    {
+        (Source, Plan, Random) = (source, plan, new SimulationRandom(plan.Seed));
+        Tool = new ToolHost(source, Random.Fork());
+        Faults = new ToolFaults(Tool, plan.Faults, new FaultContext(source, Random.Fork(), budget, Random.Pick(1_500, 12_000)));
+        Ledger = new LedgerWorkload(source, Random.Fork());
+        _scratch = new ScratchClient(source, Random.Fork());
+    }
+
+    public BackupPlan Plan { get; }
+
+    protected ClusterWorld Source { get; }
+
+    protected SimulationRandom Random { get; }
+
+    protected ToolHost Tool { get; }
+
+    protected ToolFaults Faults { get; }
+
+    protected LedgerWorkload Ledger { get; }
+
+    /// <summary>Whether a source node has been given the files of another cluster. A tool that connects to it would find that cluster.</summary>
+    private bool HasForeignNode => Source.Counts.ContainsKey("foreign-directory");
+
+    /// <summary>Null: the world has no tool.</summary>
+    public static BackupToolRun? Draw(ulong seed, ClusterWorld source, LossBudget budget) => BackupPlan.Draw(seed, source.Options) switch
+    {
+        null => null,
+        { Job: BackupPlan.Copy } plan => new CopyRun(source, plan, budget),
+        { Job: BackupPlan.Create } plan => new BackupCreateRun(source, plan, budget),
+        var plan => new BackupFollowRun(source, plan, budget),
+    };
+
+    public virtual void Start()
+    {
+        Source.Trace.Note("world", $"{Plan}");
+        Source.Count(Plan.Job);
+        Ledger.Start();
+        if (!Plan.HasScratchClient)
+            return;
+        Source.MoveChecker.ExpectsFlushes = true;
+        _scratch.Start();
+    }
+
+    public virtual void BeginFaults() => Faults.Begin();
+
+    public virtual void Heal() => Faults.Heal();
+
+    /// <summary>Called when the source is healthy again: the tool must recover, too.</summary>
+    public abstract void Recover();
+
+    public void PauseClients() => (Ledger.IsPaused, _scratch.IsStopped) = (true, true);
+
+    /// <summary>Takes the source's final data to the target, and compares them.</summary>
+    public abstract void Finish();
+
+    /// <summary>The address of a router or of a data node that the operator has not removed.</summary>
+    protected ServerAccess DrawAccess(ClusterWorld cluster) =>
+        ToolHost.AccessTo(Random.Pick([.. Random.Chance(0.5) && !HasForeignNode ? cluster.DataHosts : cluster.Hosts.Where(host => host.HasRouter)]));
+
+    /// <summary>Starts a job again and again, as a service manager would, until <paramref name="isDone"/> accepts a process that has ended.</summary>
+    protected void Supervise<T>(Func<ToolProcess<T>> start, Func<ToolProcess<T>, bool> isDone)
+    {
+        var (startedAtMs, process) = (Source.Queue.NowMs, start());
+        process.Ended += () => Source.Queue.After(0, () =>
+        {
+            var isExpected = process.Thrown switch
+            {
+                null => true,
+                OperationCanceledException => process.WasSignalled,
+                BackupException failure => IsExpected(failure, startedAtMs),
+                _ => false,
+            };
+            if (!isExpected)
+                Source.Fail("tool", $"{process} has failed: {process.Thrown}");
+            else if (!isDone(process))
+                Source.Queue.AfterMs(Random.Between(1, RestartDelayMaxMs), () => Supervise(start, isDone));
+        });
+
+        // A process does most at its start, which random times would seldom hit.
+        if (Random.Chance(0.5))
+            Faults.StrikeAfter(Random.Between(0, 100 * Source.Options.Weather.DelayMaxUs / 1000));
+    }
+
+    /// <summary>Whether this failure is an acceptable outcome of the job.</summary>
+    protected virtual bool IsExpected(BackupException failure, long startedAtMs) =>
+        failure.IsTransient || (Faults.WereOnSince(startedAtMs) && failure.Message.Contains("has no cluster id", StringComparison.Ordinal));
+
+    protected void Await(string what, Func<bool> isDone)
+    {
+        if (!Source.RunUntil(isDone, PatienceMs))
+            throw new InvariantViolation("catching up", $"no {what} within {PatienceMs} ms without faults; the last log line is: {Tool.Log.LastOrDefault()}");
+    }
+
+    protected long TrueMsOf(long unixMs) => unixMs - Tool.UnixMs + Source.Queue.NowMs;
+
+    /// <summary>Slots may still be moving, and then a key can be missed or seen twice. So only a lasting difference counts.</summary>
+    protected void ExpectEqualData(string what, TargetCluster target)
+    {
+        const int Attempts = 8;
+        for (var attempt = 1; ; attempt++, Source.Run(1_000))
+        {
+            var (expected, found) = (ClusterData.Read(Source), ClusterData.Read(target.World));
+            if (expected.Except(found).Concat(found.Except(expected)).Select(pair => pair.Key).Distinct().ToList() is not [var key, ..] keys)
+                break;
+            if (attempt == Attempts)
+                throw new InvariantViolation("equal data", $"{what} differs in {keys.Count} keys: {key} is '{found.GetValueOrDefault(key)}' instead of '{expected.GetValueOrDefault(key)}'");
+        }
+
+        Source.Count("targets with equal data");
+        target.ExpectRelease(what);
+    }
+}

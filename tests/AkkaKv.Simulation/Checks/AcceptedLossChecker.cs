@@ -1,0 +1,71 @@
+using AkkaKv.Protocol;
+using AkkaKv.Simulation.Clusters;
+using AkkaKv.Simulation.Engine;
+using AkkaKv.Simulation.Operators;
+
+namespace AkkaKv.Simulation.Checks;
+
+/// <summary>Checks that after an accepted loss the node with the most data leads, so that its keys survive. The clients' checkers allow any loss at that time.</summary>
+internal sealed class AcceptedLossChecker(ClusterWorld world)
+{
+    private const long AnswerMaxMs = 6_000;
+
+    private readonly List<(Host Node, List<string> Keys)> _expected = [];
+
+    /// <summary>Records the cold keys of the most up-to-date node of each waiting shard. Call it before the loss is accepted. Eviction would remove them, too.</summary>
+    public void Prepare()
+    {
+        if (world.Options.MaxMemoryBytes > 0)
+            return;
+        HashSet<Host> seen = [];
+        foreach (var shard in world.DataHosts.Select(world.Monitoring.ShardOf).OrderByDescending(shard => shard.Count).ToList())
+        {
+            if (shard.Exists(seen.Contains))
+                continue;
+            seen.UnionWith(shard);
+            if (FindBest(shard) is not { } best)
+                continue;
+            _expected.Add((best, ColdKeysOf(best)));
+            foreach (var node in shard.Where(node => node != best))
+            {
+                if (world.Monitoring.InfoOf(node)?.Quorum is { Epoch: > 0 } quorum && quorum.Members.Contains(quorum.Name) && ColdKeysOf(node).Count > 0)
+                    KeptFilesChecker.Watch(world, node, quorum.Epoch);
+            }
+        }
+    }
+
+    /// <summary>Call it when the cluster is healthy again.</summary>
+    public void Check()
+    {
+        var router = world.Hosts.First(host => host.HasRouter);
+        foreach (var (node, keys) in _expected.Where(expected => expected.Keys.Count > 0))
+        {
+            world.Count("accepted losses that were checked");
+            if (Ask(router, Topology.RouterPort, ["EXISTS", .. keys]) is { IsError: false, Integer: var left } && left < keys.Count)
+                throw new InvariantViolation("accepted loss", $"{node.Name} had the most data, but only {left} of its {keys.Count} cold keys are left");
+        }
+    }
+
+    /// <summary>Null if the shard may come back without a loss, if one of its nodes is silent, or if none knows how old its data are.</summary>
+    private Host? FindBest(List<Host> shard)
+    {
+        var infos = shard.Select(node => (Node: node, Info: world.Monitoring.InfoOf(node))).ToList();
+        if (infos.Exists(one => one.Info is null or { IsMaster: true, IsAtWork: true } or { Quorum.IsLoading: true }))
+            return null;
+        var (best, info) = infos.MaxBy(one => (one.Info!.Quorum?.Epoch, OffsetOf(one.Info), !one.Info.IsMaster));
+        return info!.Quorum is { Epoch: > 0 } quorum && quorum.Members.Contains(quorum.Name) && infos.Count(one => one.Info!.Quorum is { IsWhole: true }) < quorum.Majority ? best : null;
+    }
+
+    /// <summary>The node's cold keys; empty if it does not answer.</summary>
+    private List<string> ColdKeysOf(Host node) => [.. (Ask(node, Topology.DataPort, ["KEYS", "*"])?.Items ?? []).Select(key => key.Text).Where(world.Workload.IsCold)];
+
+    private static long OffsetOf(NodeInfo info) => long.TryParse(info["master_repl_offset"], out var offset) ? offset : 0;
+
+    private RespValue? Ask(Host host, int port, string[] command)
+    {
+        var (isAnswered, answer) = (false, (RespValue?)null);
+        world.Cli.Ask(host, port, command, reply => (isAnswered, answer) = (true, reply));
+        world.RunUntil(() => isAnswered, AnswerMaxMs);
+        return answer;
+    }
+}

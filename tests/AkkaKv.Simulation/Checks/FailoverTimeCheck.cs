@@ -1,0 +1,35 @@
+using AkkaKv.Simulation.Clusters;
+using AkkaKv.Simulation.Engine;
+
+namespace AkkaKv.Simulation.Checks;
+
+/// <summary>When a master dies and nothing else is wrong, it is replaced soon.</summary>
+internal static class FailoverTimeCheck
+{
+    /// <summary>The manual's 5 s, and the time until the monitoring notices.</summary>
+    private const long ReplacementMaxMs = 6_000;
+
+    /// <summary>Kills a master of a cluster that is in order, waits for its successor, and starts it again.</summary>
+    public static void Check(ClusterWorld world)
+    {
+        var masters = world.Monitoring.Masters.Where(host => !host.HasSentinel).ToList();
+        if (masters.Count == 0)
+            return;
+        var master = world.Random.Pick([.. masters]);
+        var others = world.Monitoring.ShardOf(master).Where(node => world.Monitoring.InfoOf(node)?.MasterHost == master.Address).ToList();
+        if (others.Count < world.Options.NodesPerShard - 1)
+            return;
+        world.Count("timed failovers");
+        master.HoldDown();
+        master.Kill();
+
+        // The failure is detected after down-after, and the master's lease lasts no longer than that.
+        var limitMs = (2 * world.Options.DownAfterMs) + ReplacementMaxMs;
+        if (!world.RunUntil(() => world.Monitoring.Masters.Intersect(others).Any() || IsDissolved(world, others), limitMs))
+            throw new InvariantViolation("replacement", $"{master.Name} has no successor {limitMs} ms after its death");
+        master.Release();
+    }
+
+    /// <summary>The sentinels free the nodes of a shard that has had no slots for a while, which can happen before the monitoring has seen the successor.</summary>
+    private static bool IsDissolved(ClusterWorld world, List<Host> nodes) => nodes.TrueForAll(world.Monitoring.IsSpare);
+}

@@ -1,0 +1,126 @@
+using System.Buffers.Text;
+using System.Globalization;
+using System.Text.RegularExpressions;
+using AkkaKv.Node.Durability;
+using AkkaKv.Replication;
+using AkkaKv.Simulation.Clusters;
+using AkkaKv.Simulation.Failures;
+using AkkaKv.Simulation.Links;
+
+namespace AkkaKv.Simulation.Checks;
+
+/// <summary>Checks that a quorum member reports its state truthfully. If it reports no loss, it has every write that it confirmed, undamaged. It distrusts its files only if a fault has hit them.</summary>
+/// <remarks>A false report loses writes or stops a shard only when other nodes fail at the same time, which is rare. So the reports themselves are checked, in logs and on the wire.</remarks>
+internal sealed partial class MemberStateChecker
+{
+    /// <summary>Longer than a replica's handshake.</summary>
+    private const int MessageLengthMax = 1024;
+
+    private readonly ClusterWorld _world;
+    private readonly LossBudget _budget;
+    private readonly Dictionary<string, Member> _byAddress;
+
+    private MemberStateChecker(ClusterWorld world, LossBudget budget)
+    {
+        (_world, _budget) = (world, budget);
+        _byAddress = world.Hosts.Where(host => host.HasData).ToDictionary(host => host.Address, host => new Member(host.Name));
+    }
+
+    public static void Watch(ClusterWorld world, LossBudget budget)
+    {
+        if (!world.Options.HasQuorum)
+            return;
+        var checker = new MemberStateChecker(world, budget);
+        world.Starting += checker.OnStarting;
+        world.Damaged += host => checker._byAddress[host.Address].DamagedInBoot = host.Disk.BootId;
+        world.RolledBack += host => checker._byAddress[host.Address].Confirmed = 0;
+        world.Logged += checker.OnLogged;
+        world.Fabric.Sent += checker.OnSent;
+    }
+
+    private void OnStarting(Host host)
+    {
+        if (!_byAddress.TryGetValue(host.Address, out var member))
+            return;
+        member.ConfirmedBeforeStart = member.Confirmed;
+        member.HasItsLastFiles = !_budget.IsSuspect(host) && new QuorumFile(host.Disk.Mount(), host.Directory).Read() is { IsWhole: true } record
+            && (record.KeptBy == DurabilityLevel.Disk || (record.KeptBy == DurabilityLevel.System && record.Boot == host.Disk.BootId));
+    }
+
+    private void OnLogged(Host host, string line)
+    {
+        if (!_byAddress.TryGetValue(host.Address, out var member) || StartLine().Match(line) is not { Success: true, Groups: var start })
+            return;
+        if (start["offset"].Success)
+        {
+            var offset = long.Parse(start["offset"].Value, CultureInfo.InvariantCulture);
+            if (member.DamagedInBoot == host.Disk.BootId)
+                _world.Fail("standing", $"{member.Name} has loaded a damaged file, and says that it has lost nothing");
+            Vouches(member, "its log", offset, member.ConfirmedBeforeStart);
+            member.Confirmed = Math.Max(member.Confirmed, offset);
+        }
+        else
+        {
+            if (member.HasItsLastFiles && start["otherFiles"].Success)
+                _world.Fail("standing", $"{member.Name} doubts its data files, although nothing has happened to them");
+            member.Confirmed = 0;
+        }
+
+        (member.ConfirmedBeforeStart, member.HasItsLastFiles, member.DamagedInBoot) = (0, false, null);
+    }
+
+    private void OnSent(TcpEnd end, ReadOnlySpan<byte> bytes)
+    {
+        if (end.Port == Topology.DataPort)
+        {
+            // A new master's snapshot may end before what a replica confirmed to the former one.
+            if (bytes.TrimStart((byte)'\n').StartsWith("+FULLRESYNC"u8) && _byAddress.TryGetValue(end.Peer.Host, out var replica))
+                replica.Confirmed = 0;
+        }
+        else if (end.Peer.Port == Topology.DataPort && bytes.Length <= MessageLengthMax && _byAddress.TryGetValue(end.Host, out var member))
+        {
+            OnSentToMaster(member, bytes);
+        }
+    }
+
+    private void OnSentToMaster(Member member, ReadOnlySpan<byte> bytes)
+    {
+        var acknowledgement = "REPLCONF\r\n$3\r\nACK\r\n$"u8;
+        if (bytes.LastIndexOf(acknowledgement) is >= 0 and var at)
+        {
+            var argument = bytes[(at + acknowledgement.Length)..];
+            if (Utf8Parser.TryParse(argument[(argument.IndexOf((byte)'\n') + 1)..], out long offset, out _))
+                member.Confirmed = Math.Max(member.Confirmed, offset);
+        }
+        else if (bytes.IndexOf("quorum-member:"u8) is >= 0 and var start && QuorumMemberHello.TryRead(bytes[start..]) is { IsWhole: true } statement)
+        {
+            Vouches(member, "its master", statement.Position.Offset, member.Confirmed);
+        }
+    }
+
+    private void Vouches(Member member, string listener, long offset, long confirmed)
+    {
+        if (offset < confirmed)
+            _world.Fail("standing", $"{member.Name} tells {listener} that it has lost nothing and is at offset {offset}, but it has confirmed offset {confirmed}");
+    }
+
+    [GeneratedRegex(@"^This node (has every write that it ever confirmed \(epoch \d+, offset (?<offset>\d+)|starts without data|has data but|may not have every write(?<otherFiles>.*are not the last ones)?)")]
+    private static partial Regex StartLine();
+
+    private sealed class Member(string name)
+    {
+        public string Name => name;
+
+        /// <summary>The largest offset of its present data that it has acknowledged to a master, or vouched for at a start.</summary>
+        public long Confirmed { get; set; }
+
+        /// <summary>The confirmed offset before the last start. Log lines arrive late, so the startup line is compared with this value.</summary>
+        public long ConfirmedBeforeStart { get; set; }
+
+        /// <summary>Its last process recorded that the files have everything, and no fault has touched them.</summary>
+        public bool HasItsLastFiles { get; set; }
+
+        /// <summary>The boot id of its machine when its files were damaged; null: they were not. A power cut can undo the damage.</summary>
+        public string? DamagedInBoot { get; set; }
+    }
+}

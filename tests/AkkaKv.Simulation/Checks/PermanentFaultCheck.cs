@@ -1,0 +1,66 @@
+using AkkaKv.Simulation.Clusters;
+using AkkaKv.Simulation.Engine;
+using AkkaKv.Simulation.Failures;
+using AkkaKv.Simulation.Links;
+
+namespace AkkaKv.Simulation.Checks;
+
+/// <summary>One permanent fault hits a master of a healthy cluster. The other nodes of its shard are a majority and reach the sentinels, so the shard must commit writes again. Waiting for the end of all faults would not test that.</summary>
+internal sealed class PermanentFaultCheck(Fault fault)
+{
+    private const double Chance = 0.3;
+
+    /// <summary>Silent links end after up to 16 s. The master then waits 3 s for its replicas, and the sentinels 3 s more, before the failover begins.</summary>
+    private const long OutageMaxMs = 24_000;
+
+    /// <summary>Long enough for the membership to remove a node.</summary>
+    private const long LingerMs = 8_000;
+
+    private static readonly string[] Names = ["isolate", "cut-from-peers", "cut-from-sentinels", "firewall", "pause", "suspend", "foreign-directory"];
+
+    /// <summary>The feature names by which <c>--with</c> selects worlds.</summary>
+    public IEnumerable<string> Features => ["lasting", $"lasting-{fault.Name}"];
+
+    /// <summary>Draws the permanent fault; null if the world has none.</summary>
+    public static PermanentFaultCheck? Draw(ClusterOptions options, SimulationRandom random) => options.HasQuorum && random.Chance(Chance)
+        ? new PermanentFaultCheck(random.Pick([.. FaultSchedule.Known.Where(kind => Names.Contains(kind.Name) && kind.Fits(options))]))
+        : null;
+
+    /// <summary>Runs until the shard serves again, and then repairs the fault.</summary>
+    public void Check(FaultContext scene)
+    {
+        var world = scene.World;
+        if (scene.Pick(world.Monitoring.Masters.Where(host => HasAllMembers(world, host))) is not { } master)
+            return;
+        var (shard, hasHappened) = (world.Monitoring.ShardOf(master), false);
+        var limitMs = (2 * world.Options.DownAfterMs) + OutageMaxMs;
+        scene.Lasting(limitMs + (2 * LingerMs), long.MaxValue, () => hasHappened = scene.Cause(fault, master));
+        if (!hasHappened)
+            return;
+        world.Count("lasting faults");
+
+        // Until its lease ends, the master may go on as if nothing had happened.
+        world.Run(world.Options.DownAfterMs);
+        var (sinceMs, committed) = (world.Queue.NowMs, new Dictionary<Host, long>());
+        bool Commits(Host node) => world.Monitoring.InfoOf(node) is { IsMaster: true, IsAtWork: true } info && info.AskedAtMs >= sinceMs
+            && long.TryParse(info["quorum_committed_offset"], out var offset) && !committed.TryAdd(node, offset) && offset > committed[node];
+
+        // A shard without slots is dissolved after a while, and an operator may still be replacing a member.
+        bool HasLeft(Host node) => !node.IsWanted || world.Monitoring.InfoOf(node) is { Quorum: null };
+        if (!world.RunUntil(() => shard.Exists(Commits) || shard.Exists(HasLeft), limitMs) && !OnlyMissesLeases(world, master))
+            throw new InvariantViolation("availability", $"the shard of {master.Name} has committed nothing for {limitMs} ms after {fault.Name}, though its other nodes are well");
+        world.Run(scene.Random.Pick(0, 0, 0, LingerMs));
+        world.Trace.Note("world", "is healed");
+        scene.RepairAll();
+    }
+
+    /// <summary>The master answers the sentinels and reports to them, but their messages do not reach its cluster port. They cannot see that, and no replacement is promised.</summary>
+    private static bool OnlyMissesLeases(ClusterWorld world, Host master) => world.SentinelHosts.Any(sentinel =>
+        world.Fabric.Check(sentinel.Address, master.Address, Topology.ClusterPort) != PacketFate.Open
+        && world.Fabric.Check(master.Address, sentinel.Address, Topology.ClusterPort) == PacketFate.Open
+        && world.Fabric.Check(sentinel.Address, master.Address, Topology.DataPort) == PacketFate.Open);
+
+    private static bool HasAllMembers(ClusterWorld world, Host master) =>
+        world.Monitoring.InfoOf(master) is { Quorum.Members: { Count: >= 3 } members }
+        && members.All(name => world.DataHosts.Any(node => node.Plan.DataAddress == name && (node == master || world.Monitoring.InfoOf(node)?.MasterHost == master.Address)));
+}

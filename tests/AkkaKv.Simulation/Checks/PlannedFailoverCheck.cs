@@ -1,0 +1,90 @@
+using System.Globalization;
+using AkkaKv.Protocol;
+using AkkaKv.Simulation.Clusters;
+using AkkaKv.Simulation.Engine;
+using AkkaKv.Simulation.Operators;
+using AkkaKv.Simulation.Workloads;
+
+namespace AkkaKv.Simulation.Checks;
+
+/// <summary>A master that hands its role over loses no acknowledged write, with a quorum or without, and no node needs a full resynchronisation afterwards.</summary>
+internal sealed class PlannedFailoverCheck(ClusterWorld world, ConvergenceChecker convergence)
+{
+    private const string Key = "planned-failover";
+    private const long WritePeriodMs = 5;
+    private const long HandoverMaxMs = 5_000;
+    private const long RecoveryMaxMs = 60_000;
+
+    private long _acknowledged;
+    private bool _hasStopped;
+
+    /// <summary>Only with one master and no all-keys eviction is it certain which node has the key, and that the key stays.</summary>
+    public static bool Fits(ClusterOptions options) => options is { Layout: Layout.OneMaster, Eviction: not EvictionPolicy.AllKeysLru };
+
+    /// <summary>Makes the master of a healthy cluster hand over while a client increments a counter there.</summary>
+    public void Check()
+    {
+        if (world.Monitoring.Masters.FirstOrDefault() is not { } master)
+            return;
+        var replicas = world.DataHosts.Where(host => world.Monitoring.InfoOf(host) is { IsMaster: false, IsAtWork: true }).ToList();
+        if (replicas.Count != world.Options.NodesPerShard - 1 || world.DataHosts.Count() != world.Options.NodesPerShard)
+            return;
+
+        // A node whose last save has failed refuses writes as a master, and is replaced in turn.
+        if (convergence.AskAll("INFO", "persistence").Values.Any(reply => new NodeInfo(reply?.Text ?? "", world.Queue.NowMs)["rdb_last_bgsave_status"] == "err"))
+            return;
+
+        // The bases of a backup count as full resynchronisations, too.
+        var hasNodeAsked = false;
+        world.Logged += (_, line) => hasNodeAsked |= world.DataHosts.Any(node => line.StartsWith($"Full resync requested by replica {node.Address}:", StringComparison.Ordinal));
+        var fullSyncs = CountFullSyncs();
+        var link = world.Cli.Connect(master, Topology.DataPort);
+        Write(link);
+        world.Run(world.Random.Between(10, 100));
+        Order(master);
+        var isHandedOver = world.RunUntil(() => world.Monitoring.Masters.Intersect(replicas).Any(), HandoverMaxMs);
+        _hasStopped = true;
+        link.Close();
+        if (!isHandedOver)
+            return;
+
+        world.Count("planned failovers");
+        if (convergence.Await(RecoveryMaxMs) is { } missing)
+            throw new InvariantViolation("handover", missing);
+        foreach (var (host, reply) in convergence.AskAll("GET", Key))
+        {
+            if (reply is { IsError: false } && (reply.IsNull ? 0 : long.Parse(reply.Text, CultureInfo.InvariantCulture)) < _acknowledged)
+                throw new InvariantViolation("handover", $"{master.Name} had counted to {_acknowledged}, and {host.Name} has {reply}");
+        }
+
+        if (CountFullSyncs() - fullSyncs is > 0 and var more && hasNodeAsked)
+            throw new InvariantViolation("handover", $"{more} nodes needed a full resynchronisation");
+    }
+
+    private void Order(Host master)
+    {
+        if (world.Random.Chance(0.5))
+            world.Cli.Order(master, ["FAILOVER", "TIMEOUT", "2000"]);
+        else
+            world.Cli.Order(world.Random.Pick([.. world.SentinelHosts]), Topology.SentinelPort, ["SENTINEL", "FAILOVER", Topology.SingleMasterName, "COORDINATED"]);
+    }
+
+    /// <summary>Does not wait for replies, so that writes are on their way at every step of the handover.</summary>
+    private void Write(ClientLink link)
+    {
+        if (_hasStopped)
+            return;
+        link.Call(["INCR", Key], HandoverMaxMs, reply =>
+        {
+            if (reply is { Kind: RespKind.Integer })
+                _acknowledged = Math.Max(_acknowledged, reply.Integer);
+            else
+                _hasStopped = true;
+        });
+        world.Queue.AfterMs(WritePeriodMs, () => Write(link));
+    }
+
+    /// <summary>Null if a node does not answer.</summary>
+    private long? CountFullSyncs() => convergence.AskAll("INFO", "stats").Values.Aggregate(
+        (long?)0, (sum, reply) => long.TryParse(new NodeInfo(reply?.Text ?? "", world.Queue.NowMs)["sync_full"], out var count) ? sum + count : null);
+}

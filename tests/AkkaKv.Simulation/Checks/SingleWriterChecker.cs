@@ -1,0 +1,86 @@
+using System.Globalization;
+using AkkaKv.Sentinel;
+using AkkaKv.Simulation.Actors;
+using AkkaKv.Simulation.Clusters;
+using AkkaKv.Simulation.Operators;
+
+namespace AkkaKv.Simulation.Checks;
+
+/// <summary>Reads the masters' INFO. No two nodes of a shard hold a lease at the same time, and no two serve in the same epoch of a quorum.</summary>
+internal sealed class SingleWriterChecker
+{
+    /// <summary>The share of a reported lease time that is certain. The node's clock may be fast, and a process may be ahead of the event queue's time.</summary>
+    private const double SureShare = 0.9;
+    private const long MarginMs = 50;
+
+    private readonly ClusterWorld _world;
+    private readonly Dictionary<Host, Lease> _leases = [];
+    private readonly Dictionary<Host, long> _returnedAtMs = [];
+    private readonly HashSet<Host> _takenForDead = [];
+    private readonly Dictionary<(int Shard, long Epoch), Host> _masters = [];
+
+    private SingleWriterChecker(ClusterWorld world) => _world = world;
+
+    public static void Watch(ClusterWorld world)
+    {
+        // INFO does not say to which shard the sentinels have assigned a node.
+        if (world.Options.Layout == Layout.FoundShards)
+            return;
+        var checker = new SingleWriterChecker(world);
+        world.Monitoring.Heard += checker.OnInfo;
+        world.Membership.Sent += checker.OnSent;
+        world.Fabric.Refused += checker.OnRefused;
+        world.Ended += checker.OnEnded;
+    }
+
+    private void OnInfo(Host host, NodeInfo info)
+    {
+        if (!info.IsMaster || info["write_lease"] != "held" || !SentinelChecker.RemembersThePast(_world))
+            return;
+        CheckLease(host, info);
+        if (info["quorum_serving"] == "1" && info.Quorum is { Epoch: var epoch } && !_masters.TryAdd((host.Plan.Shard, epoch), host) && _masters[(host.Plan.Shard, epoch)] is var first && first != host)
+            _world.Fail("writers", $"{first.Name} and {host.Name} have both served in epoch {epoch}");
+    }
+
+    /// <summary>The node held its lease at some moment between the query and now. A paused node counts, too: it may resume at any moment.</summary>
+    private void CheckLease(Host host, NodeInfo info)
+    {
+        var nowMs = _world.Queue.NowMs;
+        foreach (var (other, lease) in _leases)
+        {
+            var isExcused = _takenForDead.Contains(host) || _takenForDead.Contains(other);
+            if (other != host && other.Plan.Shard == host.Plan.Shard && lease.FromMs < info.AskedAtMs && nowMs < lease.UntilMs && !isExcused)
+                _world.Fail("writers", $"{host.Name} holds a lease, and so does {other.Name} for at least {lease.UntilMs - nowMs} ms more");
+        }
+
+        var remainingMs = long.Parse(info["write_lease_remaining_ms"], CultureInfo.InvariantCulture);
+        var fromMs = _leases.TryGetValue(host, out var renewed) && renewed.UntilMs >= nowMs ? renewed.FromMs : nowMs;
+        if (_returnedAtMs.GetValueOrDefault(host, -1) < info.AskedAtMs)
+            _leases[host] = new Lease(fromMs, info.AskedAtMs + (long)(remainingMs * SureShare) - MarginMs);
+    }
+
+    private void OnSent(SimulatedMember sender, object message)
+    {
+        if (message is not LeaseReturned)
+            return;
+        var host = _world.Hosts.First(one => one.Address == sender.Host);
+        _leases.Remove(host);
+        _returnedAtMs[host] = _world.Queue.NowMs;
+    }
+
+    /// <summary>Without a quorum the sentinels assume that a master is dead if it refuses connections.</summary>
+    private void OnRefused(string address, int port)
+    {
+        if (!_world.Options.HasQuorum && port == Topology.DataPort && _world.Hosts.FirstOrDefault(one => one.Address == address) is { Process.IsServing: true } host)
+            _takenForDead.Add(host);
+    }
+
+    private void OnEnded(Host host)
+    {
+        _leases.Remove(host);
+        _takenForDead.Remove(host);
+    }
+
+    /// <summary>A stretch of true time in which a node certainly may write.</summary>
+    private readonly record struct Lease(long FromMs, long UntilMs);
+}

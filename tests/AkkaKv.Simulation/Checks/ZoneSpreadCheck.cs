@@ -1,0 +1,87 @@
+using AkkaKv.Simulation.Clusters;
+using AkkaKv.Simulation.Engine;
+
+namespace AkkaKv.Simulation.Checks;
+
+/// <summary>Disturbs the spread of nodes over zones just before the faults begin, and checks afterwards that the sentinels have repaired it.</summary>
+internal sealed class ZoneSpreadCheck(ClusterWorld world)
+{
+    /// <summary>How the sentinels' log lines about a repair begin.</summary>
+    public const string RepairLine = "To spread the shards over the zones";
+
+    private const long BeginMaxMs = 40_000;
+    private const long RepairMaxMs = 400_000;
+    private const long StableMs = 3_000;
+
+    private bool Applies => world.Options is { Layout: Layout.FoundShards, Zones.Length: > 0 };
+
+    /// <summary>The data nodes trade their zones, and a spare may start. Runs until a repair is under way, if one is needed.</summary>
+    public void Disturb()
+    {
+        if (!Applies)
+            return;
+        var nodes = world.DataHosts.ToList();
+        foreach (var (node, zone) in nodes.Zip(nodes.Select(node => node.Zone).OrderBy(_ => world.Random.Next()).ToList()))
+        {
+            node.Zone = zone;
+            world.Cli.Order(node, ["CONFIG", "SET", "availability-zone", zone], _ => world.Cli.Order(node, ["CONFIG", "REWRITE"]));
+        }
+
+        if (world.Random.Chance(0.4) && world.Hosts.FirstOrDefault(host => host is { HasData: true, IsWanted: false, Process: null }) is { } spare)
+        {
+            spare.IsWanted = true;
+            spare.Start();
+            world.Run(StableMs);
+        }
+
+        var hasBegun = false;
+        void OnLogged(Host host, string line) => hasBegun |= line.StartsWith(RepairLine, StringComparison.Ordinal);
+        world.Logged += OnLogged;
+        world.RunUntil(() => hasBegun || FindFlaw() is null, BeginMaxMs);
+        world.Logged -= OnLogged;
+        if (hasBegun)
+            world.Count("zone repair");
+    }
+
+    /// <summary>Runs until nothing is left to repair. Returns false if the sentinels do not assign this world's nodes by zone.</summary>
+    public bool Await()
+    {
+        if (!Applies)
+            return false;
+        var (flaw, seenAtMs) = ("", world.Queue.NowMs);
+        bool IsDone()
+        {
+            if (FindFlaw() is { } found)
+                (flaw, seenAtMs) = (found, world.Queue.NowMs);
+            return world.Queue.NowMs - seenAtMs >= StableMs;
+        }
+
+        return world.RunUntil(IsDone, RepairMaxMs) ? true : throw new InvariantViolation("zones", flaw);
+    }
+
+    /// <summary>Shards have three members here, so each zone more is an improvement. Nothing is repaired while a member is gone.</summary>
+    private string? FindFlaw()
+    {
+        var masters = world.Monitoring.Masters.ToList();
+        var shards = masters.Select(world.Monitoring.ShardOf).ToList();
+        if (masters.Zip(shards).Any(shard => world.Monitoring.InfoOf(shard.First)!.Quorum!.Members.Count > shard.Second.Count))
+            return null;
+        foreach (var shard in shards)
+        {
+            foreach (var outsider in world.DataHosts.Except(shard).Except(masters))
+            {
+                var other = shards.Find(one => one.Contains(outsider));
+                if (shard.Count < world.Options.NodesPerShard && other is null)
+                    return $"the shard of {string.Join(' ', shard)} lacks a member, and {outsider} is free";
+                if (shard.Except(masters).FirstOrDefault(replica => Gain(shard, outsider, replica) + (other is null ? 0 : Gain(other, replica, outsider)) > 0) is { } misplaced)
+                    return $"{outsider} should replace {misplaced} among {string.Join(' ', shard.Select(node => $"{node}/{node.Zone}"))}";
+            }
+        }
+
+        return null;
+    }
+
+    private int Gain(List<Host> shard, Host incoming, Host outgoing) => CountZones(shard.Except([outgoing]).Append(incoming)) - CountZones(shard);
+
+    private int CountZones(IEnumerable<Host> shard) => Math.Min(world.Options.NodesPerShard, shard.DistinctBy(node => node.Zone).Count());
+}

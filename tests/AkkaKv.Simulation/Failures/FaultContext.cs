@@ -1,0 +1,106 @@
+using AkkaKv.Simulation.Clusters;
+using AkkaKv.Simulation.Engine;
+
+namespace AkkaKv.Simulation.Failures;
+
+/// <summary>The context in which faults run, and the list of active faults.</summary>
+internal sealed class FaultContext(ClusterWorld world, SimulationRandom random, LossBudget budget, long durationMaxMs)
+{
+    private readonly List<Action> _repairs = [];
+    private (long AddedMs, long MaxMs) _duration = (0, long.MaxValue);
+    private int _healings;
+
+    public ClusterWorld World => world;
+
+    public SimulationRandom Random => random;
+
+    public LossBudget Budget => budget;
+
+    /// <summary>The names of the faults that this world has drawn.</summary>
+    public IReadOnlyList<string> OwnFaults { get; init; } = [];
+
+    /// <summary>Short durations are as likely as long ones, on a logarithmic scale.</summary>
+    public long DrawDurationMs() => Math.Min(_duration.AddedMs + random.Between(1, durationMaxMs >> random.Pick(0, 0, 0, 2, 5)), _duration.MaxMs);
+
+    /// <summary>Causes faults whose durations lie between two bounds. Returns an action that repairs them earlier.</summary>
+    public Action Lasting(long minMs, long maxMs, Action cause)
+    {
+        var (before, outer) = (_repairs.ToList(), _duration);
+        _duration = (minMs, maxMs);
+        cause();
+        _duration = outer;
+        var added = _repairs.Except(before).ToList();
+        return () => added.ForEach(Repair);
+    }
+
+    /// <summary>Does something later, unless the world has been healed by then.</summary>
+    public void Later(long delayMs, Action action)
+    {
+        var healings = _healings;
+        world.Queue.AfterMs(delayMs, () =>
+        {
+            if (healings == _healings)
+                action();
+        });
+    }
+
+    /// <summary>Makes a fault happen, and notes that in the trace and the statistics. False if it does not apply.</summary>
+    public bool Cause(Fault fault, Host host)
+    {
+        if (!fault.Fits(world.Options))
+            return false;
+        world.Trace.Note("fault", $"{fault.Name} at {host.Name}");
+        var hasHappened = fault.Happen(this, host);
+        if (hasHappened)
+            world.Count(fault.Name);
+        else
+            world.Trace.Note("fault", "does not apply");
+        return hasHappened;
+    }
+
+    /// <summary>Causes a fault by name, as part of a compound fault.</summary>
+    public bool Cause(string name, Host host) => Cause(FaultSchedule.Known.Single(fault => fault.Name == name), host);
+
+    /// <summary>Repairs a fault after a while, or when the world is healed.</summary>
+    public void RepairAfter(long durationMs, Action repair)
+    {
+        // A delegate of its own, because two repairs may be equal.
+        Action once = () => repair();
+        _repairs.Add(once);
+        world.Queue.AfterMs(durationMs, () => Repair(once));
+    }
+
+    public void RepairWhenHealed(Action repair) => _repairs.Add(repair);
+
+    /// <summary>Keeps a host's process from being started for a while.</summary>
+    public void HoldDown(Host host)
+    {
+        host.HoldDown();
+        RepairAfter(DrawDurationMs(), host.Release);
+    }
+
+    public void RepairAll()
+    {
+        _healings++;
+        var repairs = _repairs.ToList();
+        _repairs.Clear();
+        repairs.ForEach(repair => repair());
+    }
+
+    /// <summary>One of the items; null if there is none.</summary>
+    public T? Pick<T>(IEnumerable<T> items)
+        where T : class => items.ToList() is { Count: > 0 } list ? list[(int)random.Between(0, list.Count - 1)] : null;
+
+    /// <summary>One of several faults, mostly one of <see cref="OwnFaults"/>.</summary>
+    public string PickFault(string[] names) => (random.Chance(0.8) ? Pick(names.Intersect(OwnFaults)) : null) ?? random.Pick(names);
+
+    /// <summary>The hosts that fail together with one: its shard, or all sentinels, or all routers.</summary>
+    public List<Host> GroupOf(Host host) =>
+        host.HasData ? world.Monitoring.ShardOf(host) : [.. world.Hosts.Where(other => other.Plan.Roles == host.Plan.Roles)];
+
+    private void Repair(Action repair)
+    {
+        if (_repairs.Remove(repair))
+            repair();
+    }
+}

@@ -1,0 +1,152 @@
+using AkkaKv.Simulation.Engine;
+
+namespace AkkaKv.Simulation.Links;
+
+/// <summary>What a firewall or a broken link does to a packet.</summary>
+internal enum PacketFate
+{
+    Open,
+    Dropped,
+
+    /// <summary>A REJECT rule: the sender's connection is refused.</summary>
+    Rejected,
+}
+
+/// <summary>Blocks the packets from one host to another.</summary>
+/// <param name="From">The sender.</param>
+/// <param name="To">The receiver.</param>
+/// <param name="Port">Only packets of connections to this port, whichever side listens; null: all packets.</param>
+/// <param name="Effect">Whether the packets are dropped or rejected.</param>
+internal sealed record FirewallRule(string From, string To, int? Port, PacketFate Effect);
+
+/// <summary>The simulated network between the hosts: delays, partitions and listening ports.</summary>
+internal sealed class NetworkFabric(EventQueue queue, SimulationRandom random, NetworkConditions weather)
+{
+    private const long RetransmissionMaxUs = 400_000;
+
+    private readonly List<FirewallRule> _rules = [];
+    private readonly HashSet<string> _poweredOff = [];
+    private readonly Dictionary<(string Host, int Port), Action<TcpEnd>> _listeners = [];
+    private readonly List<Action> _blocked = [];
+    private readonly List<TcpEnd> _ends = [];
+    private int _connections;
+
+    /// <summary>The owner of an end has given it bytes to send. Checkers listen to it, as tcpdump would.</summary>
+    public event Action<TcpEnd, ReadOnlySpan<byte>>? Sent;
+
+    /// <summary>A connection was made; this is its client's end.</summary>
+    public event Action<TcpEnd>? Opened;
+
+    /// <summary>A connection to this host and port was refused, by the host or by a firewall.</summary>
+    public event Action<string, int>? Refused;
+
+    public EventQueue Queue => queue;
+
+    public SimulationRandom Random => random;
+
+    public NetworkConditions Weather { get; set; } = weather;
+
+    public bool HasRules => _rules.Count > 0;
+
+    /// <summary>The ends of all connections that their owners have not closed.</summary>
+    public IReadOnlyList<TcpEnd> OpenEnds => _ends;
+
+    public void OnSent(TcpEnd end, ReadOnlySpan<byte> bytes) => Sent?.Invoke(end, bytes);
+
+    public long DrawDelayUs() => random.Between(Weather.DelayMinUs, Weather.DelayMaxUs) + (random.Chance(Weather.SpikeChance) ? random.Between(0, Weather.SpikeMaxUs) : 0);
+
+    public PacketFate Check(string from, string to, int port)
+    {
+        if (_poweredOff.Count > 0 && _poweredOff.Contains(to))
+            return PacketFate.Dropped;
+        foreach (var rule in _rules)
+        {
+            if (rule.From == from && rule.To == to && (rule.Port ?? port) == port)
+                return rule.Effect;
+        }
+        return PacketFate.Open;
+    }
+
+    public bool HasRulesFor(int port) => _rules.Exists(rule => (rule.Port ?? port) == port);
+
+    public bool IsOpenBothWays(string one, string other, int port) => Check(one, other, port) == PacketFate.Open && Check(other, one, port) == PacketFate.Open;
+
+    public void Add(IEnumerable<FirewallRule> rules) => _rules.AddRange(rules);
+
+    public void Remove(IEnumerable<FirewallRule> rules)
+    {
+        foreach (var rule in rules)
+            _rules.Remove(rule);
+        Retransmit();
+    }
+
+    public void PowerOff(string host) => _poweredOff.Add(host);
+
+    public void PowerOn(string host)
+    {
+        if (_poweredOff.Remove(host))
+            Retransmit();
+    }
+
+    /// <summary>Calls back some time after the next change that may have unblocked a link.</summary>
+    public void RetryLater(Action retry) => _blocked.Add(retry);
+
+    public void Listen(string host, int port, Action<TcpEnd> accepted) => _listeners.Add((host, port), accepted);
+
+    public void StopListening(string host, int port) => _listeners.Remove((host, port));
+
+    /// <summary>Connects as TCP does, and repeats the first packet while it gets no answer.</summary>
+    /// <param name="from">The host that connects.</param>
+    /// <param name="to">The host that listens.</param>
+    /// <param name="port">Its port.</param>
+    /// <param name="timeoutUs">When to give up.</param>
+    /// <param name="done">Gets the connection, or null and whether it was refused.</param>
+    public void Connect(string from, string to, int port, long timeoutUs, Action<TcpEnd?, bool> done)
+    {
+        const long RepeatUs = 1_000_000;
+        var deadlineUs = queue.NowUs + timeoutUs;
+        Attempt();
+
+        void Attempt()
+        {
+            var (there, back) = (DrawDelayUs(), DrawDelayUs());
+            var leftUs = deadlineUs - queue.NowUs;
+            if (there + back >= leftUs)
+                queue.After(leftUs, () => done(null, false));
+            else
+                queue.After(there, () => Arrive(back));
+        }
+
+        void Arrive(long backUs)
+        {
+            var passage = Check(from, to, port);
+            if (passage == PacketFate.Dropped || (passage == PacketFate.Open && Check(to, from, port) != PacketFate.Open))
+            {
+                queue.After(Math.Min(RepeatUs, deadlineUs - queue.NowUs), Attempt);
+            }
+            else if (passage == PacketFate.Rejected || !_listeners.TryGetValue((to, port), out var accepted))
+            {
+                Refused?.Invoke(to, port);
+                queue.After(backUs, () => done(null, true));
+            }
+            else
+            {
+                var (client, server) = TcpEnd.CreatePair(this, from, 30_000 + (_connections++ % 30_000), to, port);
+                _ends.Add(client);
+                _ends.Add(server);
+                Opened?.Invoke(client);
+                accepted(server);
+                queue.After(backUs, () => done(client, false));
+            }
+        }
+    }
+
+    public void Forget(TcpEnd end) => _ends.Remove(end);
+
+    private void Retransmit()
+    {
+        foreach (var retry in _blocked)
+            queue.After(random.Between(0, RetransmissionMaxUs), retry);
+        _blocked.Clear();
+    }
+}

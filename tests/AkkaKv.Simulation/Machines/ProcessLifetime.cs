@@ -1,0 +1,78 @@
+using AkkaKv.Simulation.Engine;
+
+namespace AkkaKv.Simulation.Machines;
+
+/// <summary>One run of a process, from its start to its end. All of its events pass through here, so it can be paused and killed at any point.</summary>
+internal sealed class ProcessLifetime(EventQueue queue)
+{
+    private readonly Queue<Action> _waiting = new();
+    private long _busyUntilNs;
+    private bool _isWakeUpPlanned;
+    private int _pauses;
+
+    /// <summary>Killed or exited. Its code may still run to free memory, but nothing that it does has an effect.</summary>
+    public bool IsOver { get; private set; }
+
+    public bool IsPaused => _pauses > 0;
+
+    /// <summary>The present event is one that a socket thread would handle.</summary>
+    public bool IsInSocketEvent { get; set; }
+
+    /// <summary>True time as the process sees it: an event takes no time in the queue, but the process notices the time that it has spent on it.</summary>
+    public long NowNs => Math.Max(queue.NowUs * 1000, _busyUntilNs);
+
+    /// <summary>Uses processor time. The next event waits until it has passed.</summary>
+    public void Spend(long nanoseconds) => _busyUntilNs = NowNs + nanoseconds;
+
+    public void After(long delayUs, Action action) => queue.After(delayUs, () => Deliver(action));
+
+    /// <summary>Runs an event now, or when the process can, or never if it is over.</summary>
+    public void Deliver(Action action)
+    {
+        if (IsOver)
+            return;
+        if (_waiting.Count == 0 && CanRun)
+        {
+            action();
+            return;
+        }
+        _waiting.Enqueue(action);
+        PlanWakeUp();
+    }
+
+    /// <summary>Pauses may overlap. The process goes on after the last <see cref="Resume"/>.</summary>
+    public void Pause() => _pauses++;
+
+    /// <summary>Resumes the process. Threads wake in any order, so the waiting events run in random order.</summary>
+    public void Resume(SimulationRandom random)
+    {
+        if (--_pauses > 0)
+            return;
+        var waiting = _waiting.OrderBy(_ => random.Next()).ToList();
+        _waiting.Clear();
+        waiting.ForEach(_waiting.Enqueue);
+        PlanWakeUp();
+    }
+
+    public void End()
+    {
+        IsOver = true;
+        _waiting.Clear();
+    }
+
+    private bool CanRun => !IsPaused && _busyUntilNs / 1000 <= queue.NowUs;
+
+    private void PlanWakeUp()
+    {
+        if (_isWakeUpPlanned || IsPaused || _waiting.Count == 0)
+            return;
+        _isWakeUpPlanned = true;
+        queue.After((_busyUntilNs / 1000) - queue.NowUs, () =>
+        {
+            _isWakeUpPlanned = false;
+            while (CanRun && _waiting.TryDequeue(out var action))
+                action();
+            PlanWakeUp();
+        });
+    }
+}

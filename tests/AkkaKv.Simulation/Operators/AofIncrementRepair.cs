@@ -1,0 +1,53 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+using AkkaKv.Persistence.Aof;
+using AkkaKv.Persistence.Files;
+using AkkaKv.Platform;
+using AkkaKv.Simulation.Clusters;
+
+namespace AkkaKv.Simulation.Operators;
+
+/// <summary>
+/// Without <c>appendfsync always</c>, a loss of power can leave a hole before the last block of an increment, which a node cannot tell from damage. Without a quorum it then exits, and the
+/// manual tells the operator to truncate the increment at the offset that the node names.
+/// </summary>
+internal static partial class AofIncrementRepair
+{
+    /// <summary>Repairs the nodes of a world without a quorum. Returns whether any needed it.</summary>
+    public static bool TryRun(ClusterWorld world)
+    {
+        if (world.Options is { HasQuorum: true } or { AppendFsync: "always" })
+            return false;
+        return world.DataHosts.Count(node => node is { IsServing: false, FailedStarts: > 2 } && TryTruncate(world, node)) > 0;
+    }
+
+    /// <summary>If a node has named an offset in its last increment, truncates that and deletes <c>quorum.json</c>, as its log says.</summary>
+    public static bool TryTruncate(ClusterWorld world, Host node)
+    {
+        if (Damage().Match(node.StartError) is not { Success: true, Groups: var damage })
+            return false;
+        var (path, offset) = (damage["path"].Value, long.Parse(damage["offset"].Value, CultureInfo.InvariantCulture));
+        node.Kill();
+        var disk = node.Disk.Mount();
+        if (!disk.FileExists(path) || !IsLastWithCommands(disk, path))
+            return false;
+        world.Count("truncate-increment");
+        world.Trace.Note(node.Name, $"has {path} truncated at {offset}");
+        new StateFile(disk, Path.GetDirectoryName(Path.GetDirectoryName(path))!, "quorum.json").Delete();
+        using var file = disk.Open(path, FileMode.Open, FileAccess.Write);
+        file.SetLength(offset);
+        file.Sync();
+        node.NoteRepair();
+        return true;
+    }
+
+    private static bool IsLastWithCommands(IDisk disk, string path)
+    {
+        var directory = Path.GetDirectoryName(path)!;
+        var manifest = AofManifest.Parse(disk.ReadAllBytes(Path.Combine(directory, "appendonly.aof.manifest")));
+        return manifest.Increments.Select(increment => Path.Combine(directory, increment.Name)).LastOrDefault(increment => disk.GetLength(increment) > 0) == path;
+    }
+
+    [GeneratedRegex(@"(?<path>/\S+\.incr\.aof): .*? at offset (?<offset>\d+)")]
+    private static partial Regex Damage();
+}

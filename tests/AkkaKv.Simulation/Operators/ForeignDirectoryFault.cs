@@ -1,0 +1,91 @@
+using AkkaKv.Platform;
+using AkkaKv.Sentinel;
+using AkkaKv.Simulation.Clusters;
+using AkkaKv.Simulation.Disks;
+using AkkaKv.Simulation.Failures;
+using AkkaKv.Slots;
+
+namespace AkkaKv.Simulation.Operators;
+
+/// <summary>Simulates a mistake: for a while a data node runs with the directory of another cluster, which was restored from copies of this one and has its own id. The node must get no orders, no lease and no data. It has the same keys and configuration, so only the id distinguishes it from the member whose address it has.</summary>
+internal sealed class ForeignDirectoryFault
+{
+    public static readonly Fault[] All = [new("foreign-directory", Begin) { Fits = options => options is { HasQuorum: true, AppendFsync: not null } }];
+
+    private const long DurationMinMs = 2_000;
+    private const long RestartMaxMs = 300;
+
+    private readonly ClusterWorld _world;
+    private readonly Host _node;
+    private readonly string _ownId;
+    private readonly string _foreignId;
+    private string? _firstMaster;
+    private bool _isOver;
+
+    private ForeignDirectoryFault(ClusterWorld world, Host node, string ownId, string foreignId) => (_world, _node, _ownId, _foreignId) = (world, node, ownId, foreignId);
+
+    /// <summary>Rewrites the cluster id in the directory of a node that does not run. False if it has another one.</summary>
+    public static bool ChangeId(Host host, string from, string to)
+    {
+        if (ReadRecord(host) is not { } record || record.ClusterId != from)
+            return false;
+        var file = new DiskSnapshot.SavedFile(PathOf(host), (record with { ClusterId = to }).Encode(), UnixFileMode.UserRead | UnixFileMode.UserWrite, host.Disk.UtcNow);
+        host.Disk.Restore(new DiskSnapshot([], [file]), path => path == file.Path);
+        return true;
+    }
+
+    private static bool Begin(FaultContext scene, Host node)
+    {
+        var world = scene.World;
+        if (node is not { HasData: true, HasSentinel: false, IsServing: true } || ReadRecord(node)?.ClusterId is not { } id || !ClusterIds.IsId(id)
+            || world.SentinelHosts.Any(sentinel => ReadRecord(sentinel)?.ClusterId != id))
+        {
+            return false;
+        }
+
+        var mistake = new ForeignDirectoryFault(world, node, id, Convert.ToHexStringLower(scene.Random.Bytes(ClusterIds.Length / 2)));
+        world.Starting += mistake.OnStarting;
+        world.Ended += mistake.OnEnded;
+        world.Monitoring.Heard += mistake.OnHeard;
+        scene.Lasting(0, RestartMaxMs, () => scene.Cause("kill", node));
+        scene.RepairAfter(DurationMinMs + scene.DrawDurationMs(), mistake.End);
+        return true;
+    }
+
+    private static string PathOf(Host host) => $"{host.Directory}/cluster.json";
+
+    private static ClusterRecord? ReadRecord(Host host) => host.Disk.Mount() is var disk && disk.FileExists(PathOf(host)) ? ClusterRecord.Decode(disk.ReadAllBytes(PathOf(host))) : null;
+
+    private void End()
+    {
+        if (_isOver)
+            return;
+        _isOver = true;
+        _node.Kill();
+    }
+
+    /// <summary>This continues after the fault has ended, because the disk may still be rolled back to a copy with the other id.</summary>
+    private void OnStarting(Host host)
+    {
+        var (from, to) = _isOver ? (_foreignId, _ownId) : (_ownId, _foreignId);
+        if (host == _node && ChangeId(host, from, to))
+            _world.Trace.Note(host.Name, $"gets the directory of cluster {to}");
+    }
+
+    /// <summary>Sentinels that return with empty disks adopt the cluster id of the data nodes that they hear, so this node must not be the only one.</summary>
+    private void OnEnded(Host host)
+    {
+        if (host.HasSentinel)
+            _world.Queue.After(0, End);
+        else if (host == _node)
+            _firstMaster = null;
+    }
+
+    private void OnHeard(Host host, NodeInfo info)
+    {
+        if (info["cluster_id"] != _foreignId)
+            return;
+        if (info.IsAtWork || info.MasterHost != (_firstMaster ??= info.MasterHost))
+            _world.Fail("cluster id", $"{host.Name} belongs to another cluster, and has taken an order, a lease or data from this one: {info}");
+    }
+}

@@ -1,0 +1,104 @@
+using AkkaKv.Simulation.Clusters;
+using Xunit.Abstractions;
+
+namespace AkkaKv.Simulation.Scripted;
+
+/// <summary>A data node counts in its quorum only for what its own files have.</summary>
+public sealed class QuorumMemberStateTests(ITestOutputHelper output) : ScriptedTest(output)
+{
+    [Fact]
+    public void A_backup_on_one_node_is_refused_with_the_steps_that_restore_it_on_all()
+    {
+        Start(new());
+        var master = Master;
+        Host[] nodes = [.. Replicas, master];
+        Assert.Equal("OK", Ask(master, "SET", "key", "saved"));
+        Assert.Equal("OK", Ask(master, "SAVE"));
+        var backup = ReadFile(master, PathOf(master, "dump.rdb"));
+        Assert.Equal("OK", Ask(master, "SET", "key", "accident"));
+        Array.ForEach(nodes, node => Stop(node));
+
+        PutBackup(master, backup);
+        Restart(master);
+        AwaitLog(master, "To restore a backup: stop all data nodes of the shard");
+        Await("the refusal to start", () => master.FailedStarts > 0);
+        Kill(master);
+
+        foreach (var node in nodes)
+        {
+            PutBackup(node, backup);
+            node.Disk.Mount().Delete(PathOf(node, "quorum.json"));
+        }
+
+        Restart(nodes);
+        Await("the reason", () => Info(Master, "replication", "quorum_problem") is var problem
+            && problem.Contains("3 of 3 data nodes are connected", StringComparison.Ordinal)
+            && problem.Contains("SENTINEL ACCEPT-DATA-LOSS mymaster", StringComparison.Ordinal));
+        AwaitReply("OK", Sentinel, "SENTINEL", "ACCEPT-DATA-LOSS", "mymaster");
+        AwaitReply("OK", Router, "SET", "marker", "written since");
+        foreach (var node in nodes)
+        {
+            AwaitReply("written since", node, "GET", "marker");
+            Assert.Equal("saved", Ask(node, "GET", "key"));
+        }
+        Assert.Equal("0", Info(Master, "stats", "sync_partial_ok"));
+    }
+
+    [Fact]
+    public void Nodes_that_cannot_record_a_weaker_claim_acknowledge_nothing_until_they_can()
+    {
+        Start(new() { AppendFsync = "always" });
+        var (master, replicas) = (Master, Replicas);
+        Assert.Contains("not allowed in a shard with a quorum", Ask(master, "DEBUG", "RELOAD", "NOSAVE"));
+
+        Array.ForEach(replicas, WeakenUnrecorded);
+        Assert.Matches("^(UNKNOWNOUTCOME|NOREPLICAS)", Ask(master, "INCR", "counter"));
+        Array.ForEach(replicas, replica => replica.Disk.FailRenames = 0);
+        AwaitReply("OK", Router, "SET", "key", "value");
+        AwaitOrder();
+
+        master = Master;
+        Assert.Equal("OK", Ask(master, "CONFIG", "SET", "appendfsync", "always"));
+        WeakenUnrecorded(master);
+        Assert.NotEqual("OK", Ask(master, "SET", "other", "unrecorded"));
+        Await("another master", () => Master != master);
+        AwaitReply("value", Router, "GET", "key");
+    }
+
+    [Fact]
+    public void After_a_failed_fsync_a_node_does_not_vouch_for_its_file_until_it_is_rewritten()
+    {
+        Start(new());
+        var replica = Replicas[0];
+        AwaitClaim(replica, "System");
+
+        // The disk takes quorum.json again, but has no room for a rewrite.
+        Assert.Equal(1_000, Call(Router, ["SADD", "set", .. Enumerable.Range(0, 1_000).Select(_ => $"{World.Random.Next():x16}")]).Integer);
+        replica.Disk.FailFsyncs = 1;
+        Await("the failure", () => Info(replica, "persistence", "aof_last_write_status") == "err");
+        (replica.Disk.FailFsyncs, replica.Disk.Capacity) = (0, replica.Disk.Used + 4_000);
+        AwaitClaim(replica, "Memory");
+
+        replica.Disk.Capacity = null;
+        AwaitClaim(replica, "System");
+    }
+
+    private static void PutBackup(Host node, string backup)
+    {
+        var disk = node.Disk.Mount();
+        if (disk.DirectoryExists(PathOf(node, "appendonlydir")))
+            disk.DeleteDirectory(PathOf(node, "appendonlydir"), recursive: true);
+        WriteFile(node, PathOf(node, "dump.rdb"), backup);
+    }
+
+    private void AwaitClaim(Host node, string keptBy) =>
+        Await($"the claim {keptBy}", () => ReadFile(node, PathOf(node, "quorum.json")).Contains($"\"kept-by\": \"{keptBy}\"", StringComparison.Ordinal));
+
+    private void WeakenUnrecorded(Host node)
+    {
+        AwaitClaim(node, "Disk");
+        node.Disk.FailRenames = 1;
+        Assert.Equal("OK", Ask(node, "CONFIG", "SET", "appendfsync", "everysec"));
+        AwaitReply("quorum.json cannot be written", node, "INFO", "replication");
+    }
+}

@@ -1,0 +1,31 @@
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Simulation.Workloads;
+
+/// <summary>What a client may conclude about its request.</summary>
+internal enum Outcome
+{
+    /// <summary>It was executed once, and the reply is its result.</summary>
+    Executed,
+
+    /// <summary>No part of it was executed, and none will be.</summary>
+    Refused,
+
+    /// <summary>The request may have been executed, or may still be at any time, but at most once.</summary>
+    Unknown,
+}
+
+/// <summary>How a request ended.</summary>
+/// <param name="Request">The request.</param>
+/// <param name="Outcome">What the reply means.</param>
+/// <param name="Reply">The reply; null: none came.</param>
+/// <param name="Server">The address that it was sent to.</param>
+/// <param name="SentMs">The true time at which it was sent.</param>
+/// <param name="EndedMs">The true time of the reply, or at which the client gave up.</param>
+internal sealed record RequestResult(Request Request, Outcome Outcome, RespValue? Reply, string Server, long SentMs, long EndedMs)
+{
+    /// <summary>The reply to a request that was executed and cannot fail by itself.</summary>
+    public RespValue Result => Reply is { IsError: false } reply ? reply : throw new Engine.InvariantViolation("errors", $"{this}: the documentation does not list this error");
+
+    public override string ToString() => $"{Request} -> {(Reply is null ? "no reply" : Replies.Show(Reply))} (at {Server}, {SentMs} to {EndedMs} ms, {Outcome})";
+}

@@ -1,0 +1,51 @@
+using System.Text;
+using AkkaKv.Commands.Sessions;
+using AkkaKv.Persistence;
+using AkkaKv.Protocol;
+using AkkaKv.Tests.Commands.Harness;
+
+namespace AkkaKv.Tests.Commands.Filters;
+
+/// <summary>What the tests of Bloom and cuckoo filters do with a node. A family is BF or CF.</summary>
+internal static class FilterTestHelpers
+{
+    /// <summary>The numbers from <paramref name="first"/> on as items.</summary>
+    public static string[] Numbers(int first, int count) => [.. Enumerable.Range(first, count).Select(number => $"{number}")];
+
+    /// <summary>Bytes given in hexadecimal, as the text of an argument.</summary>
+    public static string Bytes(string hex) => Encoding.Latin1.GetString(Convert.FromHexString(hex.Replace(" ", "", StringComparison.Ordinal)));
+
+    public static string AsArgument(this RespValue value) => Encoding.Latin1.GetString(value.Bytes);
+
+    /// <summary>Sends a line and then items, and returns the sum of the replies.</summary>
+    public static long Sum(this TestNode node, string line, string[] items) => node.Do([.. line.Split(' '), .. items]).Items.Sum(reply => reply.Integer);
+
+    public static string DigestOf(this TestNode node, string key) => DataDigest.OfValue(node.Store[0].Find(Encoding.ASCII.GetBytes(key)));
+
+    /// <summary>All that SCANDUMP answers before its end.</summary>
+    public static List<(string Position, string Data)> Chunks(this TestNode node, string family, string key)
+    {
+        List<(string, string)> chunks = [];
+        for (RespValue reply = node.Do($"{family}.SCANDUMP", key, "0"); reply[0].Integer != 0; reply = node.Do($"{family}.SCANDUMP", key, reply[0].Text))
+        {
+            chunks.Add((reply[0].Text, reply[1].AsArgument()));
+        }
+
+        return chunks;
+    }
+
+    /// <summary>Executes commands as those of the node's master. None may fail.</summary>
+    public static void Replay(this TestNode replica, byte[] stream)
+    {
+        TestClient master = replica.Connect();
+        master.Session.Kind = SessionKind.Master;
+        RequestBatch batch = new();
+        Assert.Equal(ParseStatus.Ok, new RequestParser().Parse(stream, 0, stream.Length, batch, out _));
+        for (int i = 0; i < batch.Count; i++)
+        {
+            replica.Engine.Execute(master.Session, batch[i], replica.NowMs);
+        }
+
+        Assert.Equal(0, master.Session.Reply.ErrorCount);
+    }
+}

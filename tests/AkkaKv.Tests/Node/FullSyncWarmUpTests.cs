@@ -1,0 +1,29 @@
+using Akka.Actor;
+using AkkaKv.Actors.ReplicaLinks;
+
+namespace AkkaKv.Tests.Node;
+
+public sealed class FullSyncWarmUpTests
+{
+    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
+
+    [Fact]
+    public async Task The_replica_that_does_not_exist_gets_everything_and_the_rehearsal_ends()
+    {
+        using var system = ActorSystem.Create("rehearsal");
+        var directory = Directory.CreateTempSubdirectory("akkakv-test-");
+        try
+        {
+            var rehearsal = system.ActorOf(FullSyncWarmUp.Props(directory.FullName), "rehearsal");
+
+            // The actor ignores this message, and must stop by itself.
+            Assert.True(await rehearsal.GracefulStop(Limit, "nothing"));
+            Assert.Empty(directory.EnumerateFileSystemInfos());
+        }
+        finally
+        {
+            directory.Delete(recursive: true);
+            await system.Terminate();
+        }
+    }
+}

@@ -1,0 +1,123 @@
+using AkkaKv.Node.Cluster;
+using AkkaKv.Node.DataNode;
+
+namespace AkkaKv.Tests.Node;
+
+/// <summary>When a data node of a cluster may act as a master.</summary>
+public sealed class RolePolicyTests
+{
+    private static readonly MasterChanged Elsewhere = new("mymaster", "10.0.0.2", 6379, ConfigEpoch: 3);
+
+    [Fact]
+    public void A_node_that_starts_as_master_serves_when_a_sentinel_confirms_it()
+    {
+        var role = Starting();
+        Assert.True(role.IsPending);
+
+        Assert.Equal(RoleDecision.ServeAsMaster, role.OnMasterNotice(Elsewhere, isSelf: true, isReplica: false));
+
+        Assert.False(role.IsPending);
+    }
+
+    [Fact]
+    public void A_master_that_comes_back_after_it_was_replaced_follows_before_it_serves()
+    {
+        var role = Starting();
+
+        Assert.Equal(RoleDecision.Follow, role.OnMasterNotice(Elsewhere, isSelf: false, isReplica: false));
+
+        Assert.False(role.IsPending);
+    }
+
+    [Fact]
+    public void A_node_that_hears_no_sentinel_serves_after_its_wait()
+    {
+        var role = Starting();
+
+        Assert.False(role.GiveUpWaiting(999));
+        Assert.True(role.GiveUpWaiting(1_000));
+        Assert.False(role.IsPending);
+        Assert.False(role.GiveUpWaiting(2_000));
+    }
+
+    [Fact]
+    public void A_master_that_hears_of_a_newer_one_gives_up_at_once()
+    {
+        var role = Starting();
+        role.OnMasterNotice(Elsewhere with { ConfigEpoch = 2 }, isSelf: true, isReplica: false);
+
+        Assert.Equal(RoleDecision.Follow, role.OnMasterNotice(Elsewhere, isSelf: false, isReplica: false));
+    }
+
+    [Fact]
+    public void Old_news_and_repeated_news_change_nothing()
+    {
+        var role = Starting();
+        role.OnMasterNotice(Elsewhere, isSelf: true, isReplica: false);
+
+        Assert.Equal(RoleDecision.Stay, role.OnMasterNotice(Elsewhere with { ConfigEpoch = 2 }, isSelf: false, isReplica: false));
+        Assert.Equal(RoleDecision.Stay, role.OnMasterNotice(Elsewhere, isSelf: true, isReplica: false));
+    }
+
+    [Fact]
+    public void A_replica_that_has_just_started_is_pointed_at_the_present_master_and_later_left_to_the_sentinels()
+    {
+        var role = new RolePolicy("mymaster", startsAsMaster: false, deadline: 1_000);
+        Assert.False(role.IsPending);
+
+        Assert.Equal(RoleDecision.Follow, role.OnMasterNotice(Elsewhere, isSelf: false, isReplica: true));
+        Assert.Equal(RoleDecision.Stay, role.OnMasterNotice(Elsewhere with { ConfigEpoch = 4 }, isSelf: false, isReplica: true));
+    }
+
+    [Fact]
+    public void A_node_that_starts_as_a_replica_and_was_the_master_is_one_again()
+    {
+        var role = new RolePolicy("mymaster", startsAsMaster: false, deadline: 1_000);
+
+        Assert.Equal(RoleDecision.TakeRole, role.OnMasterNotice(Elsewhere, isSelf: true, isReplica: true));
+        Assert.Equal(RoleDecision.Stay, role.OnMasterNotice(Elsewhere, isSelf: true, isReplica: false));
+    }
+
+    [Fact]
+    public void A_replica_that_a_failover_is_about_to_promote_waits_for_the_order()
+    {
+        var role = new RolePolicy("mymaster", startsAsMaster: false, deadline: 1_000);
+        role.OnMasterNotice(Elsewhere, isSelf: false, isReplica: true);
+
+        Assert.Equal(RoleDecision.Stay, role.OnMasterNotice(Elsewhere with { ConfigEpoch = 4 }, isSelf: true, isReplica: true));
+    }
+
+    [Fact]
+    public void A_node_promoted_before_it_heard_any_sentinel_does_not_follow_the_master_that_it_replaced()
+    {
+        var role = new RolePolicy("mymaster", startsAsMaster: false, deadline: 1_000);
+
+        role.Promoted(Elsewhere.Host, Elsewhere.Port);
+
+        Assert.Equal(RoleDecision.Stay, role.OnMasterNotice(Elsewhere, isSelf: false, isReplica: false));
+        Assert.Equal(RoleDecision.Stay, role.OnMasterNotice(Elsewhere with { ConfigEpoch = 4 }, isSelf: true, isReplica: false));
+        Assert.Equal(RoleDecision.Follow, role.OnMasterNotice(Elsewhere with { ConfigEpoch = 5 }, isSelf: false, isReplica: false));
+    }
+
+    [Fact]
+    public void A_promoted_node_follows_a_newer_master_that_is_not_the_one_that_it_replaced()
+    {
+        var role = new RolePolicy("mymaster", startsAsMaster: false, deadline: 1_000);
+
+        role.Promoted("10.0.0.9", 6379);
+
+        Assert.Equal(RoleDecision.Follow, role.OnMasterNotice(Elsewhere, isSelf: false, isReplica: false));
+    }
+
+    [Fact]
+    public void A_notice_about_another_master_is_ignored()
+    {
+        var role = Starting();
+
+        Assert.Equal(RoleDecision.Stay, role.OnMasterNotice(Elsewhere with { MasterName = "other" }, isSelf: false, isReplica: false));
+
+        Assert.True(role.IsPending);
+    }
+
+    private static RolePolicy Starting() => new("mymaster", startsAsMaster: true, deadline: 1_000);
+}

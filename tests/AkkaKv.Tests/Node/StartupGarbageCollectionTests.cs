@@ -1,0 +1,20 @@
+using AkkaKv.Platform;
+using AkkaKv.Tests.Protocol;
+
+namespace AkkaKv.Tests.Node;
+
+/// <remarks>It stops all threads, so no other test runs beside it.</remarks>
+[Collection(AllocationCollection.Name)]
+public sealed class StartupGarbageCollectionTests
+{
+    [Fact]
+    public void The_whole_heap_is_compacted_before_the_call_returns()
+    {
+        var before = GC.GetGCMemoryInfo().Index;
+
+        StartupGarbageCollection.Collect();
+
+        var full = GC.GetGCMemoryInfo(GCKind.FullBlocking);
+        Assert.True(full.Compacted && full.Index > before);
+    }
+}

@@ -1,0 +1,32 @@
+using AkkaKv.Persistence.Aof;
+using AkkaKv.Platform;
+
+namespace AkkaKv.Tests.Persistence.Aof;
+
+/// <summary>Distinguishes a file end left by a killed process from one overwritten with zeros.</summary>
+public sealed class AofTailCheckTests : IDisposable
+{
+    private readonly string _path = Path.GetTempFileName();
+
+    public void Dispose() => File.Delete(_path);
+
+    [Fact]
+    public void A_block_that_is_cut_short_is_not_zeroed_even_inside_a_value_of_zeros_but_one_that_is_filled_up_is()
+    {
+        var command = "*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$4\r\n\0\0\0\0\r\n"u8;
+        var line = new byte[AofChecksum.LineLengthMax];
+        byte[] block = [.. line.AsSpan(0, default(AofChecksum).With(command).Write(line, offset: 0)), .. command];
+        for (var length = 0; length < block.Length; length++)
+        {
+            Assert.False(length > 0 && IsZeroed(block[..length]), $"cut at {length}");
+            Assert.True(IsZeroed([.. block[..length], .. new byte[block.Length - length]]), $"zeroed from {length}");
+        }
+    }
+
+    private bool IsZeroed(byte[] content)
+    {
+        File.WriteAllBytes(_path, content);
+        using var file = SystemDisk.Instance.OpenRead(_path);
+        return AofTailCheck.IsZeroed(file, offset: 0);
+    }
+}

@@ -1,0 +1,101 @@
+using System.Text;
+using AkkaKv.Commands.Table;
+using AkkaKv.Node.ReplicaLinks;
+using AkkaKv.Persistence.Rdb;
+
+namespace AkkaKv.Tests.Replication;
+
+public sealed class StreamCompatibilityFilterTests
+{
+    /// <summary>How Redis 8.8 begins the payload of a vector set.</summary>
+    private const string VectorSetHead = "\u0007\u0081\u00bd\u00e7-\u00a2\u00bb\u001e\u00b4\0";
+
+    /// <summary>Arguments that are empty, or look like commands, must not mislead it.</summary>
+    private static readonly string Harmless =
+        Encode("PING") + Encode("SET", "", "") + Encode("SET", "XNACK", Encode("HPERSIST", "h")) + Encode("RESTORE", "k", "0", "\u0004\u001b") + Encode("HSET", "h", "f", "\u001b");
+
+    [Theory]
+    [InlineData(Dialect.Redis70, "hpexpireat key 1 FIELDS 1 f", ValueFeature.FieldExpiry)]
+    [InlineData(Dialect.Redis70, "HPERSIST key FIELDS 1 f", ValueFeature.FieldExpiry)]
+    [InlineData(Dialect.Redis70, "XCFGSET key IDMP-DURATION 5", ValueFeature.StreamState)]
+    [InlineData(Dialect.Redis74, "XNACK key g FAIL IDS 1 1-1", ValueFeature.StreamState)]
+    [InlineData(Dialect.Redis74, "RESTORE key 0 \u001bpayload", ValueFeature.StreamState)]
+    [InlineData(Dialect.Redis88, "FUNCTION LOAD REPLACE key\nserver.register_function()", ValueFeature.ValkeyLibrary)]
+    [InlineData(Dialect.Valkey9, "XIDMPRECORD key p i 1-1", ValueFeature.StreamState)]
+    [InlineData(Dialect.Valkey9, "RESTORE key 0 \u0019payload", ValueFeature.FieldExpiry)]
+    [InlineData(Dialect.CurrentWithoutModules, "JSON.SET key $ 1", ValueFeature.ModuleType)]
+    [InlineData(Dialect.CurrentWithoutModules, "RESTORE key 0 \u0007payload", ValueFeature.ModuleType)]
+    [InlineData(Dialect.CurrentWithoutSearch, "FT.CREATE key SCHEMA f TAG", ValueFeature.SearchIndex)]
+    [InlineData(Dialect.CurrentWithoutSearch, "_FT._DROPINDEXIFX key _FORCEKEEPDOCS", ValueFeature.SearchIndex)]
+    [InlineData(Dialect.Redis88WithModules, "ft.aliasadd key index", ValueFeature.SearchIndex)]
+    [InlineData(Dialect.Redis88, "bf.add key x", ValueFeature.ModuleType)]
+    [InlineData(Dialect.Redis70, "TDIGEST.CREATE key", ValueFeature.ModuleType)]
+    [InlineData(Dialect.Valkey9, "RESTORE key 0 \u0007payload", ValueFeature.ModuleType)]
+    [InlineData(Dialect.CurrentWithoutModules, "VADD key VALUES 1 1 a", ValueFeature.VectorSet)]
+    [InlineData(Dialect.Redis74WithModules, "vrem key a", ValueFeature.VectorSet)]
+    [InlineData(Dialect.Valkey9, "VSETATTR key a {}", ValueFeature.VectorSet)]
+    [InlineData(Dialect.Redis74WithModules, "RESTORE key 0 " + VectorSetHead + "value\n\0checksum", ValueFeature.VectorSet)]
+    [InlineData(Dialect.Valkey9, "RESTORE key 0 " + VectorSetHead + "value\n\0checksum", ValueFeature.VectorSet)]
+    [InlineData(Dialect.Redis80, "RESTORE key 0 \u0007\u0081ReJSONidvalue\n\0checksum", ValueFeature.ModuleType)]
+    [InlineData(Dialect.Redis88WithModules, "VLOAD key a {} record", ValueFeature.None)]
+    [InlineData(Dialect.Redis80, "XNACK key g FAIL IDS 1 1-1", ValueFeature.StreamState)]
+    [InlineData(Dialect.Redis70WithModules, "HPERSIST key FIELDS 1 f", ValueFeature.FieldExpiry)]
+    [InlineData(Dialect.Redis74WithModules, "JSON.SET key $ [1] NX FPHA FP16", ValueFeature.None)]
+    [InlineData(Dialect.Redis70, "hsetex key KEEPTTL FIELDS 1 f 1", ValueFeature.None)]
+    [InlineData(Dialect.Redis70, "SET key v ifeq w", ValueFeature.None)]
+    [InlineData(Dialect.Redis70, "RESTORE key 0 \0value\u000e\0checksum", ValueFeature.None)]
+    [InlineData(Dialect.Redis74, "MSETEX 1 key v", ValueFeature.None)]
+    [InlineData(Dialect.Redis74, "HPEXPIREAT key 1 FIELDS 1 f NX", ValueFeature.None)]
+    [InlineData(Dialect.Valkey9, "BITOP DIFF key a b", ValueFeature.None)]
+    [InlineData(Dialect.Valkey9, "XADD key NOMKSTREAM MAXLEN = 5 ACKED 1-1 f v", ValueFeature.None)]
+    [InlineData(Dialect.Valkey9, "ZUNIONSTORE key 1 a AGGREGATE COUNT", ValueFeature.None)]
+    [InlineData(Dialect.Valkey9, "HSETEX key FIELDS 1 f v KEEPTTL", ValueFeature.None)]
+    [InlineData(Dialect.Redis88, "GEOSEARCHSTORE key g BYPOLYGON 3 0 0 5 0 0 5", ValueFeature.None)]
+    public void The_stream_ends_before_the_last_byte_of_an_unknown_command_however_it_is_cut(Dialect dialect, string command, ValueFeature feature)
+    {
+        var unknown = Encode(command.Split(' '));
+        var stream = Encoding.Latin1.GetBytes(Harmless + unknown + Harmless);
+        for (var size = 1; size <= stream.Length; size++)
+        {
+            var screen = new StreamCompatibilityFilter(dialect);
+            Assert.InRange(stream.Chunk(size).Sum(piece => screen.Pass(piece)), Harmless.Length, Harmless.Length + unknown.Length - 1);
+            Assert.Equal("key"u8.ToArray(), screen.Obstacle!.Key);
+            Assert.Equal(feature, screen.Obstacle.Feature);
+        }
+    }
+
+    [Theory]
+    [InlineData(Dialect.Redis70, "SET IFEQ IFEQ")]
+    [InlineData(Dialect.Redis70, "BITOP AND DIFF ONE")]
+    [InlineData(Dialect.Redis70, "XADD ACKED MAXLEN = 5 1-1 IDMP ACKED")]
+    [InlineData(Dialect.Redis70, "ZUNIONSTORE t 2 AGGREGATE COUNT")]
+    [InlineData(Dialect.Redis70, "GEOSEARCHSTORE t BYPOLYGON FROMMEMBER BYPOLYGON BYRADIUS 1 m")]
+    [InlineData(Dialect.Redis70, "RESTORE key 0 \0value\n\0checksum")]
+    [InlineData(Dialect.Redis74, "HPEXPIREAT h 1 NX FIELDS 2 FIELDS f")]
+    [InlineData(Dialect.Valkey9, "HPEXPIREAT h 1 FIELDS 1 f")]
+    [InlineData(Dialect.Valkey9, "SET k v IFEQ IFNE")]
+    [InlineData(Dialect.Valkey9, "HSETEX h FIELDS 2 a 1 b 2")]
+    [InlineData(Dialect.Redis88, "HSETEX h FIELDS 1 NX XX")]
+    [InlineData(Dialect.CurrentWithoutModules, "XNACK key g FAIL IDS 1 1-1")]
+    [InlineData(Dialect.CurrentWithoutModules, "DELIFEQ JSON.SET v")]
+    [InlineData(Dialect.Redis74WithModules, "JSON.SET FPHA FPHA 1 NX")]
+    [InlineData(Dialect.Redis88WithModules, "JSON.SET key $ [1] FPHA FP16")]
+    [InlineData(Dialect.Redis88WithModules, "RESTORE key 0 \u0007value\n\0checksum")]
+    [InlineData(Dialect.CurrentWithoutSearch, "VLOAD key a {} record")]
+    [InlineData(Dialect.CurrentWithoutSearch, "JSON.SET FT.CREATE $ [1] FPHA FP16")]
+    [InlineData(Dialect.CurrentWithoutSearch, "RESTORE key 0 " + VectorSetHead + "value\n\0checksum")]
+    [InlineData(Dialect.Redis80, "VADD key VALUES 1 1 a")]
+    [InlineData(Dialect.Redis88, "RESTORE key 0 " + VectorSetHead + "value\n\0checksum")]
+    public void Commands_that_the_replica_understands_pass(Dialect dialect, string command)
+    {
+        var stream = Encoding.Latin1.GetBytes(Harmless + Encode(command.Split(' ')) + Harmless);
+        Assert.Equal(stream.Length, new StreamCompatibilityFilter(dialect).Pass(stream));
+    }
+
+    [Fact]
+    public void No_write_of_a_module_reaches_a_replica_without_modules() => Assert.All(
+        CommandTable.Default.Rows.Where(row => row.Module is not null && row.Has(CommandFlags.Write)),
+        row => Assert.Equal(0, new StreamCompatibilityFilter(Dialect.CurrentWithoutModules).Pass(Encoding.ASCII.GetBytes(Encode(row.Name, "key")))));
+
+    private static string Encode(params string[] words) => $"*{words.Length}\r\n" + string.Concat(words.Select(word => $"${word.Length}\r\n{word}\r\n"));
+}

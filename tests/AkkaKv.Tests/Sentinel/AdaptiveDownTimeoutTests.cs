@@ -1,0 +1,68 @@
+using AkkaKv.Sentinel;
+using AkkaKv.Tests.Sentinel.World;
+
+namespace AkkaKv.Tests.Sentinel;
+
+/// <summary>How long a sentinel tolerates silence, with a down-after of one second.</summary>
+public class AdaptiveDownTimeoutTests
+{
+    [Fact]
+    public void Where_answers_come_in_time_silence_is_down_after_down_after()
+    {
+        var probe = new MonitorProbe().Connect();
+        Answer(probe, seconds: 60, lateMs: 20);
+        Assert.Equal(1_000, probe.Monitor.SilenceMaxMs);
+    }
+
+    [Fact]
+    public void Where_answers_are_often_late_a_longer_silence_is_tolerated()
+    {
+        var probe = new MonitorProbe().Connect();
+        Answer(probe, seconds: 10, lateMs: 700);
+        Assert.InRange(probe.Monitor.SilenceMaxMs, 2_100, 2_400);
+        probe.Pass(1_900);
+        Assert.DoesNotContain(probe.Events, happened => happened.StartsWith("+sdown", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void One_pause_of_a_process_changes_nothing()
+    {
+        var probe = new MonitorProbe().Connect();
+        Answer(probe, seconds: 5, lateMs: 1);
+        Answer(probe, seconds: 1, lateMs: 900);
+        Answer(probe, seconds: 5, lateMs: 1);
+        Assert.Equal(1_000, probe.Monitor.SilenceMaxMs);
+    }
+
+    [Fact]
+    public void After_a_minute_with_answers_in_time_the_bad_times_are_forgotten()
+    {
+        var probe = new MonitorProbe().Connect();
+        Answer(probe, seconds: 10, lateMs: 900);
+        Answer(probe, seconds: 61, lateMs: 1);
+        Assert.Equal(1_000, probe.Monitor.SilenceMaxMs);
+    }
+
+    [Fact]
+    public void The_down_timeout_never_exceeds_ten_seconds()
+    {
+        var probe = new MonitorProbe(downAfterMs: 4_000).Connect();
+        Answer(probe, seconds: 40, lateMs: 4_200);
+        Assert.Equal(10_000, probe.Monitor.SilenceMaxMs);
+    }
+
+    /// <summary>Answers PINGs <paramref name="lateMs"/> late, for <paramref name="seconds"/> seconds.</summary>
+    private static void Answer(MonitorProbe probe, int seconds, long lateMs)
+    {
+        for (var end = probe.Now + (seconds * 1_000); probe.Now < end;)
+        {
+            // The next PING is due, and its answer is delayed. A link that is replaced meanwhile connects at once.
+            probe.Pass(200);
+            var link = probe.LastLink;
+            probe.Pass(lateMs);
+            if (probe.LastLink != link)
+                probe.Feed(new LinkOpened(probe.LastLink));
+            probe.Pong();
+        }
+    }
+}

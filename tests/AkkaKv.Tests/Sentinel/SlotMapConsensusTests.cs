@@ -1,0 +1,374 @@
+using AkkaKv.Sentinel;
+using AkkaKv.Slots;
+
+namespace AkkaKv.Tests.Sentinel;
+
+/// <summary>Sentinels agree on the slot map over a network that loses, repeats and reorders, and through restarts.</summary>
+public sealed class SlotMapConsensusTests
+{
+    [Fact]
+    public void A_single_sentinel_agrees_with_itself()
+    {
+        var world = new World(seed: 1, sentinels: 1);
+        world.Run(2_000);
+        Assert.Equal(1, world.Newest!.Version);
+    }
+
+    [Fact]
+    public void The_first_map_needs_all_sentinels_and_later_ones_a_majority()
+    {
+        var world = new World(seed: 2, sentinels: 3);
+        world.Stop(2);
+        world.Run(3_000);
+        Assert.Null(world.Newest);
+        world.Start(2);
+        world.Run(3_000);
+        Assert.Equal(1, world.Newest!.Version);
+        world.Stop(0);
+        world.Propose(1);
+        world.Run(3_000);
+        Assert.Equal(2, world.Newest!.Version);
+    }
+
+    [Fact]
+    public void When_all_have_restarted_they_know_the_map()
+    {
+        var world = new World(seed: 3, sentinels: 3);
+        world.Run(2_000);
+        world.Propose(0);
+        world.Run(2_000);
+        for (int i = 0; i < 3; i++)
+        {
+            world.Stop(i);
+        }
+
+        world.Start(0);
+        world.Start(1);
+        world.Run(2_000);
+        Assert.Equal(2, world.ChosenBy(0)!.Version);
+        Assert.Equal(2, world.ChosenBy(1)!.Version);
+    }
+
+    [Fact]
+    public void A_sentinel_that_has_lost_its_disk_does_not_make_the_others_forget()
+    {
+        var world = new World(seed: 4, sentinels: 3);
+        world.Run(2_000);
+        world.Stop(2);
+        world.Propose(0);
+        world.Run(2_000);
+        world.Stop(0);
+        world.LoseDisk(0);
+        world.Start(0);
+        world.Start(2);
+        world.Stop(1);
+        world.Run(3_000);
+
+        // The first has forgotten version 2 and the third has never heard of it: together they must not make another one.
+        world.Propose(2);
+        world.Run(3_000);
+        Assert.Equal(2, world.Newest!.Version);
+        world.Start(1);
+        world.Run(12_000);
+        Assert.All(Enumerable.Range(0, 3), i => Assert.Equal(world.Newest!, world.ChosenBy(i)));
+    }
+
+    /// <summary>Whatever happens, there is one map for each version, and in the end every sentinel knows the last one.</summary>
+    [Fact]
+    public void Worlds_full_of_faults_have_one_map_for_each_version()
+    {
+        for (int seed = 100; seed < 400; seed++)
+        {
+            var random = new Random(seed);
+            var world = new World(seed, sentinels: 1 + (2 * random.Next(1, 3))) { LossPercent = random.Next(0, 40) };
+            for (int step = 0; step < 60; step++)
+            {
+                int one = random.Next(world.Count);
+                switch (random.Next(6))
+                {
+                    case 0:
+                        world.Stop(one);
+                        break;
+                    case 1 or 2:
+                        world.Start(one);
+                        break;
+                    default:
+                        world.Propose(one);
+                        break;
+                }
+
+                world.Run(random.Next(1, 700));
+            }
+
+            world.LossPercent = world.CrashPercent = 0;
+            for (int i = 0; i < world.Count; i++)
+            {
+                world.Start(i);
+            }
+
+            world.Run(15_000);
+            Assert.All(Enumerable.Range(0, world.Count), i => Assert.Equal(world.Newest, world.ChosenBy(i)));
+        }
+    }
+
+    [Fact]
+    public void Sentinels_without_state_create_no_map_before_data_nodes_have_reported()
+    {
+        var world = new World(seed: 5, sentinels: 3, withWitnesses: true) { CrashPercent = 0 };
+        world.Run(10_000);
+        Assert.Null(world.Newest);
+        Assert.Contains("too few data nodes of a, b", world.ObstacleOf(0), StringComparison.Ordinal);
+
+        world.Testify(null, "a", 1, 2);
+        world.Testify(null, "b", 4, 5);
+        world.Run(2_000);
+        Assert.Equal(SlotMap.Even(["a", "b"]), world.Newest);
+    }
+
+    [Theory]
+    [InlineData(2)]
+    [InlineData(3)]
+    public void Sentinels_that_lost_their_disks_learn_the_newest_map_from_the_data_nodes(int lost)
+    {
+        World world = WithThirdSentinelBehind(out SlotMap first, out SlotMap newest);
+        for (int i = 0; i < 3; i++)
+        {
+            world.Stop(i);
+            if (i < lost)
+            {
+                world.LoseDisk(i);
+            }
+
+            world.Start(i);
+        }
+
+        // One node of each shard has missed the change, and they come first.
+        world.Testify(first, "a", 1);
+        world.Testify(first, "b", 4);
+        world.Run(3_000);
+        Assert.All((int[])[0, 1, 2], i => Assert.Null(world.ChosenBy(i)));
+
+        world.Testify(first, "a", 1);
+        world.Testify(first, "b", 4);
+        world.Testify(newest, "a", 2);
+        world.Testify(newest, "b", 5);
+        world.Run(3_000);
+        Assert.All((int[])[0, 1, 2], i => Assert.Equal(newest, world.ChosenBy(i)));
+    }
+
+    [Fact]
+    public void Sentinels_that_were_restored_from_a_backup_catch_up_with_the_data_nodes()
+    {
+        World world = WithThirdSentinelBehind(out _, out SlotMap restored);
+        SlotMap newer = restored.With([new SlotRange(0, 99)], "b");
+
+        world.Testify(newer, "a", 1);
+        world.Run(4_000);
+
+        Assert.Equal(newer, world.ChosenBy(0));
+    }
+
+    private static World WithThirdSentinelBehind(out SlotMap first, out SlotMap newest)
+    {
+        var world = new World(seed: 6, sentinels: 3, withWitnesses: true) { CrashPercent = 0 };
+        world.Testify(null, "a", 1, 2);
+        world.Testify(null, "b", 4, 5);
+        world.Run(8_000);
+        first = world.Newest!;
+        world.Stop(2);
+        world.Propose(0, first.With([new SlotRange(100, 199)], "b"));
+        world.Run(2_000);
+        newest = world.Newest!;
+        Assert.Equal(2, newest.Version);
+        return world;
+    }
+
+    /// <summary>The sentinels, their disks and the network between them, in virtual time.</summary>
+    private sealed class World
+    {
+        private const int DelayMaxMs = 60;
+
+        private readonly Random _random;
+        private readonly DeclaredVoters _voters;
+        private readonly SlotMapConsensus?[] _sentinels;
+        private readonly SlotConsensusState[] _disks;
+        private readonly int[] _starts;
+        private readonly PriorityQueue<(int To, int Start, SlotMessage Message), long> _network = new();
+        private readonly Dictionary<long, SlotMap> _chosen = [];
+        private readonly bool _withWitnesses;
+        private long _now = 1_000;
+
+        public World(int seed, int sentinels, bool withWitnesses = false)
+        {
+            _withWitnesses = withWitnesses;
+            _random = new Random(seed);
+            _voters = DeclaredVoters.Of([.. Enumerable.Range(0, sentinels).Select(Name)]);
+            _sentinels = new SlotMapConsensus?[sentinels];
+            _starts = new int[sentinels];
+            _disks = [.. Enumerable.Repeat(SlotConsensusState.Empty, sentinels)];
+            for (int i = 0; i < sentinels; i++)
+            {
+                Start(i);
+            }
+        }
+
+        public int Count => _sentinels.Length;
+
+        public int LossPercent { get; set; }
+
+        /// <summary>The chance, in percent, that a process crashes in the middle of an action.</summary>
+        public int CrashPercent { get; set; } = 2;
+
+        /// <summary>The newest map that the cluster has ever agreed on.</summary>
+        public SlotMap? Newest => _chosen.Count == 0 ? null : _chosen[_chosen.Keys.Max()];
+
+        public SlotMap? ChosenBy(int i) => _sentinels[i]?.Chosen;
+
+        public void Start(int i) => _sentinels[i] ??= new SlotMapConsensus(Name(i), _voters, _disks[i], ["a", "b"], _now, (ulong)_random.NextInt64())
+        {
+            Witnesses = _withWitnesses ? new DataNodeEvidenceSet() : null,
+        };
+
+        public string? ObstacleOf(int i) => _sentinels[i]?.Obstacle;
+
+        /// <summary>Nodes of a shard of three tell all sentinels which map they have.</summary>
+        public void Testify(SlotMap? map, string shard, params int[] ports)
+        {
+            foreach (SlotMapConsensus sentinel in _sentinels.OfType<SlotMapConsensus>())
+            {
+                foreach (int port in ports)
+                {
+                    sentinel.Witnesses!.Hear(new ShardNode("host", port), new DataNodeEvidence(shard, ShardSize: 3, HasQuorum: true, map?.Version ?? 0), _now);
+                }
+
+                if (map is not null)
+                {
+                    sentinel.Witnesses!.Hear(map);
+                }
+
+                sentinel.WitnessesChanged(_now);
+            }
+        }
+
+        public void Propose(int i, SlotMap next)
+        {
+            _sentinels[i]!.Propose(next);
+            Step(i, null);
+        }
+
+        public void Stop(int i)
+        {
+            _sentinels[i] = null;
+            _starts[i]++;
+        }
+
+        public void LoseDisk(int i) => _disks[i] = SlotConsensusState.Empty;
+
+        /// <summary>Proposes a change that no other sentinel proposes.</summary>
+        public void Propose(int i)
+        {
+            if (_sentinels[i] is { Chosen: { } map } sentinel)
+            {
+                int slot = _random.Next(KeySlot.Count);
+                sentinel.Propose(map.With([new SlotRange(slot, slot)], $"shard{_random.Next(1000)}"));
+                Step(i, null);
+            }
+        }
+
+        public void Run(long milliseconds)
+        {
+            long end = _now + milliseconds;
+            while (true)
+            {
+                long next = _sentinels.Min(sentinel => sentinel?.NextDeadline ?? long.MaxValue);
+                if (_network.TryPeek(out _, out long at))
+                {
+                    next = Math.Min(next, at);
+                }
+
+                if (next > end)
+                {
+                    _now = end;
+                    return;
+                }
+
+                _now = Math.Max(_now, next);
+                while (_network.TryPeek(out var arrived, out at) && at <= _now)
+                {
+                    _network.Dequeue();
+                    if (_starts[arrived.To] == arrived.Start)
+                    {
+                        Step(arrived.To, arrived.Message);
+                    }
+                }
+
+                for (int i = 0; i < Count; i++)
+                {
+                    if (_sentinels[i]?.NextDeadline <= _now)
+                    {
+                        Step(i, null);
+                    }
+                }
+            }
+        }
+
+        private static string Name(int i) => $"sentinel{i}";
+
+        private void Step(int i, SlotMessage? message)
+        {
+            if (_sentinels[i] is not { } sentinel)
+            {
+                return;
+            }
+
+            var effects = new List<SlotEffect>();
+            sentinel.Step(_now, message, effects);
+
+            int done = _random.Next(100) < CrashPercent ? _random.Next(effects.Count + 1) : effects.Count;
+            foreach (SlotEffect effect in effects.Take(done))
+            {
+                Perform(i, effect);
+            }
+
+            if (done < effects.Count)
+            {
+                Stop(i);
+                Start(i);
+            }
+        }
+
+        private void Perform(int i, SlotEffect effect)
+        {
+            switch (effect)
+            {
+                case PersistSlotState remember:
+                    _disks[i] = remember.Memory;
+                    break;
+                case SlotMapLearned learned:
+                    Assert.True(_chosen.TryAdd(learned.Map.Version, learned.Map) || _chosen[learned.Map.Version].Equals(learned.Map), $"two maps of version {learned.Map.Version}");
+                    break;
+                case SendSlotMessage tell:
+                    for (int to = 0; to < Count; to++)
+                    {
+                        if (to != i && (tell.SentinelId is null || tell.SentinelId == Name(to)))
+                        {
+                            Send(to, tell.Message);
+                        }
+                    }
+
+                    break;
+            }
+        }
+
+        private void Send(int to, SlotMessage message)
+        {
+            for (int copies = _random.Next(100) < 5 ? 2 : 1; copies > 0; copies--)
+            {
+                if (_random.Next(100) >= LossPercent)
+                {
+                    _network.Enqueue((to, _starts[to], message), _now + _random.Next(1, DelayMaxMs));
+                }
+            }
+        }
+    }
+}

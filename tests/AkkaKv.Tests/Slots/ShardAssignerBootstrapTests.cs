@@ -1,0 +1,46 @@
+using AkkaKv.Slots;
+
+namespace AkkaKv.Tests.Slots;
+
+/// <summary>When a sentinel gives a new cluster its first slot map.</summary>
+public sealed class ShardAssignerBootstrapTests : IAssignmentEffects
+{
+    private bool _isFounded;
+
+    [Theory]
+    [InlineData(1, false)]
+    [InlineData(2, true)]
+    public void A_cluster_begins_only_with_shards_that_have_half_of_their_nodes(int present, bool begins)
+    {
+        ShardNode[] nodes = [.. Enumerable.Range(7000, present).Select(port => new ShardNode("127.0.0.1", port))];
+        var view = new ClusterView(null, [new Shard("shard1", 0, nodes[0], nodes[1..])]);
+        var assignments = new ShardAssigner(this, nodesPerShard: 3, replaceAfterMs: 600_000, turn: 0);
+
+        for (long now = 0; now < 10_000; now += 500)
+        {
+            foreach (var node in nodes)
+                assignments.Hear(node, "shard1", now);
+            assignments.Tick(view, isNew: true, now);
+        }
+
+        Assert.Equal(begins, _isFounded);
+    }
+
+    void IAssignmentEffects.Bootstrap(IReadOnlyList<string> shards) => _isFounded = true;
+
+    void IAssignmentEffects.Assign(ShardNode node, string shardName, IReadOnlyList<ShardNode> nodes) => Assert.Fail("Every node has its place.");
+
+    void IAssignmentEffects.SetMembers(ShardNode master, string shardName, IReadOnlyList<string> members) => Assert.Fail("No quorum changes.");
+
+    IEnumerable<string> IAssignmentEffects.RememberedNames => [];
+
+    bool IAssignmentEffects.IsWatched(string shardName) => true;
+
+    bool IAssignmentEffects.IsRemoved(string shardName) => false;
+
+    void IAssignmentEffects.End(string shardName) => Assert.Fail("No shard ends.");
+
+    void IAssignmentEffects.Forget(ShardNode node) => Assert.Fail("No node is gone.");
+
+    void IAssignmentEffects.Log(string text) => Assert.NotEmpty(text);
+}

@@ -1,0 +1,193 @@
+using AkkaKv.Slots;
+
+namespace AkkaKv.Tests.Slots;
+
+/// <summary>Which spare nodes a sentinel gives to a shard that has lost nodes, and which nodes then count in its quorum.</summary>
+public sealed class ShardAssignerReplacementTests : IAssignmentEffects
+{
+    private const string Name = "shard1";
+    private const long ReplaceAfterMs = 30_000;
+
+    private static readonly ShardNode[] Nodes = [.. Enumerable.Range(7000, 6).Select(port => new ShardNode("127.0.0.1", port))];
+    private static readonly SlotMap Map = SlotMap.Even([Name]);
+
+    private readonly Dictionary<ShardNode, string> _shards = [];
+    private readonly ShardAssigner _assignments;
+    private IReadOnlyList<string> _members = Names(Nodes[..3]);
+    private IReadOnlyList<ShardNode> _told = [];
+    private bool _isWatched = true;
+    private bool _isRemoved;
+    private long _now;
+
+    public ShardAssignerReplacementTests() => _assignments = new ShardAssigner(this, nodesPerShard: 3, ReplaceAfterMs, turn: 0);
+
+    [Fact]
+    public void A_shard_without_a_majority_gets_a_wiped_member_back_at_once()
+    {
+        Start(inShard: Nodes[..1], spares: Nodes[1..4]);
+
+        Run(ViewOf(Nodes[..1]), 5_000);
+
+        Assert.Equal([Name, Name, "", ""], Nodes[..4].Select(node => _shards[node]));
+        Assert.Equal(Nodes[..3], _told);
+    }
+
+    [Fact]
+    public void A_member_that_lost_its_disk_is_kept_for_its_shard()
+    {
+        Start(inShard: Nodes[..2], spares: Nodes[2..5]);
+
+        Run(ViewOf(Nodes[..2]), ReplaceAfterMs + 2_000);
+
+        Assert.Equal([Name, "", ""], Nodes[2..5].Select(node => _shards[node]));
+    }
+
+    [Fact]
+    public void A_wiped_master_returns_at_once_even_if_only_its_replicas_know_the_quorum()
+    {
+        Start(inShard: Nodes[1..3], spares: Nodes[..1]);
+        var view = ViewOf(Nodes[..3]);
+        Run(view, 500);
+        _assignments.HearMemberState(Nodes[1], isWhole: true, _members);
+
+        Run(view, 2_000);
+
+        Assert.Equal(Name, _shards[Nodes[0]]);
+    }
+
+    [Fact]
+    public void A_wiped_master_without_a_quorum_starts_no_other_shard_while_it_is_named_as_the_master()
+    {
+        Start(inShard: Nodes[1..3], spares: [Nodes[0], .. Nodes[3..5]]);
+
+        Run(ViewOf(Nodes[..3]), 10_000);
+
+        Assert.Equal(3, _shards.Values.Count(shard => shard == ""));
+    }
+
+    [Fact]
+    public void A_wiped_member_starts_no_other_shard_while_only_a_node_without_data_names_it()
+    {
+        Start(inShard: Nodes[1..2], spares: [Nodes[0], .. Nodes[2..5]]);
+        Run(ViewOf(Nodes[..2]), 500);
+        _assignments.HearConfiguredMembers(Nodes[1], _members);
+
+        Run(ViewOf(Nodes[..2]), 10_000);
+
+        Assert.Equal("", _shards[Nodes[2]]);
+    }
+
+    [Fact]
+    public void Spares_start_no_shard_until_a_node_of_each_shard_with_slots_is_heard()
+    {
+        var view = ViewOf(Nodes[..1]);
+        Start(inShard: [], spares: Nodes[3..]);
+        Run(view, 10_000);
+        Assert.All(_shards.Values, Assert.Empty);
+        Assert.Contains(_assignments.Explain(view, _now), line => line.Contains($"may be members of {Name}", StringComparison.Ordinal));
+
+        Start(inShard: Nodes[1..2], spares: []);
+        Run(view, 5_000);
+
+        Assert.All(Nodes[3..], node => Assert.Equal("shard2", _shards[node]));
+    }
+
+    [Fact]
+    public void A_sentinel_that_has_forgotten_a_shard_gives_its_wiped_master_to_no_other()
+    {
+        _isWatched = false;
+        Start(inShard: Nodes[1..3], spares: Nodes[..1]);
+        var incomplete = new Shard("shard2", 1, Nodes[3], Nodes[4..5]);
+        foreach (var node in incomplete.Nodes)
+            _shards[node] = incomplete.Name;
+
+        Run(new ClusterView(SlotMap.Even([Name, incomplete.Name]), [incomplete]), 2 * ReplaceAfterMs);
+
+        Assert.Equal("", _shards[Nodes[0]]);
+    }
+
+    [Fact]
+    public void Members_do_not_recreate_their_shard_when_all_have_lost_their_disks()
+    {
+        Start(inShard: Nodes[..1], spares: []);
+        Run(ViewOf(Nodes[..1]), 1_000);
+        Start(inShard: [], spares: Nodes[..3]);
+
+        Run(ViewOf(Nodes[..1]), 2 * ReplaceAfterMs);
+
+        Assert.All(_shards.Values, Assert.Empty);
+    }
+
+    [Theory]
+    [InlineData(false, "")]
+    [InlineData(true, Name)]
+    public void Spares_recreate_an_unwatched_shard_only_if_it_was_removed(bool isRemoved, string expected)
+    {
+        (_isWatched, _isRemoved) = (false, isRemoved);
+        Start(inShard: [], spares: Nodes[3..]);
+
+        Run(new ClusterView(Map, []), 5_000);
+
+        Assert.All(_shards.Values, shard => Assert.Equal(expected, shard));
+    }
+
+    [Fact]
+    public void Newcomers_replace_all_nodes_of_the_only_shard_when_those_are_told_to_stop()
+    {
+        Start(inShard: Nodes, spares: []);
+        var view = ViewOf(Nodes);
+        List<LeaveVerdict?> verdicts = [];
+
+        while (_now < 10_000)
+        {
+            Run(view, 500);
+            verdicts = [.. Nodes[..3].Select(node => _assignments.MayLeave(node, Name, _now, view, _now))];
+        }
+
+        Assert.DoesNotContain(LeaveVerdict.Stay, verdicts);
+        Assert.Equal(Names(Nodes[3..]), _members);
+    }
+
+    [Fact]
+    public void A_replacement_is_finished_before_the_next_begins() =>
+        Assert.Equal(["a", "c", "d"], NodePlacement.NextMembers(["a", "b", "c", "d"], ["a", "d", "e"], new HashSet<string> { "b", "c" }, 3));
+
+    void IAssignmentEffects.Assign(ShardNode node, string shardName, IReadOnlyList<ShardNode> nodes) => (_shards[node], _told) = (shardName, nodes);
+
+    void IAssignmentEffects.SetMembers(ShardNode master, string shardName, IReadOnlyList<string> members) => _members = members;
+
+    void IAssignmentEffects.Bootstrap(IReadOnlyList<string> shards) => Assert.Fail("The cluster exists.");
+
+    IEnumerable<string> IAssignmentEffects.RememberedNames => [];
+
+    bool IAssignmentEffects.IsWatched(string shardName) => _isWatched || shardName != Name;
+
+    bool IAssignmentEffects.IsRemoved(string shardName) => _isRemoved;
+
+    void IAssignmentEffects.End(string shardName) => Assert.Fail("The shard has slots.");
+
+    void IAssignmentEffects.Forget(ShardNode node) => Assert.Fail("No node is gone.");
+
+    void IAssignmentEffects.Log(string text) => Assert.Contains("are assigned to", text);
+
+    private static ClusterView ViewOf(ShardNode[] nodes) => new(Map, [new Shard(Name, 1, nodes[0], nodes[1..])]);
+
+    private static string[] Names(ShardNode[] nodes) => [.. nodes.Select(node => node.ToString())];
+
+    private void Start(ShardNode[] inShard, ShardNode[] spares)
+    {
+        foreach (var node in inShard.Concat(spares))
+            _shards[node] = inShard.Contains(node) ? Name : "";
+    }
+
+    private void Run(ClusterView view, long durationMs)
+    {
+        for (var end = _now + durationMs; _now < end; _now += 500)
+        {
+            foreach (var (node, shard) in _shards)
+                _assignments.Hear(node, shard, _now);
+            _assignments.Hear(Nodes[0], _members, view, _now);
+            _assignments.Tick(view, isNew: false, _now);
+        }
+    }
+}

@@ -1,0 +1,139 @@
+using AkkaKv.Slots;
+
+namespace AkkaKv.Tests.Slots;
+
+/// <summary>When a sentinel gives the orders of a repair. The shards are on the hosts a, a, b and b, c, c, and no node obeys.</summary>
+public sealed class ShardAssignerZoneTests : IAssignmentEffects
+{
+    private static readonly ShardNode[] Nodes = [.. "aabbcc".Select((host, index) => new ShardNode($"{host}", index + 1))];
+
+    private readonly Dictionary<ShardNode, NodeReplicationStatus> _conditions = [];
+    private readonly List<string> _orders = [];
+    private readonly ShardAssigner _assignments;
+    private ClusterView _view = new(SlotMap.Even(["shard1", "shard2"]), [new Shard("shard1", 0, Nodes[0], Nodes[1..3]), new Shard("shard2", 0, Nodes[3], Nodes[4..])]);
+    private long _now;
+
+    public ShardAssignerZoneTests()
+    {
+        _assignments = new ShardAssigner(this, nodesPerShard: 3, replaceAfterMs: 30_000, turn: 0);
+        foreach (var shard in _view.Shards)
+        {
+            foreach (var node in shard.Nodes)
+                _conditions[node] = new NodeReplicationStatus("", shard.Master, [.. shard.Nodes.Select(member => member.ToString())]);
+        }
+    }
+
+    IEnumerable<string> IAssignmentEffects.RememberedNames => [];
+
+    [Theory]
+    [InlineData("earlier release")]
+    [InlineData("link down")]
+    [InlineData("lost writes")]
+    [InlineData("down")]
+    public void Nothing_moves_while_a_member_is_not_well(string trouble)
+    {
+        Run(5_000);
+        var node = Nodes[5];
+        _conditions[node] = _conditions[node] with { Zone = trouble == "earlier release" ? null : "", Source = trouble == "link down" ? null : Nodes[3] };
+        _assignments.HearMemberState(node, isWhole: trouble != "lost writes", []);
+        _view = _view.With(_view.Shards[1] with { Replicas = [Nodes[4], node with { IsDown = trouble == "down" }] });
+
+        Run(120_000);
+
+        Assert.Empty(_orders);
+    }
+
+    [Fact]
+    public void A_lent_replica_keeps_its_data_until_every_member_knows_that_it_no_longer_counts()
+    {
+        Run(5_000);
+        HearOfLending(Nodes[..2]);
+        Run(10_000);
+        Assert.Empty(_orders);
+
+        HearOfLending(Nodes[2]);
+        Run(2_000);
+
+        Assert.Equal(["a:2 to ''"], _orders);
+    }
+
+    [Fact]
+    public void A_pause_leaves_no_shard_short()
+    {
+        Run(5_000);
+        HearOfLending(Nodes[..3]);
+        _assignments.RepairsZones = false;
+
+        Run(2_000);
+
+        Assert.Equal(["a:2 to ''"], _orders);
+    }
+
+    [Fact]
+    public void A_lent_replica_counts_again_if_the_other_shard_fails()
+    {
+        Run(5_000);
+        HearOfLending(Nodes[..3]);
+        _view = _view.With(_view.Shards[1] with { Master = Nodes[3] with { IsDown = true } });
+
+        Run(500);
+
+        Assert.Equal(["shard1: a:1 b:3 a:2"], _orders);
+    }
+
+    [Fact]
+    public void A_lent_replica_may_take_long_to_get_its_data_but_not_for_ever()
+    {
+        Run(5_000);
+        HearOfLending(Nodes[..3]);
+        _view = _view.With([_view.Shards[0] with { Replicas = [Nodes[2]] }, _view.Shards[1] with { Replicas = [Nodes[1], .. Nodes[4..]] }]);
+        _conditions[Nodes[1]] = _conditions[Nodes[1]] with { Source = null };
+
+        Run(29 * 60_000);
+        Assert.Empty(_orders);
+
+        Run(2 * 60_000);
+        Assert.Equal("a:2 to ''", _orders[0]);
+    }
+
+    [Fact]
+    public void An_order_without_effect_is_repeated_ever_more_rarely()
+    {
+        Run(10 * 60_000);
+
+        Assert.Equal(Enumerable.Repeat("shard1: a:1 b:3", 4), _orders);
+    }
+
+    void IAssignmentEffects.Assign(ShardNode node, string shardName, IReadOnlyList<ShardNode> nodes) => _orders.Add($"{node} to '{shardName}'");
+
+    void IAssignmentEffects.SetMembers(ShardNode master, string shardName, IReadOnlyList<string> members) => _orders.Add($"{shardName}: {string.Join(' ', members)}");
+
+    void IAssignmentEffects.Bootstrap(IReadOnlyList<string> shards) => Assert.Fail("The cluster exists.");
+
+    bool IAssignmentEffects.IsWatched(string shardName) => true;
+
+    bool IAssignmentEffects.IsRemoved(string shardName) => false;
+
+    void IAssignmentEffects.End(string shardName) => Assert.Fail("Both shards have slots.");
+
+    void IAssignmentEffects.Forget(ShardNode node) => Assert.Fail("No node is silent.");
+
+    void IAssignmentEffects.Log(string text) => Assert.Contains("zones", text);
+
+    private void HearOfLending(params ShardNode[] nodes) => Array.ForEach(nodes, node => _conditions[node] = _conditions[node] with { Members = ["a:1", "b:3"] });
+
+    private void Run(long durationMs)
+    {
+        for (var end = _now + durationMs; _now < end; _now += 500)
+        {
+            foreach (var (node, condition) in _conditions)
+            {
+                _assignments.Hear(node, _view.Shards.Single(shard => shard.Has(node.Host, node.Port)).Name, _now);
+                _assignments.HearCondition(node, condition);
+                _assignments.Hear(node, condition.Members, _view, _now);
+            }
+
+            _assignments.Tick(_view, isNew: false, _now);
+        }
+    }
+}

@@ -1,0 +1,72 @@
+using AkkaKv.Slots;
+
+namespace AkkaKv.Tests.Slots;
+
+public sealed class SlotServingRightsTests
+{
+    private readonly SlotServingRights _rights = new("b", leaseMaxMs: 400);
+    private readonly SlotMap _first = SlotMap.Even(["a", "b"]);
+
+    [Fact]
+    public void By_the_first_map_slots_are_served_at_once()
+    {
+        Assert.False(_rights.Owns(9000));
+        _rights.Learn(_first, now: 0);
+        Assert.True(_rights.Owns(9000));
+        Assert.False(_rights.Owns(5));
+        Assert.False(_rights.IsAwaited(9000, now: 0));
+    }
+
+    [Fact]
+    public void A_slot_that_was_another_shards_is_awaited_for_as_long_as_a_lease_can_last()
+    {
+        _rights.Learn(_first, now: 0);
+        _rights.Learn(_first.With([new SlotRange(5, 5)], "b"), now: 1_000);
+        Assert.True(_rights.Owns(5));
+        Assert.True(_rights.IsAwaited(5, now: 1_399));
+        Assert.False(_rights.IsAwaited(9000, now: 1_001));
+        Assert.True(_rights.MayAwaitAny);
+        Assert.False(_rights.IsAwaited(5, now: 1_400));
+        Assert.False(_rights.MayAwaitAny);
+    }
+
+    [Fact]
+    public void Another_map_change_does_not_shorten_the_wait()
+    {
+        _rights.Learn(_first, now: 0);
+        SlotMap second = _first.With([new SlotRange(5, 5)], "b");
+        _rights.Learn(second, now: 1_000);
+        _rights.Learn(second.With([new SlotRange(6, 6)], "b"), now: 1_100);
+        Assert.True(_rights.IsAwaited(5, now: 1_390));
+        Assert.True(_rights.IsAwaited(6, now: 1_499));
+    }
+
+    [Fact]
+    public void A_restarted_master_waits_for_all_slots_except_those_that_never_had_another_owner()
+    {
+        _rights.Learn(_first.With([new SlotRange(5, 5)], "b"), now: 1_000);
+        Assert.False(_rights.IsAwaited(9000, now: 1_000));
+        Assert.True(_rights.IsAwaited(5, now: 1_399));
+        Assert.False(_rights.IsAwaited(5, now: 1_400));
+    }
+
+    /// <summary>The slot was gone for one map version, which this master never received.</summary>
+    [Fact]
+    public void A_slot_that_has_come_back_is_awaited_too()
+    {
+        _rights.Learn(_first, now: 0);
+        SlotMap gone = _first.With([new SlotRange(9000, 9000)], "a");
+        _rights.Learn(gone.With([new SlotRange(9000, 9000)], "b"), now: 1_000);
+        Assert.True(_rights.IsAwaited(9000, now: 1_399));
+        Assert.False(_rights.IsAwaited(9001, now: 1_000));
+    }
+
+    [Fact]
+    public void An_older_map_changes_nothing()
+    {
+        SlotMap second = _first.With([new SlotRange(9000, 9000)], "a");
+        _rights.Learn(second, now: 0);
+        _rights.Learn(_first, now: 1);
+        Assert.False(_rights.Owns(9000));
+    }
+}
