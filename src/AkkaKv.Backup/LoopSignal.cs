@@ -9,7 +9,10 @@ internal sealed class LoopSignal(JobEventLoop loop)
     public void Notify()
     {
         foreach (var waiter in _waiters)
+        {
             Wake(waiter, isNotified: true);
+        }
+
         _waiters.Clear();
     }
 

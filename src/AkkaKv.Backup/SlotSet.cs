@@ -32,7 +32,10 @@ internal sealed class SlotSet : IEquatable<SlotSet>
         foreach (var part in text.Split(',', StringSplitOptions.RemoveEmptyEntries))
         {
             if (!SlotRange.TryParse(part, out var range))
+            {
                 return false;
+            }
+
             ranges.Add(range);
         }
 
@@ -60,7 +63,10 @@ internal sealed class SlotSet : IEquatable<SlotSet>
     {
         var members = new BitArray(KeySlot.Count);
         foreach (var slot in Ranges.SelectMany(range => Enumerable.Range(range.First, range.Count)))
+        {
             members[slot] = true;
+        }
+
         return members;
     }
 }

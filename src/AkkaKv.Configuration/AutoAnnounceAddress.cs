@@ -20,7 +20,9 @@ internal static class AutoAnnounceAddress
         foreach (string path in Paths)
         {
             if (effective.Settings.TryGetValue(path, out (SettingEntry Entry, SettingSource Source) setting) && setting.Entry.Text == Auto)
+            {
                 effective.Set(path, new SettingEntry(address ??= Find(effective)), setting.Source);
+            }
         }
     }
 
@@ -30,7 +32,9 @@ internal static class AutoAnnounceAddress
         foreach (string text in seeds)
         {
             if (HostPort.TryParse(text, out HostPort seed) && Towards(seed) is { } address)
+            {
                 return address;
+            }
         }
 
         return AddressesOf(Dns.GetHostName()).FirstOrDefault(own => !IPAddress.IsLoopback(own))?.ToString() ?? IPAddress.Loopback.ToString();
@@ -59,7 +63,9 @@ internal static class AutoAnnounceAddress
                 using var socket = new Socket(address.AddressFamily, SocketType.Dgram, ProtocolType.Udp);
                 socket.Connect(address, seed.Port);
                 if (socket.LocalEndPoint is IPEndPoint own)
+                {
                     return own.Address.ToString();
+                }
             }
             catch (SocketException)
             {

@@ -31,9 +31,13 @@ internal static class ConfigRewriteLayer
 
                 standing.Add(setting.Path);
                 if (setting.Text is { } text)
+                {
                     effective.Set(setting.Path, PlainSettingText.Entry(text, declared is null ? null : now.Entry) with { IsRewritten = true }, new SettingSource(file.FilePath));
+                }
                 else
+                {
                     effective.Remove(setting.Path);
+                }
             }
         }
         catch (Exception e) when (e is FormatException or IOException or UnauthorizedAccessException)
@@ -47,7 +51,10 @@ internal static class ConfigRewriteLayer
     public static void Drop(IDisk disk, string directory, IReadOnlyList<string> overruled, ILogger log)
     {
         if (overruled.Count == 0)
+        {
             return;
+        }
+
         var file = new RewrittenSettings(disk, directory);
         try
         {

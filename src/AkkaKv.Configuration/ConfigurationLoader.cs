@@ -48,7 +48,10 @@ internal static partial class ConfigurationLoader
         foreach (string file in files)
         {
             if (ReadFile(disk, file, problems) is not { } read)
+            {
                 continue;
+            }
+
             effective.Override(read.Layer);
             cut.AddRange(read.Places.CutByComment);
             akka = read.Document.OverFallback(akka);
@@ -95,19 +98,29 @@ internal static partial class ConfigurationLoader
         settings = WithMembership(settings, member, awaited);
         IReadOnlyList<string> overruled = [];
         if (problems.Count == 0)
+        {
             settings = settings with { StateFolder = StateDirectoryChoice.Of(disk, settings).Folder };
+        }
+
         if (problems.Count == 0 && settings.Has(RoleSet.Data))
         {
             Dictionary<string, string> declared = OurEntries(effective).ToDictionary(entry => entry.Key, entry => RewrittenSettings.FingerprintOf(entry.Value.Text));
             string declaredUsers = settings.Gateway.UserLines;
             (IReadOnlySet<string> rewritten, overruled) = ConfigRewriteLayer.Apply(disk, settings.StateDirectory, effective, problems);
             if (rewritten.Count > 0)
+            {
                 settings = WithMembership(ReadSettings(disk, effective, problems), member, awaited) with { Name = settings.Name, DataDir = settings.DataDir, StateFolder = settings.StateFolder };
+            }
+
             settings = settings with { Declared = declared, DeclaredUserLines = declaredUsers, Rewritten = rewritten };
             if (settings.AutoShards is not null && problems.Count == 0)
+            {
                 settings = WithShardAssignment(disk, settings, problems);
+            }
             else if (awaited is not null && StateFiles.Data(disk, settings.StateDirectory, settings) is { Count: > 0 } data)
+            {
                 problems.Add($"{Path.GetFullPath(settings.StateDirectory)} has data ({string.Join(", ", data)}) of a server without a cluster, which would not be served: start it without one and copy its keys with redis-cli --cluster import, or move the files away");
+            }
         }
         return new LoadedConfiguration
         {
@@ -129,7 +142,10 @@ internal static partial class ConfigurationLoader
             var file = new ShardAssignmentFile(disk, settings.StateDirectory);
             DeclaredShard? place = file.Read();
             if (place is null && !file.IsPuttingAside && StateFiles.Data(disk, settings.StateDirectory, settings) is { Count: > 0 } data)
+            {
                 problems.Add($"{settings.StateDirectory} has data ({string.Join(", ", data)}) of a node without a shard assignment, which would be lost: akkakv.shards = [\"*\"] is for new nodes. Start it without that and copy its keys, or move the files away");
+            }
+
             return settings.WithShard(place);
         }
         catch (Exception e) when (e is FormatException or IOException or UnauthorizedAccessException)
@@ -169,7 +185,10 @@ internal static partial class ConfigurationLoader
     {
         var layer = new SettingsLayer();
         foreach ((string path, SettingEntry entry) in HoconFlattener.Flatten(HoconParser.Parse(ReferenceText()).Value.GetObject()!, "akkakv"))
+        {
             layer.Set(path, entry, new SettingSource(null));
+        }
+
         return layer;
     }
 
@@ -194,13 +213,20 @@ internal static partial class ConfigurationLoader
 
         var layer = new SettingsLayer();
         foreach ((string path, SettingEntry entry) in HoconFlattener.Flatten(document, "akkakv"))
+        {
             layer.Set(path, entry, new SettingSource(assignments.Lines.GetValueOrDefault(path, file)));
+        }
+
         foreach ((string key, HoconValue value) in document.Items)
         {
             if (key is not ("akkakv" or "akka" or "define"))
+            {
                 problems.Add($"{assignments.Lines.GetValueOrDefault(key, file)}: {key}: is not a known section; a file holds akkakv, akka and define");
+            }
             else if (!value.IsObject())
+            {
                 problems.Add($"{assignments.Lines.GetValueOrDefault(key, file)}: {key}: expected a section, {key} {{ … }}");
+            }
         }
         return (document, layer, assignments);
     }
@@ -210,7 +236,10 @@ internal static partial class ConfigurationLoader
     {
         string path = Path.GetFullPath(file);
         if (including.Contains(path))
+        {
             throw new HoconException($"{file} includes itself");
+        }
+
         string text = disk.ReadAllText(file);
         string Beside(string name) => Path.Combine(Path.GetDirectoryName(file) ?? "", name);
         HoconRoot root = HoconParser.Parse(text, name =>
@@ -238,9 +267,13 @@ internal static partial class ConfigurationLoader
         foreach ((string path, string? text, string where) in given)
         {
             if (text is null || !(path.StartsWith("akkakv.", StringComparison.Ordinal) || path.StartsWith("akka.", StringComparison.Ordinal)))
+            {
                 problems.Add($"{where} {path}: expected path=value, such as akkakv.gateway.port=7001");
+            }
             else
+            {
                 layer.Set(path, PlainSettingText.Entry(text, EnvironmentLayer.DefaultOf(path, known)), new SettingSource(where));
+            }
         }
         return layer;
     }

@@ -18,7 +18,10 @@ internal static class EffectiveConfiguration
             string[] parts = SettingPath.Split(path);
             int common = 0;
             while (common < open.Count && common < parts.Length - 1 && open[common] == parts[common])
+            {
                 common++;
+            }
+
             Close(open, common, output);
             for (int depth = common; depth < parts.Length - 1; depth++)
             {
@@ -42,7 +45,9 @@ internal static class EffectiveConfiguration
         foreach (string path in effective.Settings.Keys)
         {
             foreach (string section in Sections(path).Append(path))
+            {
                 rank.TryAdd(section, rank.Count);
+            }
         }
         string Key(string path) => string.Concat(Sections(path).Append(path).Select(section => rank[section].ToString("d6", null)));
         return effective.Settings
@@ -53,7 +58,10 @@ internal static class EffectiveConfiguration
     private static string Show(string path, SettingEntry entry, bool masksSecrets)
     {
         if (masksSecrets && SecretSettings.Is(path) && entry.Text.Length > 0)
+        {
             return HoconText.Quote(SecretSettings.Mask);
+        }
+
         return entry.Items is null ? HoconText.Value(entry.Text) : HoconText.List(entry.Items);
     }
 

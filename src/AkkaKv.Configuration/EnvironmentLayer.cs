@@ -27,14 +27,24 @@ internal static partial class EnvironmentLayer
         {
             string name = (string)variable.Key, value = (string?)variable.Value ?? "";
             if (!name.StartsWith(Prefix, StringComparison.Ordinal) || IsServiceAddress(name, value))
+            {
                 continue;
+            }
+
             bool isSetting = paths.TryGetValue(name, out string? path);
             if (!isSetting && ServiceVariable().IsMatch(name))
+            {
                 continue;
+            }
+
             if (!isSetting && !TryMaster(name, paths, out path))
+            {
                 problems.Add($"environment {name}: names no setting; akkakv.gateway.port is {VariableOf("akkakv.gateway.port")}");
+            }
             else
+            {
                 layer.Set(path!, PlainSettingText.Entry(value, DefaultOf(path!, known)), new SettingSource($"environment {name}"));
+            }
         }
         return layer;
     }
@@ -47,7 +57,10 @@ internal static partial class EnvironmentLayer
     public static SettingEntry? DefaultOf(string path, SettingsLayer known)
     {
         if (known.Settings.TryGetValue(path, out (SettingEntry Entry, SettingSource Source) setting))
+        {
             return setting.Entry;
+        }
+
         return path.StartsWith(Masters + ".", StringComparison.Ordinal)
             && known.Settings.TryGetValue(MasterDefaults + path[path.LastIndexOf('.')..], out setting) ? setting.Entry : null;
     }
@@ -64,7 +77,9 @@ internal static partial class EnvironmentLayer
             {
                 string master = SettingPath.Join(Masters, parts[3]);
                 foreach (string key in MasterKeys)
+                {
                     paths.TryAdd(VariableOf($"{master}.{key}"), $"{master}.{key}");
+                }
             }
             else if (parts is [_, var port, "users", var user, _])
             {
@@ -73,7 +88,10 @@ internal static partial class EnvironmentLayer
             }
         }
         foreach (string path in RedisParameters.PathsOfSection.Concat(FormerSettingPaths.All))
+        {
             paths.TryAdd(VariableOf(path), path);
+        }
+
         return paths;
     }
 
@@ -85,12 +103,18 @@ internal static partial class EnvironmentLayer
         path = "";
         string prefix = VariableOf(Masters) + "_";
         if (!variable.StartsWith(prefix, StringComparison.Ordinal))
+        {
             return false;
+        }
+
         foreach (string key in MasterKeys)
         {
             string suffix = "_" + key.ToUpperInvariant().Replace('-', '_');
             if (!variable.EndsWith(suffix, StringComparison.Ordinal) || variable.Length <= prefix.Length + suffix.Length - 1)
+            {
                 continue;
+            }
+
             path = $"{Masters}.{variable[prefix.Length..^suffix.Length].ToLowerInvariant()}.{key}";
             paths.TryAdd(variable, path);
             return true;

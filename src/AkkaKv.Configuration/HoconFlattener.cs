@@ -13,7 +13,10 @@ internal static class HoconFlattener
     private static IEnumerable<(string Path, SettingEntry Entry)> Flatten(HoconValue value, string path)
     {
         if (value.IsObject())
+        {
             return value.GetObject()!.Items.SelectMany(item => Flatten(item.Value, SettingPath.Join(path, item.Key)));
+        }
+
         if (value.IsArray())
         {
             string[] items = [.. value.GetArray().Select(Text)];

@@ -36,7 +36,10 @@ internal sealed class HoconLocator
         locator.SkipToContent();
         bool braces = locator.Current == '{';
         if (braces)
+        {
             locator.Advance();
+        }
+
         locator.Fields("");
         return locator._cutByComment;
     }
@@ -47,27 +50,40 @@ internal sealed class HoconLocator
         {
             SkipToContent();
             if (AtEnd)
+            {
                 return;
+            }
+
             if (Current == '}')
             {
                 Advance();
                 return;
             }
             if (TryInclude(prefix))
+            {
                 continue;
+            }
 
             int line = _line;
             string path = Key(prefix);
             _found(path, line);
             SkipBlanks();
             if (Ahead("+="))
+            {
                 Advance();
+            }
+
             if (Current is '=' or ':')
+            {
                 Advance();
+            }
+
             SkipToContent();
             Value(path);
             if (AtComment && _text[_position - 1] is not (' ' or '\t' or '"' or '}' or ']'))
+            {
                 _cutByComment.Add((path, line));
+            }
         }
     }
 
@@ -81,7 +97,10 @@ internal sealed class HoconLocator
             path = path.Length > 0 ? SettingPath.Join(path, name) : name;
             SkipBlanks();
             if (Current != '.')
+            {
                 return path;
+            }
+
             Advance();
         }
     }
@@ -90,9 +109,15 @@ internal sealed class HoconLocator
     {
         int start = _position;
         while (!AtEnd && Current is not ('.' or '=' or ':' or '{' or '"' or '\n' or ',' or '}') && !Ahead("+=") && !char.IsWhiteSpace(Current))
+        {
             Advance();
+        }
+
         if (_position == start)
+        {
             Advance(); // impossible in valid HOCON; advance anyway, so that the scan ends
+        }
+
         return _text[start.._position];
     }
 
@@ -104,7 +129,10 @@ internal sealed class HoconLocator
             end = end < 0 ? _text.Length : end + 3;
             string raw = _text[_position..end];
             while (_position < end || Current == '"')
+            {
                 Advance();
+            }
+
             return raw.Trim('"');
         }
         Advance();
@@ -112,7 +140,10 @@ internal sealed class HoconLocator
         while (!AtEnd && Current != '"')
         {
             if (Current == '\\')
+            {
                 Advance();
+            }
+
             Advance();
         }
         string text = _text[start..Math.Min(_position, _text.Length)];
@@ -141,7 +172,10 @@ internal sealed class HoconLocator
             else if (Ahead("${"))
             {
                 while (!AtEnd && Current != '}')
+                {
                     Advance();
+                }
+
                 Advance();
             }
             else
@@ -158,7 +192,10 @@ internal sealed class HoconLocator
         {
             SkipToContent();
             if (AtEnd)
+            {
                 return;
+            }
+
             if (Current == ']')
             {
                 Advance();
@@ -167,31 +204,50 @@ internal sealed class HoconLocator
             int before = _position;
             Value(path + "[]");
             if (_position == before)
+            {
                 Advance();
+            }
         }
     }
 
     private bool TryInclude(string prefix)
     {
         if (!Ahead("include") || _position + 7 >= _text.Length || !(char.IsWhiteSpace(_text[_position + 7]) || _text[_position + 7] == '"'))
+        {
             return false;
+        }
+
         int at = _position + 7;
         while (at < _text.Length && _text[at] is not ('"' or '=' or ':' or '{' or '\n'))
+        {
             at++;
+        }
+
         if (at >= _text.Length || _text[at] != '"')
+        {
             return false; // a setting whose name is "include"
+        }
+
         while (_position < at)
+        {
             Advance();
+        }
+
         _include(prefix, Quoted());
         while (!AtEnd && Current is not ('\n' or ',' or '}'))
+        {
             Advance();
+        }
+
         return true;
     }
 
     private void SkipBlanks()
     {
         while (!AtEnd && Current != '\n' && char.IsWhiteSpace(Current))
+        {
             Advance();
+        }
     }
 
     private void SkipToContent()
@@ -201,7 +257,9 @@ internal sealed class HoconLocator
             if (AtComment)
             {
                 while (!AtEnd && Current != '\n')
+                {
                     Advance();
+                }
             }
             else if (char.IsWhiteSpace(Current) || Current is ',' or '\uFEFF')
             {
@@ -219,7 +277,10 @@ internal sealed class HoconLocator
     private void Advance()
     {
         if (Current == '\n')
+        {
             _line++;
+        }
+
         _position++;
     }
 }

@@ -17,7 +17,10 @@ internal static class MembershipLayer
     public static (ClusterMembership? Member, AwaitedCluster? Awaited) Apply(IDisk disk, SettingsLayer effective, List<string> problems)
     {
         if (TextOf(effective, FileAt) is not { Length: > 0 } name || problems.Count > 0)
+        {
             return (null, null);
+        }
+
         var path = Path.GetFullPath(Path.Combine(TextOf(effective, "akkakv.data-dir") ?? ".", name));
         try
         {
@@ -60,11 +63,16 @@ internal static class MembershipLayer
         Set("akkakv.sentinel.host", ownHost);
         Set("akkakv.sentinel.announce-host", host);
         if (effective.Settings["akkakv.sentinel.port"].Source.Where is null)
+        {
             SetNumber("akkakv.sentinel.port", port + ToSentinelPort <= ushort.MaxValue ? port + ToSentinelPort : port - ToSentinelPort);
+        }
 
         // A node without a plain port can only be reached over TLS.
         if (TextOf(effective, "akkakv.gateway.port") == "0")
+        {
             Set("akkakv.sentinel.tls-links", "on");
+        }
+
         SetList("akkakv.sentinel.voters", cluster.Voters.Select(voter => voter.Name));
         SetNumber("akkakv.sentinel.master-defaults.quorum", (cluster.Voters.Count / 2) + 1);
         Set("akkakv.sentinel.master-defaults.user", TextOf(effective, "akkakv.replication.master-user") ?? "");

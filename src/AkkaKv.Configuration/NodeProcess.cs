@@ -52,7 +52,9 @@ internal sealed class NodeProcess : INodeListener
     private void Post(Action<NodeRun> step) => _queue.Post(() =>
     {
         if (_run is { } life)
+        {
             step(life);
+        }
     });
 
     private void AskToStop(Action<RunningNode> ask) => Post(life =>
@@ -60,7 +62,9 @@ internal sealed class NodeProcess : INodeListener
         _wasAskedToStop = true;
         NodeLog.Stopping(life.Log, life.Settings.Name);
         if (life.Node is { } node)
+        {
             ask(node);
+        }
     });
 
     private void BeginRun()
@@ -69,7 +73,10 @@ internal sealed class NodeProcess : INodeListener
         {
             _run = new NodeRun(settings, _shell.OpenLog(settings));
             if (TryStart(_run, configuration))
+            {
                 return;
+            }
+
             EndRun();
         }
 
@@ -83,11 +90,19 @@ internal sealed class NodeProcess : INodeListener
         StartupWarnings.Write(configuration, life.Log);
         life.Directory = StateDirectory.Open(_machine, settings);
         if (life.Directory is null)
+        {
             return false;
+        }
+
         if (life.Directory.IsShared && settings.AwaitedCluster is null)
+        {
             NodeLog.DirectoryShared(life.Log, settings.DataDir, settings.Get(Setting.DbFileName));
+        }
+
         if (ShardReassignment.TakeFirstShard(_machine.Disk, settings))
+        {
             return false;
+        }
 
         ConfigRewriteLayer.Drop(_machine.Disk, settings.StateDirectory, configuration.Overruled, life.Log);
         MisplacedDataFiles.AdoptOrReport(_machine.Disk, settings, life.Log);
@@ -119,11 +134,18 @@ internal sealed class NodeProcess : INodeListener
     private void Fail(Exception error)
     {
         if (error is NodeStartException)
+        {
             _shell.ReportError(error.Message);
+        }
         else if (_run is { } life)
+        {
             NodeLog.Failed(life.Log, life.Settings.Name, error);
+        }
         else
+        {
             _shell.ReportError(error.ToString());
+        }
+
         Exit(ProcessExit.Failed);
     }
 

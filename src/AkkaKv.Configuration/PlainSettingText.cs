@@ -9,11 +9,17 @@ internal static class PlainSettingText
     public static SettingEntry Entry(string text, SettingEntry? defaultValue)
     {
         if (defaultValue?.Items is null)
+        {
             return new SettingEntry(text);
+        }
+
         bool isAsInFile = text.StartsWith('[') && text.EndsWith(']');
         string[] items = (isAsInFile ? text[1..^1] : text).Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
         if (isAsInFile)
+        {
             items = [.. items.Select(item => item is ['"', .. var inner, '"'] ? inner : item)];
+        }
+
         return new SettingEntry(string.Join(',', items), items);
     }
 }

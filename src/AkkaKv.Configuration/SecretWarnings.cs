@@ -13,19 +13,25 @@ internal static partial class SecretWarnings
         {
             var isSecretInForce = SecretSettings.Is(path) && loaded.Effective.Settings.GetValueOrDefault(path).Source?.Where == where;
             if (isSecretInForce || path.StartsWith("define.", StringComparison.Ordinal))
+            {
                 yield return $"{where}: {path}: ends at # or //, which starts a comment. Put the value in double quotes, or a space before the comment";
+            }
         }
 
         foreach (var (path, (entry, source)) in loaded.Effective.Settings)
         {
             if (SecretSettings.Is(path) && source.Where is not null && !entry.IsRewritten && Describe(path.EndsWith(".rules", StringComparison.Ordinal) ? entry.Text.Trim() : entry.Text) is { } doubt)
+            {
                 yield return $"{source.Where}: {path}: {doubt}";
+            }
         }
 
         foreach (var file in loaded.Settings!.SecretFiles)
         {
             if (Describe(file.Secret.Current) is { } doubt)
+            {
                 yield return $"{file.Path}: {file.Setting}: {doubt}";
+            }
         }
     }
 

@@ -28,7 +28,10 @@ internal sealed class SettingLocations(IDisk disk)
     {
         // a.b.c { … } also defines a and a.b on this line. A later explicit definition of them replaces that location.
         for (int dot = path.IndexOf('.'); dot >= 0; dot = path.IndexOf('.', dot + 1))
+        {
             Lines.TryAdd(path[..dot], where);
+        }
+
         Lines[path] = where;
     }
 }

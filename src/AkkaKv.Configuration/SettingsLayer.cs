@@ -26,10 +26,14 @@ internal sealed class SettingsLayer
         foreach ((string path, (SettingEntry entry, SettingSource _)) in over._settings)
         {
             if (entry.Text.Length > 0 && SecretSettings.AlternativeOf(path) is { } other && _settings.ContainsKey(other))
+            {
                 _settings[other] = (new SettingEntry(""), new SettingSource(null));
+            }
         }
 
         foreach ((string path, (SettingEntry entry, SettingSource source)) in over._settings)
+        {
             _settings[path] = (entry, source);
+        }
     }
 }

@@ -19,10 +19,18 @@ internal static class StartupWarnings
     {
         NodeSettings settings = loaded.Settings!;
         foreach (string path in loaded.Overruled)
+        {
             NodeLog.RewriteOverruled(log, path);
+        }
+
         foreach (string doubt in ListWarnings(loaded))
+        {
             NodeLog.Doubt(log, doubt);
+        }
+
         if (settings.Has(RoleSet.Data) && LuaLibrary.Problem is { } problem)
+        {
             NodeLog.NoScripts(log, problem["ERR ".Length..]);
+        }
     }
 }

@@ -32,7 +32,11 @@ public class HoconObject : IHoconElement, IMightBeAHoconObject
     /// <summary>The value of a key; an empty value is added if there is none.</summary>
     public HoconValue GetOrCreateKey(string key)
     {
-        if (!Items.TryGetValue(key, out var value)) Items[key] = value = new HoconValue();
+        if (!Items.TryGetValue(key, out var value))
+        {
+            Items[key] = value = new HoconValue();
+        }
+
         return value;
     }
 
@@ -40,7 +44,9 @@ public class HoconObject : IHoconElement, IMightBeAHoconObject
     public void Merge(HoconObject other)
     {
         foreach (var (key, value) in other.Items)
+        {
             Assign(key, value);
+        }
     }
 
     /// <inheritdoc/>
@@ -89,7 +95,10 @@ public class HoconObject : IHoconElement, IMightBeAHoconObject
                 : value;
         }
         foreach (var (key, value) in fallback.Items)
+        {
             merged.Items.TryAdd(key, value);
+        }
+
         return merged;
     }
 }

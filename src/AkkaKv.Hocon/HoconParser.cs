@@ -41,10 +41,18 @@ public sealed class HoconParser
         _in.SkipToContent();
         var braces = _in.Current == '{';
         var opened = _in.Position;
-        if (braces) _in.Advance();
+        if (braces)
+        {
+            _in.Advance();
+        }
+
         ParseFields(document, [], braces ? opened : null);
         _in.SkipToContent();
-        if (!_in.AtEnd) _in.Fail($"unexpected {HoconReader.Name(_in.Current)} after the end of the document");
+        if (!_in.AtEnd)
+        {
+            _in.Fail($"unexpected {HoconReader.Name(_in.Current)} after the end of the document");
+        }
+
         return document;
     }
 
@@ -57,25 +65,43 @@ public sealed class HoconParser
             _in.SkipToContent();
             if (_in.AtEnd)
             {
-                if (opened is { } at) _in.Fail("this '{' is never closed", at);
+                if (opened is { } at)
+                {
+                    _in.Fail("this '{' is never closed", at);
+                }
+
                 return;
             }
             if (_in.Current == '}')
             {
-                if (opened is null) _in.Fail("unexpected '}'");
+                if (opened is null)
+                {
+                    _in.Fail("unexpected '}'");
+                }
+
                 _in.Advance();
                 return;
             }
             if (_in.Current == ',')
             {
-                if (comma) _in.Fail("unexpected ','");
+                if (comma)
+                {
+                    _in.Fail("unexpected ','");
+                }
+
                 comma = true;
                 _in.Advance();
                 continue;
             }
             comma = false;
-            if (AtInclude()) ParseInclude(owner, path);
-            else ParseField(owner, path);
+            if (AtInclude())
+            {
+                ParseInclude(owner, path);
+            }
+            else
+            {
+                ParseField(owner, path);
+            }
         }
     }
 
@@ -86,13 +112,20 @@ public sealed class HoconParser
         Enter(keys.Count, at);
         var holder = owner;
         foreach (var key in keys.SkipLast(1))
+        {
             holder = holder.GetOrCreateKey(key).OwnObject();
+        }
+
         var fieldPath = path is null ? null : (IReadOnlyList<string>)[.. path, .. keys];
         var value = new HoconValue();
         if (_in.TryTake("+="))
         {
             // a += v means a = ${?a} [v].
-            if (fieldPath is null) _in.Fail("'+=' is not possible in an object that is an element of an array");
+            if (fieldPath is null)
+            {
+                _in.Fail("'+=' is not possible in an object that is an element of an array");
+            }
+
             var earlier = new HoconSubstitution("?" + string.Join('.', fieldPath.Select(HoconPath.Quote)))
             { Position = _in.Location, Field = value, FieldPath = fieldPath };
             _substitutions.Add(earlier);
@@ -104,8 +137,15 @@ public sealed class HoconParser
         else
         {
             // The error does not quote the key, which may be the rest of an unquoted password.
-            if (_in.Current is '=' or ':') _in.Advance();
-            else if (_in.Current != '{') _in.Fail($"expected '=', ':' or '{{' after a key, found {HoconReader.Name(_in.Current)}; a value with a comma must be in double quotes");
+            if (_in.Current is '=' or ':')
+            {
+                _in.Advance();
+            }
+            else if (_in.Current != '{')
+            {
+                _in.Fail($"expected '=', ':' or '{{' after a key, found {HoconReader.Name(_in.Current)}; a value with a comma must be in double quotes");
+            }
+
             ParseValue(value, value, fieldPath);
         }
         holder.Assign(keys[^1], value);
@@ -115,7 +155,10 @@ public sealed class HoconParser
     private void Enter(int levels, int at)
     {
         _nesting += levels;
-        if (_nesting > NestingMax) _in.Fail($"more than {NestingMax} objects and arrays are nested", at);
+        if (_nesting > NestingMax)
+        {
+            _in.Fail($"more than {NestingMax} objects and arrays are nested", at);
+        }
     }
 
     private List<string> ParseKey()
@@ -132,7 +175,11 @@ public sealed class HoconParser
                 blanks = _in.TakeBlanks();
             }
             keys.Add(key);
-            if (_in.Current != '.') return keys;
+            if (_in.Current != '.')
+            {
+                return keys;
+            }
+
             _in.Advance();
         }
     }
@@ -141,11 +188,19 @@ public sealed class HoconParser
     private void ParseValue(HoconValue value, HoconValue field, IReadOnlyList<string>? fieldPath)
     {
         _in.SkipToContent();
-        if (_in.AtEnd || _in.Current is ',' or '}' or ']') _in.Fail($"expected a value, found {HoconReader.Name(_in.Current)}");
+        if (_in.AtEnd || _in.Current is ',' or '}' or ']')
+        {
+            _in.Fail($"expected a value, found {HoconReader.Name(_in.Current)}");
+        }
+
         while (true)
         {
             var blanks = _in.TakeBlanks();
-            if (_in.AtEnd || _in.AtNewLine || _in.AtComment || _in.Current is ',' or '}' or ']') return;
+            if (_in.AtEnd || _in.AtNewLine || _in.AtComment || _in.Current is ',' or '}' or ']')
+            {
+                return;
+            }
+
             var at = _in.Position;
             IHoconElement part = _in.Current switch
             {
@@ -165,13 +220,26 @@ public sealed class HoconParser
         {
             var before = value.Values[^1];
             if (part is not HoconSubstitution && before is not HoconSubstitution && part.GetType() != before.GetType())
+            {
                 _in.Fail("texts, arrays and objects cannot be joined with each other", at);
+            }
+
             if (blanks.Length > 0 && part is HoconLiteral or HoconSubstitution && before is HoconLiteral or HoconSubstitution)
+            {
                 value.AppendValue(new HoconLiteral { Value = blanks, IsSeparator = true });
+            }
         }
         // "null" on its own is the null value; as one of several words it is a word.
-        if (value.Values is [HoconLiteral { Value: null } word]) word.Value = "null";
-        if (part is HoconLiteral { Value: "null" } bare && value.Values.Count == 0 && _in.Position - at == 4) bare.Value = null;
+        if (value.Values is [HoconLiteral { Value: null } word])
+        {
+            word.Value = "null";
+        }
+
+        if (part is HoconLiteral { Value: "null" } bare && value.Values.Count == 0 && _in.Position - at == 4)
+        {
+            bare.Value = null;
+        }
+
         value.AppendValue(part);
     }
 
@@ -194,7 +262,11 @@ public sealed class HoconParser
         while (true)
         {
             _in.SkipToContent();
-            if (_in.AtEnd) _in.Fail("this '[' is never closed", opened);
+            if (_in.AtEnd)
+            {
+                _in.Fail("this '[' is never closed", opened);
+            }
+
             if (_in.Current == ']')
             {
                 _nesting--;
@@ -203,7 +275,11 @@ public sealed class HoconParser
             }
             if (_in.Current == ',')
             {
-                if (comma) _in.Fail("unexpected ','");
+                if (comma)
+                {
+                    _in.Fail("unexpected ','");
+                }
+
                 comma = true;
                 _in.Advance();
                 continue;
@@ -211,9 +287,20 @@ public sealed class HoconParser
             comma = false;
             var element = new HoconValue();
             // An object in an array has no path of its own, but a substitution right in the array may mean the field itself.
-            if (_in.Current == '{') ParseValue(element, field, null);
-            else ParseValue(element, field, fieldPath);
-            if (_in.Current == '}') _in.Fail("expected ']' or ','");
+            if (_in.Current == '{')
+            {
+                ParseValue(element, field, null);
+            }
+            else
+            {
+                ParseValue(element, field, fieldPath);
+            }
+
+            if (_in.Current == '}')
+            {
+                _in.Fail("expected ']' or ','");
+            }
+
             array.Add(element);
         }
     }
@@ -222,17 +309,32 @@ public sealed class HoconParser
     {
         var at = _in.Position;
         var location = _in.Location;
-        if (!_in.TryTake("${")) _in.Fail("'$' must be followed by '{'; a text that contains it must be in double quotes");
+        if (!_in.TryTake("${"))
+        {
+            _in.Fail("'$' must be followed by '{'; a text that contains it must be in double quotes");
+        }
+
         var optional = _in.TryTake("?");
         _in.TakeBlanks();
-        if (_in.Current == '}') _in.Fail("a substitution needs a path", at);
+        if (_in.Current == '}')
+        {
+            _in.Fail("a substitution needs a path", at);
+        }
+
         var keys = new List<string>();
         while (true)
         {
             keys.Add(_in.Current == '"' ? _in.TakeQuotedText() : _in.TakeBareText(inKey: true));
             _in.TakeBlanks();
-            if (_in.TryTake("}")) break;
-            if (!_in.TryTake(".")) _in.Fail($"expected '}}' at the end of the substitution, found {HoconReader.Name(_in.Current)}");
+            if (_in.TryTake("}"))
+            {
+                break;
+            }
+
+            if (!_in.TryTake("."))
+            {
+                _in.Fail($"expected '}}' at the end of the substitution, found {HoconReader.Name(_in.Current)}");
+            }
         }
         var path = string.Join('.', keys.Select(HoconPath.Quote));
         var substitution = new HoconSubstitution((optional ? "?" : "") + path) { Position = location, Field = field, FieldPath = fieldPath };
@@ -242,7 +344,11 @@ public sealed class HoconParser
 
     private bool AtInclude()
     {
-        if (!_in.Matches("include")) return false;
+        if (!_in.Matches("include"))
+        {
+            return false;
+        }
+
         var ahead = _in.Position;
         _in.Advance("include".Length);
         var blanks = _in.TakeBlanks();
@@ -260,16 +366,27 @@ public sealed class HoconParser
         while (_in.Current != '"')
         {
             _in.TakeBlanks();
-            if (!_in.TryTake("required(") && !_in.TryTake("file(") && !_in.TryTake("classpath(") && !_in.TryTake("url(")) _in.Fail("expected the name to include in double quotes");
+            if (!_in.TryTake("required(") && !_in.TryTake("file(") && !_in.TryTake("classpath(") && !_in.TryTake("url("))
+            {
+                _in.Fail("expected the name to include in double quotes");
+            }
+
             brackets++;
         }
         var name = _in.TakeQuotedText();
         for (; brackets > 0; brackets--)
         {
             _in.TakeBlanks();
-            if (!_in.TryTake(")")) _in.Fail("expected ')'");
+            if (!_in.TryTake(")"))
+            {
+                _in.Fail("expected ')'");
+            }
         }
-        if (_include is null) _in.Fail($"nothing can be included here (include \"{name}\")", at);
+        if (_include is null)
+        {
+            _in.Fail($"nothing can be included here (include \"{name}\")", at);
+        }
+
         HoconRoot? included;
         try
         {
@@ -279,7 +396,11 @@ public sealed class HoconParser
         {
             throw new HoconException($"Line {_in.Location.Line}: include \"{name}\": {e.Message}", e);
         }
-        if (included is null) return;
+        if (included is null)
+        {
+            return;
+        }
+
         foreach (var substitution in included.Substitutions)
         {
             substitution.IncludedAt = [.. path ?? [], .. substitution.IncludedAt];

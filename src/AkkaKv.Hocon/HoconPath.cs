@@ -13,9 +13,18 @@ internal static class HoconPath
         var quoted = false;
         foreach (var c in path)
         {
-            if (c == '"') quoted = !quoted;
-            else if (c == '.' && !quoted) Take();
-            else key.Append(c);
+            if (c == '"')
+            {
+                quoted = !quoted;
+            }
+            else if (c == '.' && !quoted)
+            {
+                Take();
+            }
+            else
+            {
+                key.Append(c);
+            }
         }
         Take();
         return keys;

@@ -28,7 +28,11 @@ internal sealed class HoconReader(string text)
 
     public bool TryTake(string expected)
     {
-        if (!Matches(expected)) return false;
+        if (!Matches(expected))
+        {
+            return false;
+        }
+
         _position += expected.Length;
         return true;
     }
@@ -37,7 +41,11 @@ internal sealed class HoconReader(string text)
     public string TakeBlanks()
     {
         var start = _position;
-        while (!AtEnd && !AtNewLine && (char.IsWhiteSpace(Current) || Current == '\uFEFF')) _position++;
+        while (!AtEnd && !AtNewLine && (char.IsWhiteSpace(Current) || Current == '\uFEFF'))
+        {
+            _position++;
+        }
+
         return text[start.._position];
     }
 
@@ -48,8 +56,18 @@ internal sealed class HoconReader(string text)
         {
             TakeBlanks();
             if (AtComment)
-                while (!AtEnd && !AtNewLine) _position++;
-            if (!AtNewLine) return;
+            {
+                while (!AtEnd && !AtNewLine)
+                {
+                    _position++;
+                }
+            }
+
+            if (!AtNewLine)
+            {
+                return;
+            }
+
             _position++;
         }
     }
@@ -59,8 +77,16 @@ internal sealed class HoconReader(string text)
     {
         var start = _position;
         while (!AtEnd && !char.IsWhiteSpace(Current) && !AtComment && !NotInBareText.Contains(Current)
-            && !(inKey && (Current == '.' || Matches("+=")))) _position++;
-        if (_position == start) Fail($"unexpected {Name(Current)}; a text that contains it must be in double quotes");
+            && !(inKey && (Current == '.' || Matches("+="))))
+        {
+            _position++;
+        }
+
+        if (_position == start)
+        {
+            Fail($"unexpected {Name(Current)}; a text that contains it must be in double quotes");
+        }
+
         return text[start.._position];
     }
 
@@ -70,9 +96,17 @@ internal sealed class HoconReader(string text)
         if (TryTake("\"\"\""))
         {
             var end = text.IndexOf("\"\"\"", _position, StringComparison.Ordinal);
-            if (end < 0) Fail("the text that starts with \"\"\" has no end", _position - 3);
+            if (end < 0)
+            {
+                Fail("the text that starts with \"\"\" has no end", _position - 3);
+            }
+
             // More than three quotes at the end: the surplus belongs to the text.
-            while (end + 3 < text.Length && text[end + 3] == '"') end++;
+            while (end + 3 < text.Length && text[end + 3] == '"')
+            {
+                end++;
+            }
+
             var raw = text[_position..end];
             _position = end + 3;
             return raw;
@@ -81,7 +115,11 @@ internal sealed class HoconReader(string text)
         var value = new StringBuilder();
         while (!AtEnd && Current != '"')
         {
-            if (AtNewLine) Fail("a text in double quotes must end on its line", start);
+            if (AtNewLine)
+            {
+                Fail("a text in double quotes must end on its line", start);
+            }
+
             if (Current == '\\')
             {
                 _position++;
@@ -92,7 +130,11 @@ internal sealed class HoconReader(string text)
                 value.Append(text[_position++]);
             }
         }
-        if (AtEnd) Fail("the text in double quotes has no end", start);
+        if (AtEnd)
+        {
+            Fail("the text in double quotes has no end", start);
+        }
+
         _position++;
         return value.ToString();
     }

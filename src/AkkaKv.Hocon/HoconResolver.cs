@@ -16,8 +16,16 @@ internal sealed class HoconResolver(HoconValue root, IReadOnlyList<HoconSubstitu
 
     public void Resolve()
     {
-        foreach (var substitution in substitutions) Resolve(substitution);
-        if (substitutions.Count == 0) return;
+        foreach (var substitution in substitutions)
+        {
+            Resolve(substitution);
+        }
+
+        if (substitutions.Count == 0)
+        {
+            return;
+        }
+
         Check(root, null);
         RemoveNothing(root);
     }
@@ -29,31 +37,72 @@ internal sealed class HoconResolver(HoconValue root, IReadOnlyList<HoconSubstitu
         {
             foreach (var (key, field) in part.Items.ToArray())
             {
-                if (field.IsNothing) part.Items.Remove(key);
-                else RemoveNothing(field);
+                if (field.IsNothing)
+                {
+                    part.Items.Remove(key);
+                }
+                else
+                {
+                    RemoveNothing(field);
+                }
             }
         }
     }
 
     private void Resolve(HoconSubstitution substitution)
     {
-        if (!_started.Add(substitution)) return;
-        if (_unfinished.Count == DepthMax) throw TooDeep(substitution);
+        if (!_started.Add(substitution))
+        {
+            return;
+        }
+
+        if (_unfinished.Count == DepthMax)
+        {
+            throw TooDeep(substitution);
+        }
+
         _unfinished.Add(substitution);
         var path = HoconPath.Split(substitution.Path);
         var value = FindForItself(substitution, path)
             ?? (substitution.IncludedAt.Count > 0 ? Find(root, [.. substitution.IncludedAt, .. path]) : null)
             ?? (IsItself(substitution, path) ? null : Find(root, path))
             ?? substitution.ResolvedValue;
-        foreach (var part in value?.Values.OfType<HoconSubstitution>() ?? []) Resolve(part);
-        if (value is not null && !substitution.IsOptional && LeadsTo(value, _unfinished.Contains)) throw RefersToItself(substitution);
-        if (value is { IsNothing: true }) value = null;
-        if (value is null && Environment.GetEnvironmentVariable(string.Join('.', path)) is { } variable) value = HoconValue.OfText(variable);
+        foreach (var part in value?.Values.OfType<HoconSubstitution>() ?? [])
+        {
+            Resolve(part);
+        }
+
+        if (value is not null && !substitution.IsOptional && LeadsTo(value, _unfinished.Contains))
+        {
+            throw RefersToItself(substitution);
+        }
+
+        if (value is { IsNothing: true })
+        {
+            value = null;
+        }
+
+        if (value is null && Environment.GetEnvironmentVariable(string.Join('.', path)) is { } variable)
+        {
+            value = HoconValue.OfText(variable);
+        }
+
         if (value is null && !substitution.IsOptional)
+        {
             throw At(substitution, $"${{{substitution.Path}}} is neither set here nor an environment variable");
-        if (value is not null && LeadsTo(value, substitution.Equals)) throw RefersToItself(substitution);
+        }
+
+        if (value is not null && LeadsTo(value, substitution.Equals))
+        {
+            throw RefersToItself(substitution);
+        }
+
         // Skip values that only refer to another one, so that later reads need not follow a long chain of references.
-        while (value is { Prior: null, Values: [HoconSubstitution { ResolvedValue: { } next }] }) value = next;
+        while (value is { Prior: null, Values: [HoconSubstitution { ResolvedValue: { } next }] })
+        {
+            value = next;
+        }
+
         substitution.ResolvedValue = value;
         _unfinished.Remove(substitution);
     }
@@ -65,12 +114,27 @@ internal sealed class HoconResolver(HoconValue root, IReadOnlyList<HoconSubstitu
         var open = new Stack<HoconValue>([value]);
         while (open.TryPop(out var next))
         {
-            if (!seen.Add(next)) continue;
-            if (next.Prior is { } prior) open.Push(prior);
+            if (!seen.Add(next))
+            {
+                continue;
+            }
+
+            if (next.Prior is { } prior)
+            {
+                open.Push(prior);
+            }
+
             foreach (var part in next.Values.OfType<HoconSubstitution>())
             {
-                if (isIt(part)) return true;
-                if (part.ResolvedValue is { } target) open.Push(target);
+                if (isIt(part))
+                {
+                    return true;
+                }
+
+                if (part.ResolvedValue is { } target)
+                {
+                    open.Push(target);
+                }
             }
         }
         return false;
@@ -89,8 +153,18 @@ internal sealed class HoconResolver(HoconValue root, IReadOnlyList<HoconSubstitu
         foreach (var key in keys)
         {
             for (var value = current; value is not null; value = value.Prior)
-                foreach (var part in value.Values.OfType<HoconSubstitution>()) Resolve(part);
-            if (current.GetObject()?.GetKey(key) is not { } next) return null;
+            {
+                foreach (var part in value.Values.OfType<HoconSubstitution>())
+                {
+                    Resolve(part);
+                }
+            }
+
+            if (current.GetObject()?.GetKey(key) is not { } next)
+            {
+                return null;
+            }
+
             current = next;
         }
         return current;
@@ -98,9 +172,21 @@ internal sealed class HoconResolver(HoconValue root, IReadOnlyList<HoconSubstitu
 
     private void Check(HoconValue value, HoconSubstitution? via)
     {
-        if (_checked.Contains(value)) return;
-        if (!_inside.Add(value)) throw RefersToItself(via);
-        if (_inside.Count > DepthMax) throw TooDeep(via);
+        if (_checked.Contains(value))
+        {
+            return;
+        }
+
+        if (!_inside.Add(value))
+        {
+            throw RefersToItself(via);
+        }
+
+        if (_inside.Count > DepthMax)
+        {
+            throw TooDeep(via);
+        }
+
         foreach (var part in value.Values)
         {
             switch (part)
@@ -109,18 +195,34 @@ internal sealed class HoconResolver(HoconValue root, IReadOnlyList<HoconSubstitu
                     Check(target, substitution);
                     break;
                 case HoconObject fields:
-                    foreach (var field in fields.Items.Values) Check(field, via);
+                    foreach (var field in fields.Items.Values)
+                    {
+                        Check(field, via);
+                    }
+
                     break;
                 case HoconArray elements:
-                    foreach (var element in elements) Check(element, via);
+                    foreach (var element in elements)
+                    {
+                        Check(element, via);
+                    }
+
                     break;
             }
         }
         // Also check the field's previous value: it applies if the substitutions found nothing, and an object merges with it.
-        if (value is { OnlyFoundNothing: true, Prior: { } hidden }) Check(hidden, via ?? First(value));
+        if (value is { OnlyFoundNothing: true, Prior: { } hidden })
+        {
+            Check(hidden, via ?? First(value));
+        }
+
         var parts = value.GetEffectiveElements().ToList();
         var isObject = parts.TrueForAll(p => p is IMightBeAHoconObject o && o.IsObject());
-        if (isObject && value.Prior is { } below) Check(below, via ?? First(value));
+        if (isObject && value.Prior is { } below)
+        {
+            Check(below, via ?? First(value));
+        }
+
         if (parts.Count > 1 && !isObject && !parts.TrueForAll(p => p.IsString()) && !parts.TrueForAll(p => p.IsArray()))
         {
             throw At(First(value), "texts, arrays and objects cannot be joined with each other");

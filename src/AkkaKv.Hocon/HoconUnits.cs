@@ -9,7 +9,10 @@ internal static class HoconUnits
     public static TimeSpan ParseDuration(string text, bool allowInfinite)
     {
         if (text is "infinite" or "infinity")
+        {
             return allowInfinite ? Timeout.InfiniteTimeSpan : throw new FormatException("An infinite duration is not allowed here.");
+        }
+
         var (number, unit) = Split(text);
         decimal ticks = unit switch
         {
@@ -51,7 +54,11 @@ internal static class HoconUnits
     {
         text = text.Trim();
         var end = text.Length;
-        while (end > 0 && char.IsAsciiLetter(text[end - 1])) end--;
+        while (end > 0 && char.IsAsciiLetter(text[end - 1]))
+        {
+            end--;
+        }
+
         return (decimal.Parse(text.AsSpan(0, end), NumberStyles.Float, CultureInfo.InvariantCulture), text[end..]);
     }
 }

@@ -30,11 +30,19 @@ public class HoconValue : IMightBeAHoconObject
     {
         get
         {
-            if (OnlyFoundNothing) return Prior?.Kind ?? HoconKind.Nothing;
+            if (OnlyFoundNothing)
+            {
+                return Prior?.Kind ?? HoconKind.Nothing;
+            }
+
             var kind = HoconKind.Nothing;
             foreach (var part in Values)
             {
-                if (part is HoconSubstitution { ResolvedValue: null } or HoconLiteral { IsSeparator: true }) continue;
+                if (part is HoconSubstitution { ResolvedValue: null } or HoconLiteral { IsSeparator: true })
+                {
+                    continue;
+                }
+
                 var next = KindOf(part);
                 kind = next != HoconKind.Nothing && (kind == HoconKind.Nothing || kind == next) ? next : HoconKind.Mixture;
             }
@@ -75,11 +83,19 @@ public class HoconValue : IMightBeAHoconObject
     /// <summary>The object, or null if it is none.</summary>
     public HoconObject? GetObject()
     {
-        if (Prior is null && Values is [HoconObject only]) return only;
+        if (Prior is null && Values is [HoconObject only])
+        {
+            return only;
+        }
+
         HoconObject? merged = null;
         foreach (var part in GetEffectiveElements())
         {
-            if ((part as IMightBeAHoconObject)?.GetObject() is not { } next) return null;
+            if ((part as IMightBeAHoconObject)?.GetObject() is not { } next)
+            {
+                return null;
+            }
+
             merged = merged is null ? next : next.OverFallback(merged);
         }
         // A value that refers to its previous value already includes it.
@@ -94,7 +110,11 @@ public class HoconValue : IMightBeAHoconObject
         var current = this;
         foreach (var key in HoconPath.Split(path))
         {
-            if (current.GetObject()?.GetKey(key) is not { } child) return null;
+            if (current.GetObject()?.GetKey(key) is not { } child)
+            {
+                return null;
+            }
+
             current = child;
         }
         return current;
@@ -103,15 +123,27 @@ public class HoconValue : IMightBeAHoconObject
     /// <summary>The text; null for <c>null</c>.</summary>
     public string? GetString()
     {
-        if (Values is [HoconLiteral only]) return only.Value;
-        if (!IsString() && Values.Count > 0) throw new HoconException($"{Describe()} is not a string.");
+        if (Values is [HoconLiteral only])
+        {
+            return only.Value;
+        }
+
+        if (!IsString() && Values.Count > 0)
+        {
+            throw new HoconException($"{Describe()} is not a string.");
+        }
+
         return Values.Count == 0 ? null : string.Concat(GetEffectiveElements().Select(v => v.GetString()));
     }
 
     /// <summary>The elements of the array.</summary>
     public IList<HoconValue> GetArray()
     {
-        if (!IsArray()) throw new HoconException($"{Describe()} is not an array.");
+        if (!IsArray())
+        {
+            throw new HoconException($"{Describe()} is not an array.");
+        }
+
         return GetEffectiveElements().SelectMany(v => v.GetArray()).ToList();
     }
 
@@ -159,9 +191,16 @@ public class HoconValue : IMightBeAHoconObject
     /// <summary>The value as HOCON, its fields indented by <paramref name="indent"/> levels.</summary>
     public virtual string ToString(int indent)
     {
-        if (GetObject() is { } fields) return fields.ToString(indent);
+        if (GetObject() is { } fields)
+        {
+            return fields.ToString(indent);
+        }
+
         if (IsArray())
+        {
             return "[" + string.Join(", ", GetArray().Select(v => v.IsObject() ? $"{{\n{v.ToString(indent + 1)}\n{new string(' ', indent * 2)}}}" : v.ToString(indent))) + "]";
+        }
+
         return GetEffectiveElements().Any() ? (GetString() is { } text ? HoconText.Value(text) : "null") : "\"\"";
     }
 
@@ -171,7 +210,11 @@ public class HoconValue : IMightBeAHoconObject
     /// <summary>The object at the end of this value, appended if the last element is not one. Its new fields override all earlier ones.</summary>
     internal HoconObject OwnObject()
     {
-        if (Values.Count > 0 && Values[^1] is HoconObject last) return last;
+        if (Values.Count > 0 && Values[^1] is HoconObject last)
+        {
+            return last;
+        }
+
         var added = new HoconObject();
         if (!CouldBeObject)
         {
@@ -192,7 +235,11 @@ public class HoconValue : IMightBeAHoconObject
     /// <summary>The effective elements: without substitutions that found nothing, and without white space next to arrays and objects. If there are only optional substitutions that found nothing, those of the field's previous value.</summary>
     internal IEnumerable<IHoconElement> GetEffectiveElements()
     {
-        if (OnlyFoundNothing) return Prior?.GetEffectiveElements() ?? [];
+        if (OnlyFoundNothing)
+        {
+            return Prior?.GetEffectiveElements() ?? [];
+        }
+
         var structural = Values.Exists(v => v is HoconLiteral { IsSeparator: true }) && Values.Exists(v => KindOf(v) is HoconKind.Array or HoconKind.Object);
         return Values.Where(v => v is not HoconSubstitution { ResolvedValue: null } && !(v is HoconLiteral { IsSeparator: true } && structural));
     }

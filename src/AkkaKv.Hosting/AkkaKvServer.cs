@@ -44,7 +44,9 @@ public sealed class AkkaKvServer : IAsyncDisposable, IDisposable
     public async ValueTask DisposeAsync()
     {
         if (Volatile.Read(ref _node) is { } node)
+        {
             await node.StopAsync().ConfigureAwait(false);
+        }
     }
 
     /// <summary>Stops the node like <see cref="DisposeAsync"/>, but blocks.</summary>

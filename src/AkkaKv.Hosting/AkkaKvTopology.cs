@@ -44,10 +44,16 @@ public sealed class AkkaKvTopology : IAsyncDisposable
             {
                 var options = new AkkaKvOptions { Settings = { ["akkakv.name"] = name } };
                 foreach ((string path, string text) in settings)
+                {
                     options.Settings["akkakv." + path] = text;
+                }
+
                 AkkaKvServer server = await AkkaKvServer.StartAsync(options, loggerFactory, deadline.Token).ConfigureAwait(false);
                 lock (started)
+                {
                     started.Add(server);
+                }
+
                 return server;
             }
 
@@ -56,7 +62,9 @@ public sealed class AkkaKvTopology : IAsyncDisposable
                 Start($"data-{number}", ("replication.replicaof", master.EndPoint.ToString())))).ConfigureAwait(false);
             // Wait for the replicas first. The sentinel discovers those that are attached at once, and later ones only after ten seconds.
             foreach (AkkaKvServer follower in followers)
+            {
                 await WaitAsync(follower, report => NodeHealth.Problem(report) is null, deadline.Token).ConfigureAwait(false);
+            }
 
             AkkaKvServer sentinel = await Start(
                 "sentinel",
@@ -78,7 +86,10 @@ public sealed class AkkaKvTopology : IAsyncDisposable
         {
             await StopAsync(started).ConfigureAwait(false);
             if (e is OperationCanceledException && !cancellationToken.IsCancellationRequested)
+            {
                 throw new TimeoutException($"The topology was not ready within {Patience.TotalSeconds:0} seconds.", e);
+            }
+
             throw;
         }
     }
@@ -90,7 +101,10 @@ public sealed class AkkaKvTopology : IAsyncDisposable
         int port = await FindMasterPortAsync().ConfigureAwait(false) ?? throw new InvalidOperationException("There is no master at this moment.");
         await DataNodes.Single(node => node.EndPoint.Port == port).DisposeAsync().ConfigureAwait(false);
         if (DataNodes.All(node => node.HasStopped))
+        {
             return;
+        }
+
         using var deadline = new CancellationTokenSource(Patience);
         try
         {
@@ -113,6 +127,8 @@ public sealed class AkkaKvTopology : IAsyncDisposable
     private static async Task WaitAsync(AkkaKvServer node, Func<NodeReport, bool> isReady, CancellationToken cancellationToken)
     {
         while (!isReady(await node.InspectAsync().ConfigureAwait(false)))
+        {
             await Task.Delay(Interval, cancellationToken).ConfigureAwait(false);
+        }
     }
 }

@@ -56,7 +56,10 @@ internal sealed class EmbeddedNode
             Task start = host.StartAsync();
             // Allow cancellation, because loading the data may take a long time.
             await using (cancellationToken.Register(() => _ = host.StopAsync()).ConfigureAwait(false))
+            {
                 await start.ConfigureAwait(false);
+            }
+
             cancellationToken.ThrowIfCancellationRequested();
             return new EmbeddedNode(host, files, log);
         }
@@ -64,7 +67,10 @@ internal sealed class EmbeddedNode
         {
             files?.Dispose();
             if (e is NodeStartException)
+            {
                 throw new AkkaKvException(e.Message, e);
+            }
+
             throw;
         }
     }

@@ -38,7 +38,9 @@ internal static class FreePort
         for (; e is not null; e = e.InnerException)
         {
             if (e is SocketException { SocketErrorCode: SocketError.AddressAlreadyInUse })
+            {
                 return true;
+            }
         }
 
         return false;

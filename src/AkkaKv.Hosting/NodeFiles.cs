@@ -28,24 +28,45 @@ internal sealed class NodeFiles : IDisposable
     public static NodeFiles Open(AkkaKvOptions options, int port, ILogger log)
     {
         if (options is { AppendOnly: true, DataDirectory: null })
+        {
             throw new AkkaKvException($"{nameof(AkkaKvOptions)}.{nameof(AkkaKvOptions.AppendOnly)}: expected a {nameof(AkkaKvOptions.DataDirectory)} to write to");
+        }
+
         string? temporary = options.DataDirectory is null ? Path.Combine(Path.GetTempPath(), $"akkakv-{Guid.NewGuid():N}") : null;
         while (true)
         {
             LoadedConfiguration loaded = ConfigurationLoader.Load(SystemDisk.Instance, Given(options, port, temporary));
             if (loaded.Settings is not { } settings)
+            {
                 throw new AkkaKvException(string.Join(Environment.NewLine, loaded.Problems));
+            }
+
             if (settings.Http.Port != 0)
+            {
                 throw new AkkaKvException("akkakv.http.port: expected 0: only the akkakv executable has an HTTP port. Use the health check and the meter instead");
+            }
+
             if (settings.Cluster.ConfigFile.Length > 0)
+            {
                 throw new AkkaKvException("akkakv.cluster.config-file: expected nothing: only the akkakv executable can join a cluster created by redis-cli");
+            }
+
             if (settings.AutoShards is not null && settings.Has(RoleSet.Data))
+            {
                 throw new AkkaKvException("akkakv.shards: expected a list of data nodes: only the akkakv executable supports automatic shard assignment");
+            }
+
             StartupWarnings.Write(loaded, log);
             if (temporary is not null)
+            {
                 return new NodeFiles(loaded, held: null, temporary);
+            }
+
             if (StateDirectory.Open(AkkaKv.Node.Machine.Real, settings) is not { } held)
+            {
                 continue;
+            }
+
             try
             {
                 MisplacedDataFiles.AdoptOrReport(SystemDisk.Instance, settings, log);
@@ -66,7 +87,9 @@ internal sealed class NodeFiles : IDisposable
         try
         {
             if (Directory.Exists(_temporary))
+            {
                 Directory.Delete(_temporary, recursive: true);
+            }
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -86,9 +109,14 @@ internal sealed class NodeFiles : IDisposable
         yield return Option("akkakv.keyspace.max-memory", Number(options.MaxMemory), nameof(options.MaxMemory));
         yield return Option("akkakv.persistence.appendonly", options.AppendOnly ? "on" : "off", nameof(options.AppendOnly));
         if (temporary is not null)
+        {
             yield return Option("akkakv.persistence.save", "", nameof(options.DataDirectory));
+        }
+
         foreach ((string path, string text) in options.Settings)
+        {
             yield return (path, text, $"{nameof(AkkaKvOptions)}.{nameof(options.Settings)}");
+        }
     }
 
     private static (string Path, string? Text, string Where) Option(string path, string? text, string name) => (path, text, $"{nameof(AkkaKvOptions)}.{name}");

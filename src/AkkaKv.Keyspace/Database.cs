@@ -108,9 +108,15 @@ public sealed class Database
         var old = slot.Entry;
         var expires = expireAtMs != NoExpiry;
         if (slot.Exists)
+        {
             Contents.Marks.BeforeChange(old);
+        }
+
         if (expires)
+        {
             Contents.Expiry.EnsureRoom();
+        }
+
         var offered = value.Length >= LargeValue.LengthMin && Heap.Context.Offered is { } large && large.Holds(value) ? large : null;
         if (offered is null && slot.Exists && old.Type == DataType.String && ValueLocation.IsWorthKeeping(old, value.Length) && (old.HasExpirySpace || !expires) && !old.IsShared)
         {
@@ -154,7 +160,10 @@ public sealed class Database
     {
         var block = entry.Block;
         if (block.IsNull || block.Type != DataType.String || block.IsOutlined || !ValueLocation.IsWorthKeeping(block, value.Length))
+        {
             return false;
+        }
+
         Contents.Marks.BeforeChange(block);
         value.CopyTo(block.ValueRoom(value.Length));
         block.SetValueLength(value.Length);
@@ -193,7 +202,10 @@ public sealed class Database
         {
             entry = slot.Entry;
             if (entry.Type != DataType.String)
+            {
                 throw new InvalidOperationException("The key holds no string.");
+            }
+
             Contents.Marks.BeforeChange(entry);
             entry.EndSharing(Heap);
             oldLength = entry.ValueLength;
@@ -205,7 +217,10 @@ public sealed class Database
         entry.Form = StringForm.Raw;
         var value = entry.Value;
         if (length > oldLength)
+        {
             value[oldLength..].Clear();
+        }
+
         return value;
     }
 
@@ -236,7 +251,10 @@ public sealed class Database
         Table.Step();
         var slot = Table.Find(key, hash);
         if (!slot.Exists)
+        {
             return false;
+        }
+
         var entry = slot.Entry;
         Contents.Marks.BeforeChange(entry);
         Contents.TakeOut(hash, slot);
@@ -262,11 +280,17 @@ public sealed class Database
         Table.Step();
         var slot = Table.Find(key, hash);
         if (!slot.Exists)
+        {
             return false;
+        }
+
         var entry = slot.Entry;
         Contents.Marks.BeforeChange(entry);
         if (expireAtMs != NoExpiry)
+        {
             Contents.Expiry.EnsureRoom();
+        }
+
         if (expireAtMs != NoExpiry && !entry.HasExpirySpace)
         {
             var old = entry;
@@ -308,12 +332,21 @@ public sealed class Database
     {
         var limit = (int)Math.Min(Math.Max(maxKeys, 0), ExpiringCount);
         if (limit == 0 || nowMs <= NextExpireAtMs)
+        {
             return 0;
+        }
+
         if (_expired.Length < limit)
+        {
             _expired = new EntryBlock[limit];
+        }
+
         var found = Contents.Expiry.CollectExpired(nowMs, _expired.AsSpan(0, limit));
         for (var i = 0; i < found; i++)
+        {
             expired(ref state, new Entry(_expired[i]));
+        }
+
         return found;
     }
 
@@ -327,7 +360,10 @@ public sealed class Database
     public bool ResumeExpiry(int positions)
     {
         if (!Contents.ExpiringHashes.TryGetDeferred(out var key))
+        {
             return Contents.Expiry.ResumeSome(positions);
+        }
+
         Contents.NoteExpiringFields(Find(key).Block);
         return true;
     }
@@ -338,7 +374,9 @@ public sealed class Database
         for (var i = 0; i < steps; i++)
         {
             if (!Table.Step())
+            {
                 return false;
+            }
         }
 
         return Table.IsResizing;
@@ -397,7 +435,9 @@ public sealed class Database
     internal static void CheckLength(int length)
     {
         if ((uint)length > MaxLength)
+        {
             throw new ArgumentOutOfRangeException(nameof(length), length, $"Keys and values have at most {MaxLength} bytes.");
+        }
     }
 
     /// <summary>Inserts a new entry into the table, replacing any entry with the same key.</summary>

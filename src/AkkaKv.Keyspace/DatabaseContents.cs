@@ -71,10 +71,15 @@ internal sealed unsafe class DatabaseContents : IDisposable
     public void Group(KeyGrouping? grouping)
     {
         if (Groups?.Grouping == grouping)
+        {
             return;
+        }
+
         Groups = grouping is null ? null : new KeyGroupCounts(grouping);
         for (var entries = Entries; Groups is not null && entries.MoveNext();)
+        {
             Groups.Add(entries.Current.Key);
+        }
     }
 
     /// <summary>Inserts an entry whose key is not yet in the table.</summary>
@@ -90,13 +95,22 @@ internal sealed unsafe class DatabaseContents : IDisposable
     {
         var old = entry.ExpireAtMs;
         if (old == expireAtMs)
+        {
             return;
+        }
+
         if (expireAtMs == Database.NoExpiry)
+        {
             Expiry.Remove(entry);
+        }
         else if (old == Database.NoExpiry)
+        {
             Expiry.Add(entry, expireAtMs);
+        }
         else
+        {
             Expiry.Change(entry, expireAtMs);
+        }
     }
 
     /// <summary>Takes an entry out of the table and the expiry index, without freeing it.</summary>
@@ -104,7 +118,10 @@ internal sealed unsafe class DatabaseContents : IDisposable
     {
         var entry = slot.Entry;
         if (entry.ExpireAtMs != Database.NoExpiry)
+        {
             Expiry.Remove(entry);
+        }
+
         ForgetExpiringFields(entry);
         Groups?.Remove(entry.Key);
         Table.Remove(hash, slot);
@@ -114,18 +131,26 @@ internal sealed unsafe class DatabaseContents : IDisposable
     public void NoteExpiringFields(EntryBlock entry)
     {
         if (entry.HasExpiringFields)
+        {
             ExpiringHashes.Set(entry.Key, new HashView(entry, Hasher).NextFieldExpiryMs);
+        }
         else if (ProducersRoot.HasProducers(entry))
+        {
             ExpiringProducers.Set(entry.Key, ProducersRoot.NextExpiryMs(entry));
+        }
     }
 
     /// <summary>Removes an entry from the indexes of expiring fields and producers. Call before the entry is removed or renamed.</summary>
     public void ForgetExpiringFields(EntryBlock entry)
     {
         if (entry.HasExpiringFields)
+        {
             ExpiringHashes.Remove(entry.Key);
+        }
         else if (ProducersRoot.HasProducers(entry))
+        {
             ExpiringProducers.Remove(entry.Key);
+        }
     }
 
     /// <summary>Adds a reference, which needs its own call to <see cref="Dispose"/>.</summary>
@@ -135,7 +160,10 @@ internal sealed unsafe class DatabaseContents : IDisposable
     {
         // The owner and a snapshot may dispose concurrently on different threads.
         if (Interlocked.Decrement(ref _owners) != 0)
+        {
             return;
+        }
+
         Expiry.Dispose();
         Heap.Dispose();
         ExpiringHashes.Dispose();

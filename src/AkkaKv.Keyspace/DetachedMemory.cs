@@ -60,12 +60,21 @@ public sealed unsafe class DetachedMemory : IDisposable
     public void Dispose()
     {
         foreach (var contents in _contents)
+        {
             contents.Dispose();
+        }
+
         _heap?.Dispose();
         if (_value != null)
+        {
             LargeBlock.Free(_value, _source!);
+        }
+
         if (_mapped != null)
+        {
             _source!.Unmap(_mapped, _mappedSize);
+        }
+
         _value = null;
         _mapped = null;
         Bytes = 0;

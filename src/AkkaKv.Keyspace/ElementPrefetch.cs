@@ -20,7 +20,10 @@ public sealed unsafe class ElementPrefetch
     public static bool IsWorthwhile(Entry entry)
     {
         if (!entry.Exists || !entry.Block.IsStructured)
+        {
             return false;
+        }
+
         var table = ValueTypes.StructureOf(entry.Block).TableOf(entry.Block);
         return table != null && table->Count >= ElementsWorthLoading;
     }
@@ -29,7 +32,10 @@ public sealed unsafe class ElementPrefetch
     public bool TryAdd(Database database, Entry entry, ReadOnlySpan<byte> element)
     {
         if (_count == _hashes.Length)
+        {
             return false;
+        }
+
         var table = TableOf(database, entry);
         var hash = table.Hash(element);
         _hashes[_count++] = hash;
@@ -49,16 +55,24 @@ public sealed unsafe class ElementPrefetch
     {
         var table = TableOf(database, entry);
         foreach (var random in draws)
+        {
             TableIteration.PrefetchRandom(table, random);
+        }
+
         foreach (var random in draws)
+        {
             HashTable.PrefetchElement(TableIteration.Random(table, random).Entry);
+        }
     }
 
     /// <summary>Prefetches the lowest or highest elements of a sorted set, and what will be touched when they are removed.</summary>
     public static void LoadEnd(Database database, Entry entry, int count, bool highest)
     {
         if (entry.Type != DataType.ZSet)
+        {
             return;
+        }
+
         var table = TableOf(database, entry);
         var first = new CountedTree(&((SortedSetRoot*)entry.Block.ValueAddress)->Tree, database.Contents.Heap).At(highest ? table.Count - 1 : 0);
         var cursor = first;
@@ -79,9 +93,13 @@ public sealed unsafe class ElementPrefetch
     private static void Move(ref TreeCursor cursor, bool downwards)
     {
         if (downwards)
+        {
             cursor.MovePrevious();
+        }
         else
+        {
             cursor.MoveNext();
+        }
     }
 
     private static HashTable TableOf(Database database, Entry entry) =>

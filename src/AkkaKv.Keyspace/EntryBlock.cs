@@ -258,7 +258,10 @@ internal readonly unsafe struct EntryBlock
     public void FreeBlocks(NativeHeap heap)
     {
         if (IsOutlined)
+        {
             heap.FreeLarge(ValueAddress);
+        }
+
         FreeHead(heap);
     }
 
@@ -271,9 +274,13 @@ internal readonly unsafe struct EntryBlock
     {
         Debug.Assert(length >= 0 && length <= ValueCapacity);
         if (IsWide)
+        {
             *(int*)Tail = length;
+        }
         else
+        {
             _block[2] = (byte)length;
+        }
     }
 
     /// <summary>Changes the capacity of an out-of-line value.</summary>
@@ -286,7 +293,10 @@ internal readonly unsafe struct EntryBlock
     public void EndSharing(NativeHeap heap)
     {
         if (!IsShared)
+        {
             return;
+        }
+
         var shared = ValueAddress;
         var own = heap.AllocateLarge(ValueCapacity);
         Value.CopyTo(new Span<byte>(own, ValueLength));
@@ -312,7 +322,10 @@ internal readonly unsafe struct EntryBlock
         entry.WriteFixedHead(heap, longKey ? LongKeyFlags : WideFlag, sizeClass, longKey ? 0 : key.Length, expirySpace);
         *(int*)entry.Tail = valueLength;
         if (longKey)
+        {
             *(int*)(entry.Tail + WideSize) = key.Length;
+        }
+
         key.CopyTo(new Span<byte>(entry._block + head, key.Length));
         return entry;
     }
@@ -342,7 +355,9 @@ internal readonly unsafe struct EntryBlock
         _block[3] = heap.EntryMarks;
         *(uint*)(_block + 4) = ((uint)shortKeyLength << 24) | heap.NewEntryClock;
         if (expirySpace)
+        {
             ExpireAtMs = Database.NoExpiry;
+        }
     }
 
     private void Outline(byte* value)

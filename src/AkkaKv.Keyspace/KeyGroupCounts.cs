@@ -16,7 +16,10 @@ internal sealed class KeyGroupCounts(KeyGrouping grouping)
     public void Add(ReadOnlySpan<byte> key)
     {
         if (_counts.Length == 0)
+        {
             _counts = new int[grouping.Count];
+        }
+
         _counts[grouping.GroupOf(key)]++;
     }
 

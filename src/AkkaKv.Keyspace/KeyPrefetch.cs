@@ -23,7 +23,10 @@ public sealed class KeyPrefetch
     public bool TryAdd(Database database, ReadOnlySpan<byte> key)
     {
         if (_count == _hashes.Length)
+        {
             return false;
+        }
+
         var table = database.Contents.Table;
         var hash = table.Hash(key);
         _hashes[_count++] = hash;

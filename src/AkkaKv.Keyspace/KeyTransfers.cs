@@ -19,19 +19,29 @@ public static class KeyTransfers
         contents.Table.Step();
         var source = contents.Table.Find(from, fromHash).Entry;
         if (source.IsNull)
+        {
             return false;
+        }
+
         if (from.SequenceEqual(to))
+        {
             return true;
+        }
 
         // Allocate first, so that nothing has changed if memory runs out.
         var overwritten = contents.Table.Find(to, toHash);
         contents.Marks.BeforeChange(source);
         if (overwritten.Exists)
+        {
             contents.Marks.BeforeChange(overwritten.Entry);
+        }
+
         var hasExpiry = source.ExpireAtMs != Database.NoExpiry;
         var entry = source.Successor(contents.Heap, contents.Heap, to, hasExpiry);
         if (hasExpiry)
+        {
             contents.Expiry.Replace(source, entry);
+        }
 
         if (overwritten.Exists)
         {
@@ -47,7 +57,10 @@ public static class KeyTransfers
         contents.Insert(toHash, entry);
         contents.NoteExpiringFields(entry);
         if (entry.IsStructured)
+        {
             contents.Heap.Walks.Moved(entry);
+        }
+
         database.RaiseKeyAdded(to);
         return true;
     }
@@ -57,7 +70,10 @@ public static class KeyTransfers
     public static bool MoveTo(this Database database, ReadOnlySpan<byte> key, Database target)
     {
         if (ReferenceEquals(target, database))
+        {
             throw new ArgumentException("The target is the same database.", nameof(target));
+        }
+
         var contents = database.Contents;
         var hash = contents.Table.Hash(key);
         var targetHash = target.Contents.Table.Hash(key);
@@ -65,13 +81,18 @@ public static class KeyTransfers
         target.Contents.Table.Step();
         var slot = contents.Table.Find(key, hash);
         if (!slot.Exists || target.Contents.Table.Find(key, targetHash).Exists)
+        {
             return false;
+        }
 
         var source = slot.Entry;
         contents.Marks.BeforeChange(source);
         var expireAtMs = source.ExpireAtMs;
         if (expireAtMs != Database.NoExpiry)
+        {
             target.Contents.Expiry.EnsureRoom();
+        }
+
         if (source.IsStructured)
         {
             // The blocks of a structure belong to the database's heap.
@@ -99,7 +120,9 @@ public static class KeyTransfers
         Database.CheckLength(to.Length);
         var source = database.Find(from).Block;
         if (source.IsNull || (ReferenceEquals(target, database) && from.SequenceEqual(to)))
+        {
             return false;
+        }
 
         PrepareToPut(target.Contents, to, source.ExpireAtMs);
         target.PutEntry(Copy(source, to, target.Contents.Heap, database.Contents.Hasher), source.ExpireAtMs);
@@ -113,7 +136,10 @@ public static class KeyTransfers
         copy.CopyMetadataFrom(source);
         source.Value.CopyTo(copy.Value);
         if (!source.IsStructured)
+        {
             return copy;
+        }
+
         try
         {
             ValueTypes.StructureOf(source).Copy(source, copy, heap, hasher);
@@ -131,8 +157,13 @@ public static class KeyTransfers
     {
         var overwritten = contents.Table.Find(key, contents.Table.Hash(key));
         if (overwritten.Exists)
+        {
             contents.Marks.BeforeChange(overwritten.Entry);
+        }
+
         if (expireAtMs != Database.NoExpiry)
+        {
             contents.Expiry.EnsureRoom();
+        }
     }
 }

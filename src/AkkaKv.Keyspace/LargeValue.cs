@@ -46,7 +46,9 @@ public sealed unsafe class LargeValue : MemoryManager<byte>
         for (var users = Volatile.Read(ref _users); users > 0; users = Volatile.Read(ref _users))
         {
             if (Interlocked.CompareExchange(ref _users, users + 1, users) == users)
+            {
                 return true;
+            }
         }
 
         return false;
@@ -56,7 +58,9 @@ public sealed unsafe class LargeValue : MemoryManager<byte>
     public void Release()
     {
         if (Interlocked.Decrement(ref _users) == 0)
+        {
             Free();
+        }
     }
 
     /// <inheritdoc/>
@@ -69,7 +73,10 @@ public sealed unsafe class LargeValue : MemoryManager<byte>
         ObjectDisposedException.ThrowIf(!TryUse(), this);
         var from = LargeBlock.Content(_block) + elementIndex;
         if (_isFresh)
+        {
             _source.Populate((byte*)((nint)from & -Environment.SystemPageSize), (nuint)Math.Min(PopulatedAtOnce, Length + LineEndLength - elementIndex));
+        }
+
         return new MemoryHandle(from, pinnable: this);
     }
 
@@ -94,6 +101,8 @@ public sealed unsafe class LargeValue : MemoryManager<byte>
     private void Free()
     {
         if (_block != null)
+        {
             LargeBlock.Free(Take(), _source);
+        }
     }
 }

@@ -33,7 +33,10 @@ public sealed unsafe class SharedValue : MemoryManager<byte>
     protected override void Dispose(bool disposing)
     {
         if (_block != null)
+        {
             LargeBlock.Free(_block, _source);
+        }
+
         _block = null;
     }
 }

@@ -41,7 +41,9 @@ public sealed class Store : IDisposable
         HashSeed = hashSeed;
         _databases = new Database[databaseCount];
         for (var i = 0; i < databaseCount; i++)
+        {
             _databases[i] = new Database(i, () => CreateContents(guarded));
+        }
     }
 
     /// <summary>The secret seed for hashing keys and elements; a client that knows it can choose keys that collide. Cursors of SCAN, HSCAN, SSCAN and ZSCAN encode hashes, so they are valid in all stores with the same seed, whatever their table sizes. The seed travels with the data: into files, to replicas, and through <see cref="Adopt"/>.</summary>
@@ -55,7 +57,9 @@ public sealed class Store : IDisposable
         {
             field = value;
             foreach (var database in _databases)
+            {
                 database.Contents.Group(value);
+            }
         }
     }
 
@@ -72,7 +76,10 @@ public sealed class Store : IDisposable
         {
             var bytes = 0L;
             foreach (var database in _databases)
+            {
                 bytes += database.Contents.Reclaimer.WaitingBytes;
+            }
+
             return bytes;
         }
     }
@@ -103,7 +110,10 @@ public sealed class Store : IDisposable
         {
             var used = 0L;
             foreach (var snapshot in _snapshots)
+            {
                 used += snapshot.UsedMemory(contents => Array.Exists(_databases, database => database.Contents == contents));
+            }
+
             return used;
         }
     }
@@ -115,9 +125,15 @@ public sealed class Store : IDisposable
         {
             var reserved = 0L;
             foreach (var database in _databases)
+            {
                 reserved += database.Contents.ReservedBytes;
+            }
+
             foreach (var heap in _derivedHeaps)
+            {
                 reserved += heap.ReservedBytes;
+            }
+
             return reserved;
         }
     }
@@ -182,7 +198,9 @@ public sealed class Store : IDisposable
             }
 
             if (pages > 0)
+            {
                 sizes.Add(new BlockSizeMemory(size, used, (pages * (SlabPage.PayloadSize / size)) - used, pages));
+            }
         }
 
         return sizes;
@@ -194,9 +212,15 @@ public sealed class Store : IDisposable
         const int pagesPerCall = 256;
         var pages = (long)pagesPerCall;
         foreach (var database in _databases)
+        {
             pages -= database.Contents.Heap.ReleaseSomeIdle(pages);
+        }
+
         foreach (var heap in _derivedHeaps)
+        {
             pages -= heap.ReleaseSomeIdle(pages);
+        }
+
         _heaps.Source.BlockCache?.ReleaseSome();
     }
 
@@ -204,7 +228,10 @@ public sealed class Store : IDisposable
     public void ReleaseIdleMemory()
     {
         foreach (var heap in AllHeaps)
+        {
             heap.ReleaseAllIdle();
+        }
+
         _heaps.Source.Trim();
     }
 
@@ -222,12 +249,17 @@ public sealed class Store : IDisposable
         foreach (var database in _databases)
         {
             if (!database.Contents.Marks.HasFree)
+            {
                 return null;
+            }
         }
 
         var snapshot = new StoreSnapshot(this, _databases.Select(database => (database.Index, database.Contents)), inParts);
         if (!snapshot.IsFinished)
+        {
             _snapshots.Add(snapshot);
+        }
+
         return snapshot;
     }
 
@@ -235,9 +267,15 @@ public sealed class Store : IDisposable
     public bool TryReseed(ulong hashSeed)
     {
         if (hashSeed == HashSeed)
+        {
             return true;
+        }
+
         if (_snapshots.Count > 0 || Array.Exists(_databases, database => database.Count > 0))
+        {
             return false;
+        }
+
         _hasher = new KeyHasher(hashSeed);
         HashSeed = hashSeed;
         Clear();
@@ -259,11 +297,20 @@ public sealed class Store : IDisposable
     public DetachedMemory AdoptDetached(Store other)
     {
         if (other.DatabaseCount != DatabaseCount)
+        {
             throw new ArgumentException($"The other store has {other.DatabaseCount} databases, this one {DatabaseCount}.", nameof(other));
+        }
+
         if (ReferenceEquals(other, this))
+        {
             throw new ArgumentException("A store cannot adopt itself.", nameof(other));
+        }
+
         if (other._snapshots.Count > 0)
+        {
             throw new ArgumentException("The other store has snapshots that are not finished.", nameof(other));
+        }
+
         var old = new DatabaseContents[DatabaseCount];
         for (var i = 0; i < DatabaseCount; i++)
         {
@@ -285,7 +332,10 @@ public sealed class Store : IDisposable
     {
         var old = new DatabaseContents[DatabaseCount];
         for (var i = 0; i < DatabaseCount; i++)
+        {
             old[i] = _databases[i].ExchangeForEmpty();
+        }
+
         return new DetachedMemory(old);
     }
 
@@ -295,7 +345,10 @@ public sealed class Store : IDisposable
     {
         var done = true;
         foreach (var database in _databases)
+        {
             done &= database.Contents.Reclaimer.FreeSome(ref budget);
+        }
+
         return !done;
     }
 
@@ -303,12 +356,21 @@ public sealed class Store : IDisposable
     public void Dispose()
     {
         foreach (var snapshot in _snapshots)
+        {
             snapshot.Free();
+        }
+
         _snapshots.Clear();
         foreach (var database in _databases)
+        {
             database.Contents.Dispose();
+        }
+
         foreach (var heap in _derivedHeaps)
+        {
             heap.Dispose();
+        }
+
         _derivedHeaps.Clear();
         _reserve.Dispose();
     }
@@ -327,12 +389,19 @@ public sealed class Store : IDisposable
     internal void FreeDerivedHeap(NativeHeap heap)
     {
         if (!_derivedHeaps.Remove(heap))
+        {
             return;
+        }
+
         heap.Context = new HeapContext(_heaps.Source);
         if (_heaps.FreesElsewhere is { } free)
+        {
             free(new DetachedMemory(heap));
+        }
         else
+        {
             heap.Dispose();
+        }
     }
 
     private DatabaseContents CreateContents(bool guarded)

@@ -35,7 +35,10 @@ public static class Addresses
             catch (SocketException)
             {
                 if (Stopwatch.GetElapsedTime(started) >= patience)
+                {
                     return false;
+                }
+
                 await Task.Delay(TryAgainAfter).ConfigureAwait(false);
             }
         }

@@ -21,7 +21,10 @@ internal struct ConnectionBufferUsage(TrafficCounters counters)
     {
         var held = _hasEnded ? 0 : Input + Sending + Queued;
         if (held == _reported)
+        {
             return;
+        }
+
         _counters.AddHeld(held - _reported);
         _reported = held;
     }
@@ -30,7 +33,9 @@ internal struct ConnectionBufferUsage(TrafficCounters counters)
     public void ReportIfCounted()
     {
         if (_reported > 0)
+        {
             Report();
+        }
     }
 
     /// <summary>Moves this connection's memory to other counters.</summary>
@@ -41,7 +46,9 @@ internal struct ConnectionBufferUsage(TrafficCounters counters)
         _reported = 0;
         _counters = other;
         if (told > 0)
+        {
             Report();
+        }
     }
 
     /// <summary>Marks the connection as closed. It counts as holding nothing, even if a thread still uses its buffers.</summary>

@@ -68,17 +68,26 @@ public static class Connector
         for (var next = 0; next < addresses.Length || attempts.Count > 0;)
         {
             if (next < addresses.Length)
+            {
                 attempts.Add(ConnectToAsync(new IPEndPoint(addresses[next++], port), source, isUnwatched, deadline, over.Token));
+            }
+
             var ended = next < addresses.Length ? await FirstOfAsync(attempts).ConfigureAwait(false) : await Task.WhenAny(attempts).ConfigureAwait(false);
             if (ended is null)
+            {
                 continue;
+            }
+
             attempts.Remove(ended);
             try
             {
                 var socket = await ended.ConfigureAwait(false);
                 await over.CancelAsync().ConfigureAwait(false);
                 foreach (var late in attempts)
+                {
                     _ = DropAsync(late);
+                }
+
                 return socket;
             }
             catch (SocketException e)
@@ -93,7 +102,10 @@ public static class Connector
     private static async Task<SystemSocket> SecureAsync(Socket socket, string host, int port, TlsContext? tls, TimeSpan timeout)
     {
         if (tls is null)
+        {
             return SystemSocket.Outgoing(socket, null);
+        }
+
         using var deadline = new CancellationTokenSource(timeout);
         try
         {
@@ -125,17 +137,28 @@ public static class Connector
     {
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(over);
         if (!callersDeadline.CanBeCanceled)
+        {
             deadline.CancelAfter(Timeout);
+        }
+
         Socket? socket = null;
         try
         {
             socket = new Socket(endPoint.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
             if (source?.AddressFamily == endPoint.AddressFamily)
+            {
                 TryBind(socket, source);
+            }
+
             if (isUnwatched)
+            {
                 await ConnectOnThreadAsync(socket, endPoint).WaitAsync(deadline.Token).ConfigureAwait(false);
+            }
             else
+            {
                 await ConnectWatchedAsync(socket, endPoint).WaitAsync(deadline.Token).ConfigureAwait(false);
+            }
+
             return socket;
         }
         catch (OperationCanceledException)
@@ -157,7 +180,10 @@ public static class Connector
         var attempt = new SocketAsyncEventArgs { RemoteEndPoint = endPoint };
         attempt.Completed += (_, _) => End();
         if (!socket.ConnectAsync(attempt))
+        {
             End();
+        }
+
         return done.Task;
 
         void End()
@@ -165,9 +191,13 @@ public static class Connector
             var error = attempt.SocketError;
             attempt.Dispose();
             if (error == SocketError.Success)
+            {
                 done.SetResult();
+            }
             else
+            {
                 Fail(done, new SocketException((int)error));
+            }
         }
     }
 

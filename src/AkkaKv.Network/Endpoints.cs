@@ -11,9 +11,15 @@ public static class Endpoints
     public static IReadOnlyList<IPEndPoint> Resolve(string host, int port)
     {
         if (host == "*")
+        {
             return [new IPEndPoint(Socket.OSSupportsIPv6 ? IPAddress.IPv6Any : IPAddress.Any, port)];
+        }
+
         if (IPAddress.TryParse(host, out var literal))
+        {
             return [new IPEndPoint(literal, port)];
+        }
+
         IPAddress[] addresses;
         try
         {

@@ -16,9 +16,14 @@ internal static partial class FileGroup
     public static void Set(string path, string group)
     {
         if (OperatingSystem.IsWindows())
+        {
             throw new IOException("files have no group on Windows");
+        }
+
         if (ChangeOwner(path, Unchanged, IdOf(group)) != 0)
+        {
             throw new IOException($"its group cannot be set to {group}: {Marshal.GetLastPInvokeErrorMessage()}");
+        }
     }
 
     private static uint IdOf(string group)
@@ -27,7 +32,9 @@ internal static partial class FileGroup
         {
             // In struct group, the id follows the pointers to the name and the password.
             if (FindGroup(group) is not 0 and var entry)
+            {
                 return (uint)Marshal.ReadInt32(entry, 2 * IntPtr.Size);
+            }
         }
 
         return uint.TryParse(group, NumberStyles.None, CultureInfo.InvariantCulture, out var id) && id != Unchanged ? id : throw new IOException($"there is no group {group}");

@@ -24,7 +24,10 @@ internal sealed class HostLookups(Func<string, Task<IPAddress[]>> resolve, TimeP
     public async Task<IPAddress[]> FindAsync(string host, CancellationToken cancel)
     {
         if (IPAddress.TryParse(host, out var literal))
+        {
             return [literal];
+        }
+
         try
         {
             var addresses = await Begin(host).WaitAsync(Timeout, time, cancel).ConfigureAwait(false);
@@ -54,7 +57,9 @@ internal sealed class HostLookups(Func<string, Task<IPAddress[]>> resolve, TimeP
         lock (_lock)
         {
             if (_lookups.TryGetValue(host, out var lookup) && lookup.Result.IsCompleted)
+            {
                 _lookups.Remove(host);
+            }
         }
     }
 
@@ -66,11 +71,16 @@ internal sealed class HostLookups(Func<string, Task<IPAddress[]>> resolve, TimeP
             foreach (var (name, lookup) in _lookups)
             {
                 if (lookup.Result.IsCompleted && !lookup.IsKept(time, now))
+                {
                     _lookups.Remove(name);
+                }
             }
 
             if (!_lookups.TryGetValue(host, out var known))
+            {
                 _lookups[host] = known = new Lookup(Run(host), now);
+            }
+
             return known.Result;
         }
     }
@@ -88,7 +98,9 @@ internal sealed class HostLookups(Func<string, Task<IPAddress[]>> resolve, TimeP
             lock (_lock)
             {
                 if (_lookups.TryGetValue(host, out var lookup))
+                {
                     lookup.EndedAt = time.GetTimestamp();
+                }
             }
         }
     }

@@ -31,9 +31,15 @@ internal sealed class Listeners : IListener
         try
         {
             if (port != 0 || tlsPort == 0)
+            {
                 listeners.Open("port", addresses, port, backlog, socket => accepted(socket, null));
+            }
+
             if (tlsPort != 0)
+            {
                 listeners.Open("tls-port", addresses, tlsPort, backlog, socket => accepted(socket, tls));
+            }
+
             return listeners;
         }
         catch
@@ -47,14 +53,18 @@ internal sealed class Listeners : IListener
     public void Start()
     {
         foreach (var acceptor in _acceptors)
+        {
             acceptor.Start();
+        }
     }
 
     /// <inheritdoc/>
     public void Dispose()
     {
         foreach (var acceptor in _acceptors)
+        {
             acceptor.Dispose();
+        }
     }
 
     private void Open(string setting, IReadOnlyList<ListenAddress> addresses, int port, int backlog, Action<Socket> accepted)

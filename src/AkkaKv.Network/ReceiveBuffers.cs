@@ -28,7 +28,9 @@ internal static class ReceiveBuffers
         lock (Gate)
         {
             if (Stock.TryPop(out var stocked))
+            {
                 return stocked;
+            }
         }
 
         return GC.AllocateUninitializedArray<byte>(Size);
@@ -52,7 +54,9 @@ internal static class ReceiveBuffers
         lock (Gate)
         {
             if (Stock.Count < StockMax)
+            {
                 Stock.Push(buffer);
+            }
         }
     }
 }

@@ -19,7 +19,10 @@ public static class SocketOptions
     public static void SetKeepalive(Socket socket, int seconds)
     {
         if (seconds <= 0)
+        {
             return;
+        }
+
         var pause = Math.Min(seconds, KeepaliveSecondsMax);
         Try(socket, SocketOptionLevel.Socket, SocketOptionName.KeepAlive, 1);
         Try(socket, SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, pause);
@@ -31,7 +34,10 @@ public static class SocketOptions
     {
         // A Unix socket refuses all TCP options, and an exception takes longer than the rest of the connection setup.
         if (level == SocketOptionLevel.Tcp && socket.AddressFamily == AddressFamily.Unix)
+        {
             return;
+        }
+
         try
         {
             socket.SetSocketOption(level, name, value);

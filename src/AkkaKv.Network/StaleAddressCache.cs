@@ -21,9 +21,15 @@ internal sealed class StaleAddressCache(HostLookups lookups, TimeSpan patience)
     public async Task<IPAddress[]> FindAsync(string host, CancellationToken cancel)
     {
         if (IPAddress.TryParse(host, out var literal))
+        {
             return [literal];
+        }
+
         if (!_known.TryGetValue(host, out var known))
+        {
             return await LearnAsync(host, cancel).ConfigureAwait(false);
+        }
+
         try
         {
             // The lookup outlives the wait, so that a slow name server still corrects what is known.
@@ -47,7 +53,9 @@ internal sealed class StaleAddressCache(HostLookups lookups, TimeSpan patience)
             catch (ConnectException e)
             {
                 if (!IsDenial(e))
+                {
                     return;
+                }
             }
         }
     }
@@ -57,7 +65,9 @@ internal sealed class StaleAddressCache(HostLookups lookups, TimeSpan patience)
     {
         lookups.Forget(host);
         if (error != SocketError.ConnectionRefused)
+        {
             _known.TryRemove(host, out _);
+        }
     }
 
     /// <summary>Whether the name server has answered that the name has no address.</summary>
@@ -69,7 +79,10 @@ internal sealed class StaleAddressCache(HostLookups lookups, TimeSpan patience)
         {
             var addresses = await lookups.FindAsync(host, cancel).ConfigureAwait(false);
             if (_known.Count >= CountMax)
+            {
                 _known.Clear();
+            }
+
             return _known[host] = addresses;
         }
         catch (ConnectException e) when (IsDenial(e))

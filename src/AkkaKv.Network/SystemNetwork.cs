@@ -90,7 +90,9 @@ public sealed class SystemNetwork : INetwork
         try
         {
             using (deadline.Token.UnsafeRegister(static late => ((Socket)late!).Dispose(), socket))
+            {
                 socket.Connect(endPoint);
+            }
 
             // The deadline may have closed the socket just after it connected.
             return deadline.IsCancellationRequested ? throw new SocketException((int)SocketError.TimedOut) : SystemSocket.Unwatched(socket);

@@ -11,7 +11,10 @@ internal static class SystemResolver
     public static Task<IPAddress[]> AskAsync(string host)
     {
         if (IPAddress.TryParse(host, out _))
+        {
             return Dns.GetHostAddressesAsync(host);
+        }
+
         var answer = new TaskCompletionSource<IPAddress[]>(TaskCreationOptions.RunContinuationsAsynchronously);
         SystemWorkers.Instance.RunLong("name lookup", () =>
         {

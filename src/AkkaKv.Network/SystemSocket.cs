@@ -60,7 +60,10 @@ public sealed class SystemSocket : ConnectedSocket
         get
         {
             if (!OperatingSystem.IsLinux() || IsUnix)
+            {
                 return false;
+            }
+
             try
             {
                 var info = default(LinuxTcpInfo);
@@ -100,7 +103,10 @@ public sealed class SystemSocket : ConnectedSocket
     {
         _socket.Blocking = false;
         if (!IsEncrypted)
+        {
             _socket.Send(reply, SocketFlags.None, out _);
+        }
+
         Dispose();
     }
 
@@ -116,7 +122,10 @@ public sealed class SystemSocket : ConnectedSocket
     internal override void HoldOutputUntilClosed()
     {
         if (!OperatingSystem.IsLinux() || IsUnix)
+        {
             return;
+        }
+
         try
         {
             _socket.SetRawSocketOption(LinuxTcpLevel, LinuxTcpCork, BitConverter.GetBytes(1));

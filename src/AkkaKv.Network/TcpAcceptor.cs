@@ -23,7 +23,10 @@ public sealed class TcpAcceptor : IDisposable
         {
             // .NET already lets a restarted server bind its port while old connections linger. Do not set ReuseAddress: on Linux it would share the port with a second server.
             if (isDual && endPoint.Address.Equals(IPAddress.IPv6Any))
+            {
                 _listener.DualMode = true;
+            }
+
             _listener.Bind(endPoint);
             _listener.Listen(backlog);
         }

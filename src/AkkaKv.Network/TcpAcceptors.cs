@@ -36,7 +36,9 @@ public static class TcpAcceptors
             {
                 acceptors.ForEach(acceptor => acceptor.Dispose());
                 if (triesLeft == 1 || e.SocketErrorCode != SocketError.AddressAlreadyInUse)
+                {
                     throw;
+                }
             }
         }
     }
@@ -56,12 +58,17 @@ public static class TcpAcceptors
             {
                 unknown = new ListenException(address.Host, e);
                 if (!address.IsOptional)
+                {
                     throw unknown;
+                }
             }
         }
 
         if (places.Count == 0)
+        {
             throw unknown!;
+        }
+
         var all = places.SelectMany(place => place.Addresses).ToHashSet();
         var bound = new HashSet<IPAddress>();
         bool IsNeeded(IPAddress address) =>
@@ -87,17 +94,23 @@ public static class TcpAcceptors
                 {
                     missing = new ListenException(address.Host, e);
                     if (!missing.IsOfMissingAddress)
+                    {
                         throw missing;
+                    }
                 }
             }
 
             // As in Redis, an IPv6 address is skipped on a system without IPv6.
             if (acceptors.Count == opened && !address.IsOptional && missing!.SocketErrorCode != SocketError.AddressFamilyNotSupported)
+            {
                 throw missing;
+            }
         }
 
         if (acceptors.Count == 0)
+        {
             throw missing!;
+        }
     }
 
     /// <summary>A configured address with the IP addresses to bind for it.</summary>

@@ -82,9 +82,14 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
         get
         {
             if (!Volatile.Read(ref _sendInProgress))
+            {
                 return 0;
+            }
+
             lock (_sendLock)
+            {
                 return _queued.Length + _sending.Length;
+            }
         }
     }
 
@@ -135,7 +140,9 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
     public void StartReceiving()
     {
         if (_io.Start())
+        {
             ReceiveLoop();
+        }
     }
 
     /// <summary>Goes on receiving after <see cref="OnInput"/> had returned false.</summary>
@@ -157,7 +164,9 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
         _elsewherePin.Dispose();
         _receivesInARow = 0;
         if (TakeReceived(result))
+        {
             ReceiveLoop();
+        }
     }
 
     void ISocketIoOwner.OnPeerEnded() => OnPeerEnded();
@@ -167,14 +176,18 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
     void ISocketIoOwner.OnSent(int result)
     {
         if (FinishSend(result))
+        {
             SendLoop();
+        }
     }
 
     /// <summary>Moves everything in <paramref name="output"/> to the send queue, in O(1), and starts sending if nothing is under way.</summary>
     public void Send(OutputBuffer output)
     {
         if (output.Length > 0 && Enqueue(output))
+        {
             SendLoop();
+        }
     }
 
     /// <summary>The first half of <see cref="Send"/>. If it returns true, nothing leaves until the caller calls <see cref="SendLoop"/>.</summary>
@@ -208,7 +221,9 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
     public void CountMemoryIn(TrafficCounters other)
     {
         lock (_sendLock)
+        {
             _held.Move(other);
+        }
     }
 
     /// <summary>Closes once everything queued has been sent.</summary>
@@ -218,7 +233,9 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
         {
             _closeWhenSent = true;
             if (_sendInProgress)
+            {
                 return;
+            }
         }
         Close();
     }
@@ -233,7 +250,10 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
     public void Close()
     {
         if (Interlocked.Exchange(ref _closed, 1) != 0)
+        {
             return;
+        }
+
         bool maySend;
         lock (_sendLock)
         {
@@ -241,7 +261,10 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
             _sendInProgress = true;
         }
         if (maySend)
+        {
             _io.SendCloseNotify();
+        }
+
         _socket.Shutdown();
         _io.Stop();
         _socket.Dispose();
@@ -258,7 +281,10 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
     {
         _elsewhereBytes = InputEnd - from;
         using (memory.Pin())
+        {
             Buffer.AsSpan(from, _elsewhereBytes).CopyTo(memory.Span);
+        }
+
         InputEnd = from;
         _elsewhere = memory[_elsewhereBytes..];
     }
@@ -296,7 +322,10 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
     {
         bytes += _elsewhereBytes;
         if (bytes == _held.Input)
+        {
             return;
+        }
+
         lock (_sendLock)
         {
             _held.Input = bytes;
@@ -312,21 +341,32 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
             {
                 HasInputLeft = false;
                 if (!OnInput())
+                {
                     return;
+                }
+
                 continue;
             }
             if (_io.IsDrained)
             {
                 ReleaseInput();
                 if (_io.TryWait())
+                {
                     return;
+                }
             }
             _receivesInARow += _elsewhere.IsEmpty ? 1 : ReceivesBeforeYield / 4;
             var received = _elsewhere.IsEmpty ? ReceiveHere() : ReceiveElsewhere();
             if (received == SocketIo.Nothing)
+            {
                 continue;
+            }
+
             if (received == SocketIo.Pending || !TakeReceived(received))
+            {
                 return;
+            }
+
             if (_receivesInARow >= ReceivesBeforeYield)
             {
                 _receivesInARow = 0;
@@ -351,7 +391,10 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
 
         var received = _io.Receive(_elsewhere[..Math.Min(_elsewhere.Length, ElsewhereAtOnceMax)]);
         if (received != SocketIo.Pending)
+        {
             _elsewherePin.Dispose();
+        }
+
         return received;
     }
 
@@ -381,9 +424,15 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
         InputEnd += received;
         _receivesInARow += received / BytesPerReceive;
         if (_roomWanted > ReceiveBuffers.Size && InputEnd < _roomWanted / 4)
+        {
             _roomWanted /= 2;
+        }
+
         if (Buffer.Length > ReceiveBuffers.Size)
+        {
             HoldInput(InputEnd - InputStart);
+        }
+
         return OnInput();
     }
 
@@ -418,7 +467,10 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
             return;
         }
         if (InputEnd < Buffer.Length)
+        {
             return;
+        }
+
         // Grows by doubling only when it is full: memory follows the bytes that arrived, never a length that was merely announced.
         var target = unread <= Buffer.Length / 2
             ? Buffer
@@ -445,7 +497,10 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
             if (sent == SocketIo.Pending)
             {
                 lock (_sendLock)
+                {
                     _held.Report();
+                }
+
                 return;
             }
         }
@@ -471,14 +526,22 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
             _held.Queued = 0;
             _held.ReportIfCounted();
             if (_sending.Length > 0)
+            {
                 return true;
+            }
+
             _sendInProgress = false;
             close = _closeWhenSent;
         }
         if (close)
+        {
             Close();
+        }
         else
+        {
             OnDrained();
+        }
+
         return false;
     }
 }

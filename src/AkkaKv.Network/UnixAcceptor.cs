@@ -23,7 +23,10 @@ internal sealed class UnixAcceptor : IListener
         _accepted = accepted;
         var endPoint = EndPointOf(path);
         if (Path.GetDirectoryName(Path.GetFullPath(path)) is { } directory && !Directory.Exists(directory))
+        {
             throw new UnixSocketException(path, $"there is no directory {directory}");
+        }
+
         _listener = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
         try
         {
@@ -32,16 +35,25 @@ internal sealed class UnixAcceptor : IListener
 
             // Set group and permissions before any client can connect.
             if (group.Length > 0)
+            {
                 FileGroup.Set(path, group);
+            }
+
             if (permissions != UnixFileMode.None && !OperatingSystem.IsWindows())
+            {
                 File.SetUnixFileMode(path, permissions);
+            }
+
             _listener.Listen(backlog);
         }
         catch (Exception e)
         {
             _listener.Dispose();
             if (e is SocketException or IOException or UnauthorizedAccessException)
+            {
                 throw new UnixSocketException(path, Explain(e), e);
+            }
+
             throw;
         }
     }
@@ -71,11 +83,20 @@ internal sealed class UnixAcceptor : IListener
     private static void RemoveLeftOver(string path, UnixDomainSocketEndPoint endPoint)
     {
         if (Directory.Exists(path))
+        {
             throw new UnixSocketException(path, "it is a directory");
+        }
+
         if (!File.Exists(path))
+        {
             return;
+        }
+
         if (new FileInfo(path).Length > 0)
+        {
             throw new UnixSocketException(path, "there is a file that is not a socket");
+        }
+
         using var caller = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified) { Blocking = false };
         try
         {

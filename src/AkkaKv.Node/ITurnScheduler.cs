@@ -23,8 +23,12 @@ public static class TurnSchedulerExtensions
     public static void SetDeadline(this ITurnScheduler turns, string name, long deadlineMs, long nowMs, Action work)
     {
         if (deadlineMs == long.MaxValue)
+        {
             turns.CancelTimer(name);
+        }
         else
+        {
             turns.StartTimer(name, TimeSpan.FromMilliseconds(Math.Max(1, deadlineMs - nowMs)), work);
+        }
     }
 }

@@ -18,7 +18,10 @@ public sealed class SerialQueue(IWorkers workers, Action<Exception> failed)
         {
             _steps.Enqueue(step);
             if (_isRunning)
+            {
                 return;
+            }
+
             _isRunning = true;
         }
         workers.Run(RunSteps);

@@ -19,11 +19,16 @@ public struct DataDigest
         for (var index = 0; index < store.DatabaseCount; index++)
         {
             if (store[index].Count == 0)
+            {
                 continue;
+            }
+
             BinaryPrimitives.WriteUInt32BigEndian(number, (uint)index);
             all._digest.Mix(number);
             for (var keys = store[index].Contents.Entries; keys.MoveNext();)
+            {
                 all.AddKey(new Entry(keys.Current), shortestScores);
+            }
         }
 
         return all.ToString();
@@ -34,7 +39,10 @@ public struct DataDigest
     {
         var value = default(DataDigest);
         if (entry.Exists)
+        {
             value.AddValue(entry, shortestScores);
+        }
+
         return value.ToString();
     }
 
@@ -56,10 +64,17 @@ public struct DataDigest
         BinaryPrimitives.WriteUInt32BigEndian(number, type.RedisNumber);
         _digest.Mix(number);
         if (shortestScores && entry.Type == DataType.ZSet)
+        {
             SortedSetOperations.Digest(entry, ref _digest, ShortestDouble.FormatDigits);
+        }
         else
+        {
             type.Digest(entry, ref _digest);
+        }
+
         if (entry.ExpireAtMs != Database.NoExpiry)
+        {
             _digest.Xor("!!expire!!"u8);
+        }
     }
 }

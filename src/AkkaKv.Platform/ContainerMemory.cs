@@ -20,19 +20,32 @@ public static class ContainerMemory
         foreach (var mount in ReadLines(disk, "/proc/self/mountinfo"))
         {
             if (mount.Split(' ') is not [_, _, _, var root, var directory, .., "-", var type, _, var options])
+            {
                 continue;
+            }
+
             if (type != "cgroup2" && !(type == "cgroup" && options.Split(',').Contains("memory")))
+            {
                 continue;
+            }
+
             var (controller, file) = type == "cgroup2" ? ("", "memory.max") : ("memory", "memory.limit_in_bytes");
             if (groups.Find(fields => fields[1].Split(',').Contains(controller)) is not [_, _, var group])
+            {
                 continue;
+            }
 
             // A container may have only its own part of the tree mounted.
             var (rootNames, names) = (SplitPath(root.Replace(@"\040", " ").Replace(@"\134", @"\")), SplitPath(group));
             if (!names.Take(rootNames.Length).SequenceEqual(rootNames))
+            {
                 continue;
+            }
+
             for (var depth = rootNames.Length; depth <= names.Length; depth++)
+            {
                 yield return string.Join('/', [directory, .. names[rootNames.Length..depth], file]);
+            }
         }
     }
 

@@ -25,7 +25,10 @@ public static class DiskExtensions
         using var bytes = new MemoryStream();
         Span<byte> chunk = stackalloc byte[ChunkLength];
         while (file.Read(chunk, bytes.Length) is > 0 and var count)
+        {
             bytes.Write(chunk[..count]);
+        }
+
         return bytes.ToArray();
     }
 

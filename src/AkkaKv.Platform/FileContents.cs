@@ -17,7 +17,10 @@ public sealed class FileContents
     {
         var contents = new FileContents();
         foreach (var path in paths.Distinct())
+        {
             contents._files[path] = ReadFile(disk, path);
+        }
+
         return contents;
     }
 
@@ -44,7 +47,10 @@ public sealed class FileContents
     {
         // An optional file is missing at every poll, which must not cost an exception.
         if (!disk.FileExists(path))
+        {
             return ([], disk.DirectoryExists(path) ? "it is a directory" : Missing);
+        }
+
         try
         {
             using var file = disk.Open(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
@@ -53,7 +59,10 @@ public sealed class FileContents
             while (file.Read(chunk, bytes.Length) is > 0 and var count)
             {
                 if (bytes.Length + count > MegabytesMax << 20)
+                {
                     return ([], $"it is larger than {MegabytesMax} MB");
+                }
+
                 bytes.Write(chunk[..count]);
             }
 

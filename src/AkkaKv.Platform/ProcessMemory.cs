@@ -17,7 +17,9 @@ internal static class ProcessMemory
         get
         {
             if (Pages is null)
+            {
                 return Environment.WorkingSet;
+            }
 
             // The first field is the total number of pages, the second the resident ones.
             Span<byte> text = stackalloc byte[128];

@@ -25,7 +25,10 @@ public sealed class RotatingSecret(SecretPair initial)
     {
         var subscription = new Subscription(this, changed);
         lock (_subscribing)
+        {
             _subscriptions = [.. _subscriptions, subscription];
+        }
+
         return subscription;
     }
 
@@ -35,9 +38,15 @@ public sealed class RotatingSecret(SecretPair initial)
         lock (_changing)
         {
             if (Interlocked.Exchange(ref _value, value) == value)
+            {
                 return false;
+            }
+
             foreach (var subscription in _subscriptions)
+            {
                 subscription.Tell(value);
+            }
+
             return true;
         }
     }
@@ -52,7 +61,9 @@ public sealed class RotatingSecret(SecretPair initial)
         public void Dispose()
         {
             lock (secret._subscribing)
+            {
                 secret._subscriptions = Array.FindAll(secret._subscriptions, other => other != this);
+            }
         }
     }
 }

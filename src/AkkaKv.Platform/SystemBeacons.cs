@@ -33,7 +33,10 @@ public sealed partial class SystemBeacons : IBeacons
     public BeaconState Probe(string name)
     {
         if (name.Length != NameLength || !TryOpen(out var socket))
+        {
             return BeaconState.Unknown;
+        }
+
         var address = AddressOf(name);
         var state = Connect(socket, address, address.Length) == 0 ? BeaconState.Present
             : Marshal.GetLastPInvokeError() == ConnectionRefused ? BeaconState.Absent
@@ -45,7 +48,10 @@ public sealed partial class SystemBeacons : IBeacons
     private static string Create()
     {
         if (!TryOpen(out var socket))
+        {
             return "";
+        }
+
         var name = Guid.NewGuid().ToString("N");
         var address = AddressOf(name);
         if (Bind(socket, address, address.Length) != 0)

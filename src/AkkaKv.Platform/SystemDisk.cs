@@ -40,7 +40,10 @@ public sealed class SystemDisk : IDisk
         // File.OpenHandle cannot set the permissions of a new file.
         var settings = new FileStreamOptions { Mode = mode, Access = access, Share = share, Options = options, BufferSize = 0 };
         if (!OperatingSystem.IsWindows())
+        {
             settings.UnixCreateMode = permissions;
+        }
+
         return new OpenFile(new FileStream(path, settings));
     }
 
@@ -88,7 +91,9 @@ public sealed class SystemDisk : IDisk
     public void SyncDirectory(string path)
     {
         if (!OperatingSystem.IsWindows())
+        {
             UnixFiles.SyncDirectory(path);
+        }
     }
 
     private sealed class OpenFile(FileStream stream) : IDiskFile
@@ -106,9 +111,13 @@ public sealed class SystemDisk : IDisk
         public void Sync()
         {
             if (OperatingSystem.IsWindows())
+            {
                 RandomAccess.FlushToDisk(_handle);
+            }
             else
+            {
                 UnixFiles.Sync(_handle);
+            }
         }
 
         public void Dispose() => stream.Dispose();

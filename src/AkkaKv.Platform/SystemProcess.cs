@@ -47,9 +47,15 @@ public sealed partial class SystemProcess : IProcess
         ProcessMemory.Prepare();
         var needed = (ulong)wanted;
         if (!OperatingSystem.IsLinux() || !Environment.Is64BitProcess || GetLimit(OpenFiles, out var limit) != 0 || limit.Current >= needed)
+        {
             return wanted;
+        }
+
         if (SetLimit(OpenFiles, new Limit(needed, Math.Max(needed, limit.Max))) == 0)
+        {
             return wanted;
+        }
+
         return (long)Math.Min(SetLimit(OpenFiles, limit with { Current = limit.Max }) == 0 ? limit.Max : limit.Current, needed);
     }
 

@@ -55,7 +55,9 @@ public sealed class SystemWorkers : IWorkers
         for (var spinner = default(SpinWait); !isDone(); spinner.SpinOnce())
         {
             if (timeout != Timeout.InfiniteTimeSpan && Stopwatch.GetElapsedTime(start) >= timeout)
+            {
                 return false;
+            }
         }
         return true;
     }
@@ -73,7 +75,9 @@ public sealed class SystemWorkers : IWorkers
             for (var next = WorkerNextStep.WhenWoken; !next.HasEnded; next = step())
             {
                 if (next.WaitMs != 0)
+                {
                     _woken.WaitOne(next.WaitMs);
+                }
             }
         }
     }
@@ -92,9 +96,13 @@ public sealed class SystemWorkers : IWorkers
             _timer = new Timer(static delayed => ((DelayedWork)delayed!).Elapse(), this, Timeout.Infinite, Timeout.Infinite);
             Pending[this] = true;
             if (delay > TimeSpan.Zero && delay < TimerResolution)
+            {
                 ThreadPool.UnsafeQueueUserWorkItem(static state => state.Delayed.SleepAndElapse(state.Delay), (Delayed: this, Delay: delay), preferLocal: false);
+            }
             else
+            {
                 _timer.Change(delay, Timeout.InfiniteTimeSpan);
+            }
         }
 
         public void Dispose() => TryEnd();
@@ -108,7 +116,9 @@ public sealed class SystemWorkers : IWorkers
         private void Elapse()
         {
             if (TryEnd())
+            {
                 _work();
+            }
         }
 
         private bool TryEnd()

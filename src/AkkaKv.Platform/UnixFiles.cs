@@ -33,12 +33,16 @@ public static partial class UnixFiles
         {
             file.DangerousAddRef(ref isHeld);
             if (SyncDescriptor((int)file.DangerousGetHandle()) is not 0 and var error)
+            {
                 throw new IOException($"fsync failed: {Marshal.GetPInvokeErrorMessage(error)}", error);
+            }
         }
         finally
         {
             if (isHeld)
+            {
                 file.DangerousRelease();
+            }
         }
     }
 
@@ -47,15 +51,26 @@ public static partial class UnixFiles
         const int OpenReadOnly = 0;
         var descriptor = Open(directory, OpenReadOnly);
         if (descriptor < 0 && Marshal.GetLastPInvokeError() == IsDirectory)
+        {
             return;
+        }
+
         if (descriptor < 0 && Marshal.GetLastPInvokeError() is AccessDenied or NotPermitted)
+        {
             throw new UnauthorizedAccessException($"Cannot open {directory}: {Marshal.GetLastPInvokeErrorMessage()}");
+        }
+
         if (descriptor < 0)
+        {
             throw new IOException($"Cannot open {directory}: {Marshal.GetLastPInvokeErrorMessage()}");
+        }
+
         try
         {
             if (Fsync(descriptor) != 0 && !IsUnsupported(Marshal.GetLastPInvokeError()))
+            {
                 throw new IOException($"Cannot fsync {directory}: {Marshal.GetLastPInvokeErrorMessage()}");
+            }
         }
         finally
         {
@@ -75,9 +90,13 @@ public static partial class UnixFiles
         {
             var error = Marshal.GetLastPInvokeError();
             if (isFull && error is InvalidArgument or NotATerminal or NotSupportedOnMac)
+            {
                 isFull = false;
+            }
             else if (error != Interrupted)
+            {
                 return error;
+            }
         }
 
         return 0;

@@ -18,7 +18,10 @@ internal static class DecommittedArrayPool
         lock (Gate)
         {
             if (!ByLength.TryGetValue(array.Length, out var arrays))
+            {
                 ByLength.Add(array.Length, arrays = new());
+            }
+
             arrays.Push(new(array));
         }
     }
@@ -33,7 +36,9 @@ internal static class DecommittedArrayPool
             {
                 using var handle = arrays.Pop();
                 if (handle.TryGetTarget(out var array))
+                {
                     return array;
+                }
             }
         }
 

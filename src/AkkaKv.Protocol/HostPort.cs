@@ -15,17 +15,29 @@ public readonly record struct HostPort(string Host, int Port)
         text = text.Trim();
         int separator = text.LastIndexOf(' ');
         if (separator < 0)
+        {
             separator = text.LastIndexOf(':');
+        }
+
         if (separator <= 0 || !TryParsePort(text.AsSpan(separator + 1), out int port))
+        {
             return false;
+        }
 
         string host = text[..separator].Trim();
         if (host.StartsWith('[') && host.EndsWith(']'))
+        {
             host = host[1..^1];
+        }
         else if (host.Contains(':') && text[separator] == ':')
+        {
             return false; // an IPv6 address without brackets: which colon separates the port is a guess
+        }
+
         if (host.Length == 0 || host.Contains(' '))
+        {
             return false;
+        }
 
         value = new HostPort(host, port);
         return true;
@@ -37,7 +49,10 @@ public readonly record struct HostPort(string Host, int Port)
         var separator = Math.Max(text.LastIndexOf(' '), text.LastIndexOf(':'));
         value = default;
         if (separator < 0 || !ushort.TryParse(text.AsSpan(separator + 1), NumberStyles.None, CultureInfo.InvariantCulture, out var port))
+        {
             return false;
+        }
+
         value = new HostPort(text[..separator], port);
         return text[separator] == ' ' || !value.Host.Contains(':');
     }

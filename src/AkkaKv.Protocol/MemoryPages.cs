@@ -17,7 +17,9 @@ internal static class MemoryPages
 
         // Where it is refused, as for locked memory, the pages stay resident.
         if (wholeLength > 0 && OperatingSystem.IsLinux())
+        {
             _ = Advise((nint)firstPage, (nuint)wholeLength, DontNeed);
+        }
     }
 
     [DllImport("libc", EntryPoint = "madvise")]

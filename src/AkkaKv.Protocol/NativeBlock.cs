@@ -63,7 +63,10 @@ public sealed unsafe class NativeBlock : MemoryManager<byte>
             if (Kept.Count < KeptMax)
             {
                 if (Kept.Count == 0)
+                {
                     Tidying.Change(KeptFor, KeptFor);
+                }
+
                 Kept.Push(this);
                 return;
             }
@@ -89,7 +92,10 @@ public sealed unsafe class NativeBlock : MemoryManager<byte>
     {
         byte* start = _start;
         if (start is null)
+        {
             return;
+        }
+
         _start = null;
 
         // malloc keeps freed memory resident unless it lies at the end of its heap.
@@ -103,10 +109,15 @@ public sealed unsafe class NativeBlock : MemoryManager<byte>
         lock (Gate)
         {
             while (surplus.Count < _keptLeast)
+            {
                 surplus.Add(Kept.Pop());
+            }
+
             _keptLeast = Kept.Count;
             if (Kept.Count == 0)
+            {
                 Tidying.Change(Timeout.Infinite, Timeout.Infinite);
+            }
         }
 
         surplus.ForEach(block => block.Dispose());

@@ -25,11 +25,18 @@ internal sealed class OutputSegment(byte[] bytes, IMemoryOwner<byte>? lent = nul
     public bool TryRelease()
     {
         if (lent is not null)
+        {
             lent.Dispose();
+        }
         else if (Bytes.Length != OutputSegmentPool.SegmentSize)
+        {
             LargeArrays.Release(Bytes);
+        }
         else
+        {
             return false;
+        }
+
         return true;
     }
 

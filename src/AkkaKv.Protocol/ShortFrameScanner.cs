@@ -27,9 +27,15 @@ public static class ShortFrameScanner
         {
             var length = ReadLength(bytes, ref position, (byte)'$');
             if (length < 0 || length + 2 > bytes.Length - position)
+            {
                 return Unknown;
+            }
+
             if (index == 0)
+            {
                 name = bytes.Slice(position, length);
+            }
+
             position += length + 2;
         }
 
@@ -40,7 +46,10 @@ public static class ShortFrameScanner
     public static int FindReplyEnd(ReadOnlySpan<byte> bytes, int start)
     {
         if (bytes[start..].StartsWith("+OK\r\n"u8))
+        {
             return start + "+OK\r\n"u8.Length;
+        }
+
         var length = ReadLength(bytes, ref start, (byte)'$');
         return length < 0 || length + 2 > bytes.Length - start ? Unknown : start + length + 2;
     }
@@ -50,14 +59,22 @@ public static class ShortFrameScanner
     {
         var line = bytes[position..];
         if (line.Length < 4 || line[0] != type || !char.IsAsciiDigit((char)line[1]))
+        {
             return Unknown;
+        }
 
         // Nothing may follow a leading zero.
         var (value, end) = (line[1] - '0', 2);
         while (value > 0 && end <= DigitsMax && end < line.Length - 2 && char.IsAsciiDigit((char)line[end]))
+        {
             value = (value * 10) + (line[end++] - '0');
+        }
+
         if (line[end] != '\r' || line[end + 1] != '\n')
+        {
             return Unknown;
+        }
+
         position += end + 2;
         return value;
     }

@@ -27,7 +27,10 @@ public sealed class FailoverCoordinator
     public string? Request(long now, FailoverRequest request, bool isReplica, ReplicaRoster roster, List<FailoverEffect> outbox)
     {
         if (Refusal(request, isReplica, roster) is { } error)
+        {
             return error;
+        }
+
         (_host, _port, _isForced) = (request.Host, request.Port, request.IsForced);
         _endsAt = request.TimeoutMs is not { } timeoutMs || timeoutMs > long.MaxValue - now ? long.MaxValue : now + timeoutMs;
         State = PlannedFailoverState.WaitsForSync;
@@ -40,7 +43,10 @@ public sealed class FailoverCoordinator
     public string? Abort(List<FailoverEffect> outbox)
     {
         if (!IsUnderWay)
+        {
             return "ERR No failover in progress.";
+        }
+
         Abort("Failover manually aborted", outbox);
         return null;
     }
@@ -54,19 +60,30 @@ public sealed class FailoverCoordinator
     public void Watch(long now, long offset, ReplicaRoster roster, bool owesAnswers, List<FailoverEffect> outbox)
     {
         if (State != PlannedFailoverState.WaitsForSync)
+        {
             return;
+        }
+
         if (now >= _endsAt)
         {
             if (_isForced)
+            {
                 Begin($"Failover to {Target} time out exceeded, failing over.", TakeoverRequest.Forced, outbox);
+            }
             else
+            {
                 Abort("Replica never caught up before timeout", outbox);
+            }
+
             return;
         }
 
         var synced = _host is null ? roster.FindSynced(offset) : roster.Find(_host, _port);
         if (owesAnswers || synced is null || synced.Offset < offset || synced.State != ReplicaState.Online)
+        {
             return;
+        }
+
         (_host, _port) = (synced.Address, synced.Port);
         Begin($"Failover target {Target} is synced, failing over.", TakeoverRequest.Lossless, outbox);
     }
@@ -75,18 +92,28 @@ public sealed class FailoverCoordinator
     public void Answered(bool accepted, List<FailoverEffect> outbox)
     {
         if (State != PlannedFailoverState.InProgress)
+        {
             return;
+        }
+
         if (accepted)
+        {
             End(outbox);
+        }
         else
+        {
             Abort("Failover target rejected psync request", outbox);
+        }
     }
 
     /// <summary>Cancels the failover, because a higher authority has assigned this node a role.</summary>
     public void Drop(List<FailoverEffect> outbox)
     {
         if (!IsUnderWay)
+        {
             return;
+        }
+
         outbox.Add(new FailoverEffect.Announce($"FAILOVER to {Target} dropped: this node was assigned another role"));
         End(outbox);
     }
@@ -96,17 +123,35 @@ public sealed class FailoverCoordinator
     private string? Refusal(FailoverRequest request, bool isReplica, ReplicaRoster roster)
     {
         if (IsUnderWay)
+        {
             return "ERR FAILOVER already in progress.";
+        }
+
         if (isReplica)
+        {
             return "ERR FAILOVER is not valid when server is a replica.";
+        }
+
         if (roster.Count == 0)
+        {
             return "ERR FAILOVER requires connected replicas.";
+        }
+
         if (request.IsForced && (request.Host is null || request.TimeoutMs is null))
+        {
             return "ERR FAILOVER with force option requires both a timeout and target HOST and IP.";
+        }
+
         if (request.Host is null)
+        {
             return null;
+        }
+
         if (roster.Find(request.Host, request.Port) is not { } target)
+        {
             return "ERR FAILOVER target HOST and PORT is not a replica.";
+        }
+
         return target.State == ReplicaState.Online ? null : "ERR FAILOVER target replica is not online.";
     }
 
@@ -121,7 +166,10 @@ public sealed class FailoverCoordinator
     {
         outbox.Add(new FailoverEffect.Announce($"FAILOVER to {Target} aborted: {why}"));
         if (State == PlannedFailoverState.InProgress)
+        {
             outbox.Add(FailoverEffect.TakeRoleBack.Instance);
+        }
+
         End(outbox);
     }
 

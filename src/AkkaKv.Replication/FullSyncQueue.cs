@@ -47,14 +47,19 @@ public sealed class FullSyncQueue(FullSyncSettings settings)
     {
         _waiting.RemoveAll(waiting => waiting.Replica == replica);
         if (_taking.RemoveAll(taking => taking.Replica == replica) > 0)
+        {
             Advance(now, outbox);
+        }
     }
 
     /// <summary>A replica can take the next piece.</summary>
     public void Ready(long now, long replica, List<FullSyncEffect> outbox)
     {
         if (_taking.Find(taking => taking.Replica == replica) is not { } ready)
+        {
             return;
+        }
+
         ready.IsReady = true;
         Advance(now, outbox);
     }
@@ -63,7 +68,10 @@ public sealed class FullSyncQueue(FullSyncSettings settings)
     public void Written(long now, bool isLast, List<FullSyncEffect> outbox)
     {
         if (!isLast)
+        {
             return;
+        }
+
         _isRunning = false;
         _taking.Clear();
         BeginIfDue(now, outbox);
@@ -89,9 +97,13 @@ public sealed class FullSyncQueue(FullSyncSettings settings)
         {
             var idleMs = now - slow.BusySince;
             if (isTooMuch && idleMs >= KeptGraceMs)
+            {
                 Drop(slow, $"it is not reading its snapshot, which retains {keptBytes} bytes of memory", outbox);
+            }
             else if (idleMs >= Settings.StallMs && (_taking.Count > 1 || _waiting.Count > 0))
+            {
                 Drop(slow, $"it has read nothing of its snapshot for {idleMs} ms, and others wait for it", outbox);
+            }
         }
 
         Advance(now, outbox);
@@ -119,19 +131,31 @@ public sealed class FullSyncQueue(FullSyncSettings settings)
         }
 
         if (!_taking.TrueForAll(taking => taking.IsReady))
+        {
             return;
+        }
+
         foreach (var taking in _taking)
+        {
             (taking.IsReady, taking.BusySince) = (false, now);
+        }
+
         outbox.Add(new FullSyncEffect.WritePiece([.. _taking.Select(taking => taking.Replica)]));
     }
 
     private void BeginIfDue(long now, List<FullSyncEffect> outbox)
     {
         if (_isRunning || _waiting.Count == 0 || now < _notBefore)
+        {
             return;
+        }
+
         var isFull = Settings.ReplicasMax > 0 && _waiting.Count >= Settings.ReplicasMax;
         if (!isFull && now - _waiting[0].AskedAt < Settings.DelayMs)
+        {
             return;
+        }
+
         List<Waiting> chosen = _waiting[0].IsAlone ? [_waiting[0]] : [.. _waiting.Where(waiting => !waiting.IsAlone && waiting.Format == _waiting[0].Format)];
         _waiting.RemoveAll(chosen.Contains);
         _taking.AddRange(chosen.Select(waiting => new Receiver(waiting, now)));

@@ -20,11 +20,17 @@ internal sealed class LineReader
         var end = bytes.IndexOf((byte)'\n');
         var part = end < 0 ? bytes : bytes[..end];
         if (part.Length > LineLengthMax - _length)
+        {
             return -1;
+        }
+
         part.CopyTo(_line.AsSpan(_length));
         _length += part.Length;
         if (end < 0)
+        {
             return bytes.Length;
+        }
+
         line = Encoding.Latin1.GetString(_line, 0, _length).TrimEnd('\r');
         _length = 0;
         return end + 1;

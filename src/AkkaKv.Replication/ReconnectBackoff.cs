@@ -39,7 +39,9 @@ internal sealed class ReconnectBackoff(long firstMs)
     public void EndStream(long flowedMs)
     {
         if (!_isFull || flowedMs >= SteadyMs)
+        {
             _fullSyncsInVain = 0;
+        }
     }
 
     /// <summary>The short pause after an attempt that came before a new master had proved that it has every acknowledged write.</summary>
@@ -55,7 +57,10 @@ internal sealed class ReconnectBackoff(long firstMs)
         var pauseMs = _nextMs;
         _nextMs = Math.Min(_nextMs * 2, settings.RetryMaxMs);
         if (_fullSyncsInVain > 1)
+        {
             pauseMs = Math.Min(settings.RetryMaxMs << Math.Min(_fullSyncsInVain - 2, DoublingsMax), Math.Max(LongestMs, settings.RetryMaxMs));
+        }
+
         return pauseMs + (long)(pauseMs * settings.RetrySpread);
     }
 }

@@ -119,13 +119,19 @@ public sealed class ReplicaHandshake
         if (Ascii.EqualsIgnoreCase(option, "listening-port"u8))
         {
             if (!TryInteger(value, 0, 65535, out var port))
+            {
                 return NotAnInteger;
+            }
+
             ListeningPort = port;
         }
         else if (Ascii.EqualsIgnoreCase(option, "ip-address"u8))
         {
             if (value.Length > AddressLengthMax)
+            {
                 return $"ERR REPLCONF ip-address provided by replica instance is too long: {value.Length} bytes";
+            }
+
             IpAddress = Encoding.UTF8.GetString(value);
         }
         else if (Ascii.EqualsIgnoreCase(option, "capa"u8))
@@ -140,23 +146,38 @@ public sealed class ReplicaHandshake
             OffersRdbChannel |= Ascii.EqualsIgnoreCase(value, "rdb-channel-repl"u8);
             RequiresLosslessFailover |= Ascii.EqualsIgnoreCase(value, "lossless-failover"u8);
             if (value.StartsWith("hash-seed-"u8))
+            {
                 HashSeedMark = Encoding.ASCII.GetString(value[HashSeed.Length..]);
+            }
+
             if (value.StartsWith("shard:"u8))
+            {
                 ShardName = Encoding.UTF8.GetString(value[Shard.Length..]);
+            }
+
             if (value.StartsWith("cluster:"u8))
+            {
                 ClusterId = Encoding.ASCII.GetString(value[Cluster.Length..]);
+            }
+
             Member = IsObserver ? null : QuorumMemberHello.TryRead(value) ?? Member;
         }
         else if (Ascii.EqualsIgnoreCase(option, "version"u8))
         {
             if (!TryInteger(value[..Math.Max(value.IndexOf((byte)'.'), 0)], 0, byte.MaxValue, out var major))
+            {
                 return "ERR Unrecognized version format";
+            }
+
             ValkeyMajorVersion = major;
         }
         else if (Ascii.EqualsIgnoreCase(option, "rdb-only"u8))
         {
             if (!TryInteger(value, 0, 1, out var flag))
+            {
                 return NotAnInteger;
+            }
+
             WantsRdbOnly = flag == 1;
         }
         else if (Ascii.EqualsIgnoreCase(option, "rdb-filter-only"u8))
@@ -178,7 +199,10 @@ public sealed class ReplicaHandshake
         foreach (var name in names.Split(' ', StringSplitOptions.RemoveEmptyEntries))
         {
             if (!name.Equals("functions", StringComparison.OrdinalIgnoreCase))
+            {
                 return $"ERR Unsupported rdb-filter-only option: {name}";
+            }
+
             ExcludesFunctions = false;
         }
 

@@ -24,7 +24,9 @@ public sealed class ReplicaRoster
         foreach (var member in _members)
         {
             if (port > 0 && member.IsAt(address, port))
+            {
                 member.SupersededAt = now;
+            }
         }
 
         _members.Add(new Member(number, address, port, now));
@@ -36,7 +38,10 @@ public sealed class ReplicaRoster
     public void Change(long number, ReplicaState state, long now)
     {
         if (Find(number) is not { } member)
+        {
             return;
+        }
+
         member.State = state;
         member.AckedAt = now;
     }
@@ -45,18 +50,25 @@ public sealed class ReplicaRoster
     public void Acknowledge(long number, long offset, long now)
     {
         if (Find(number) is not { } member)
+        {
             return;
+        }
+
         member.Offset = Math.Max(member.Offset, offset);
         member.AckedAt = now;
         if (member.SupersededAt is { } since && now - since >= TwinAfterMs)
+        {
             member.SupersededAt = null;
+        }
     }
 
     /// <summary>The replica has fsynced the stream up to <paramref name="offset"/>.</summary>
     public void AcknowledgeFsync(long number, long offset)
     {
         if (Find(number) is { } member)
+        {
             member.FsyncedOffset = Math.Max(member.FsyncedOffset, offset);
+        }
     }
 
     /// <summary>How many online replicas' disks have the stream up to <paramref name="offset"/> (WAITAOF).</summary>
@@ -66,7 +78,9 @@ public sealed class ReplicaRoster
         foreach (var member in _members)
         {
             if (member.Counts && member.FsyncedOffset >= offset)
+            {
                 count++;
+            }
         }
 
         return count;
@@ -79,7 +93,9 @@ public sealed class ReplicaRoster
         foreach (var member in _members)
         {
             if (member.Counts && member.Offset >= offset)
+            {
                 count++;
+            }
         }
 
         return count;
@@ -95,7 +111,9 @@ public sealed class ReplicaRoster
         foreach (var member in _members)
         {
             if (member.Counts && member.LagSeconds(now) <= lagMaxSeconds)
+            {
                 count++;
+            }
         }
 
         return count;
@@ -119,7 +137,9 @@ public sealed class ReplicaRoster
         foreach (var member in _members)
         {
             if (member.Number == number)
+            {
                 return member;
+            }
         }
 
         return null;

@@ -47,7 +47,10 @@ public sealed class ReplicaSession(ReplicaHandshake handshake, bool isOldForm, R
     public void Step(long now, ReplicaInput input, List<ReplicaEffect> outbox)
     {
         if (State == ReplicaState.Closed)
+        {
             return;
+        }
+
         switch (input)
         {
             case ReplicaInput.WaitingForSnapshot when !_hasStarted:
@@ -98,7 +101,10 @@ public sealed class ReplicaSession(ReplicaHandshake handshake, bool isOldForm, R
         }
 
         if (!isOldForm)
+        {
             Send($"+FULLRESYNC {decided.Id} {decided.Offset}\r\n", outbox);
+        }
+
         Change(ReplicaState.WaitsForSnapshot, outbox);
     }
 
@@ -127,7 +133,10 @@ public sealed class ReplicaSession(ReplicaHandshake handshake, bool isOldForm, R
     {
         _aliveAt = now;
         if (_endMark is not null)
+        {
             Send(_endMark, outbox);
+        }
+
         if (Handshake.WantsRdbOnly)
         {
             Close("the RDB it asked for was delivered", true, outbox);
@@ -137,14 +146,19 @@ public sealed class ReplicaSession(ReplicaHandshake handshake, bool isOldForm, R
         Change(ReplicaState.Online, outbox);
         _streamWaitsForAck = _endMark is not null;
         if (!_streamWaitsForAck)
+        {
             outbox.Add(ReplicaEffect.StartStream.Instance);
+        }
     }
 
     private void Acknowledge(long now, long offset, List<ReplicaEffect> outbox)
     {
         _aliveAt = now;
         if (State != ReplicaState.Online)
+        {
             return;
+        }
+
         if (_streamWaitsForAck)
         {
             _streamWaitsForAck = false;
@@ -180,13 +194,18 @@ public sealed class ReplicaSession(ReplicaHandshake handshake, bool isOldForm, R
         // Replicas that use SYNC instead of PSYNC never confirm anything, so their silence means nothing.
         var mayBeSilent = isOldForm && State == ReplicaState.Online;
         if (!mayBeSilent && now - _aliveAt >= Settings.TimeoutMs)
+        {
             Close(State == ReplicaState.Online ? "timed out, streaming" : "timed out, full resynchronisation", false, outbox);
+        }
     }
 
     private void KeepAlive(long now, List<ReplicaEffect> outbox)
     {
         if (now - _keptAliveAt < Settings.KeepAliveMs)
+        {
             return;
+        }
+
         _keptAliveAt = now;
         outbox.Add(new ReplicaEffect.Send(NewLine));
     }

@@ -75,9 +75,15 @@ public sealed class ReplicationBuffer
     {
         ArgumentOutOfRangeException.ThrowIfNegative(endOffset);
         for (var index = _cursors.Count - 1; index >= 0; index--)
+        {
             CutOff(index);
+        }
+
         while (_head is not null)
+        {
             DropHead();
+        }
+
         _tail = null;
         EndOffset = endOffset;
     }
@@ -100,11 +106,17 @@ public sealed class ReplicationBuffer
     public void Append(ReadOnlySpan<byte> bytes)
     {
         if (_tail is null)
+        {
             return;
+        }
+
         while (bytes.Length > 0)
         {
             if (_tail.Length == BlockSize)
+            {
                 AddBlock();
+            }
+
             var taken = Math.Min(bytes.Length, BlockSize - _tail.Length);
             EndOffset += taken;
             _tail.Append(bytes[..taken]);
@@ -124,10 +136,16 @@ public sealed class ReplicationBuffer
     public ReplicationCursor OpenCursor(long offset, long lagMax)
     {
         if (!Covers(offset))
+        {
             throw new ArgumentOutOfRangeException(nameof(offset), offset, $"the history holds {FirstOffset} to {EndOffset}");
+        }
+
         var block = _head!;
         while (block.End <= offset && block.Next is { } next)
+        {
             block = next;
+        }
+
         var cursor = new ReplicationCursor(block, offset, lagMax);
         _cursors.Add(cursor);
         return cursor;
@@ -137,15 +155,22 @@ public sealed class ReplicationBuffer
     public void Release(ReplicationCursor cursor)
     {
         if (_cursors.Remove(cursor))
+        {
             Trim();
+        }
         else if (cursor.IsOverrun && cursor.TryRelease() && --_overrunCount == 0)
+        {
             ReleaseLeft();
+        }
     }
 
     private void ReleaseLeft()
     {
         foreach (var block in _left)
+        {
             block.Release();
+        }
+
         _left.Clear();
         _reachableCount = 0;
     }
@@ -164,7 +189,10 @@ public sealed class ReplicationBuffer
         while (_head is not null && _head != _tail && HistoryLength - _head.Length >= _sizeMax)
         {
             if (!CutOffReadersOf(_head))
+            {
                 return;
+            }
+
             DropHead();
         }
     }
@@ -176,10 +204,16 @@ public sealed class ReplicationBuffer
         {
             var cursor = _cursors[index];
             if (cursor.HeldStart > block.Start)
+            {
                 continue;
+            }
+
             var lagMax = cursor.LagMax == 0 ? long.MaxValue : Math.Max(cursor.LagMax, _sizeMax);
             if (EndOffset - cursor.Offset <= lagMax)
+            {
                 return false;
+            }
+
             CutOff(index);
         }
 

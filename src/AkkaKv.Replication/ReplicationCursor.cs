@@ -38,7 +38,10 @@ public sealed class ReplicationCursor
     {
         var last = _block;
         while (After(last) is { } next)
+        {
             last = next;
+        }
+
         return last.End - _offset;
     }
 
@@ -60,7 +63,10 @@ public sealed class ReplicationCursor
             next = After(block);
             var length = Math.Min(block.Length - from, bytesMax - total);
             if (length > 0)
+            {
                 segments.Add(block.Bytes.Slice(from, length));
+            }
+
             total += length;
             from = 0;
         }
@@ -77,7 +83,10 @@ public sealed class ReplicationCursor
             MoveToUnread();
             var step = Math.Min(left, _block.Length - _inBlock);
             if (step == 0)
+            {
                 throw new ArgumentOutOfRangeException(nameof(count), count, "more than there is to read");
+            }
+
             _inBlock += step;
             left -= step;
         }

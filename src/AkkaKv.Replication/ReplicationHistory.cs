@@ -29,12 +29,21 @@ public sealed class ReplicationHistory(ReplicationBuffer buffer, ReplicationId i
     public SyncDecision Decide(ReplicationId history, long offset)
     {
         if (history.IsNone)
+        {
             return SyncDecision.Full(FullSyncReason.NothingInCommon);
+        }
+
         var isCurrent = history == Id;
         if (!isCurrent && history != SecondId)
+        {
             return SyncDecision.Full(FullSyncReason.OtherHistory);
+        }
+
         if (!isCurrent && offset + 1 > SecondOffset)
+        {
             return SyncDecision.Full(FullSyncReason.BeyondSecondOffset);
+        }
+
         return Buffer.Covers(offset) ? SyncDecision.Continue(offset) : SyncDecision.Full(FullSyncReason.OutsideBacklog);
     }
 
@@ -48,7 +57,10 @@ public sealed class ReplicationHistory(ReplicationBuffer buffer, ReplicationId i
     public void StartBacklog(ReplicationId fresh)
     {
         if (Buffer.IsActive)
+        {
             return;
+        }
+
         Rename(fresh);
         Buffer.Start(Offset);
     }
@@ -73,9 +85,14 @@ public sealed class ReplicationHistory(ReplicationBuffer buffer, ReplicationId i
     public void Follow()
     {
         if (_isIdSecret && !SecondId.IsNone && Offset + 1 == SecondOffset)
+        {
             Rename(SecondId);
+        }
+
         if (!Buffer.IsActive)
+        {
             Buffer.Start(Offset);
+        }
     }
 
     /// <summary>A full resynchronisation was loaded: this node now has the master's history and nothing of its own.</summary>
@@ -90,7 +107,10 @@ public sealed class ReplicationHistory(ReplicationBuffer buffer, ReplicationId i
     {
         Follow();
         if (masterId.IsNone || masterId == Id)
+        {
             return false;
+        }
+
         Promote(masterId);
         MarkIdShared();
         return true;
@@ -108,7 +128,9 @@ public sealed class ReplicationHistory(ReplicationBuffer buffer, ReplicationId i
     {
         Rename(fresh);
         if (Buffer.IsActive)
+        {
             Buffer.Start(Offset);
+        }
     }
 
     private void Rename(ReplicationId fresh)

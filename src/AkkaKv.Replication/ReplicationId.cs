@@ -36,11 +36,16 @@ public readonly record struct ReplicationId
     {
         id = None;
         if (text.Length != Length)
+        {
             return false;
+        }
+
         foreach (var digit in text)
         {
             if (!char.IsAsciiHexDigit((char)digit))
+            {
                 return false;
+            }
         }
 
         var parsed = Encoding.ASCII.GetString(text).ToLowerInvariant();

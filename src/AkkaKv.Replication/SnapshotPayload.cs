@@ -63,7 +63,10 @@ public sealed class SnapshotPayload
 
         var kept = Math.Min(MarkLength - 1, bytes.Length);
         while (kept > 0 && !bytes.Span.EndsWith(mark.AsSpan(0, kept)))
+        {
             kept--;
+        }
+
         bytes.Span[(bytes.Length - kept)..].CopyTo(_held);
         _heldLength = kept;
         Emit(bytes[..^kept], outbox);
@@ -73,7 +76,10 @@ public sealed class SnapshotPayload
     private void Emit(ReadOnlyMemory<byte> bytes, List<UpstreamEffect> outbox)
     {
         if (bytes.Length == 0)
+        {
             return;
+        }
+
         Read += bytes.Length;
         outbox.Add(new UpstreamEffect.Load(bytes));
     }

@@ -46,7 +46,10 @@ public sealed class StreamMaintenance(long pingPeriodMs = 10_000, long backlogTt
             _aloneSince = null;
             _pingedAt ??= now;
             if (now - _pingedAt < PingPeriodMs)
+            {
                 return;
+            }
+
             _pingedAt = now;
             outbox.Add(StreamMaintenanceEffect.AppendPing);
             return;
@@ -61,7 +64,10 @@ public sealed class StreamMaintenance(long pingPeriodMs = 10_000, long backlogTt
 
         _aloneSince ??= now;
         if (now - _aloneSince < BacklogTtlMs)
+        {
             return;
+        }
+
         _aloneSince = null;
         outbox.Add(StreamMaintenanceEffect.StopBacklog);
     }

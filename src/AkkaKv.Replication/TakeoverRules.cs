@@ -13,11 +13,20 @@ public static class TakeoverRules
     public static string? Refusal(bool isMaster, bool wasInStep, ReplicationHistory history, ReplicationId asked, long offset, ReplicaHandshake asking)
     {
         if (isMaster)
+        {
             return "ERR PSYNC FAILOVER can't be sent to a master.";
+        }
+
         if (asked != history.Id)
+        {
             return "ERR PSYNC FAILOVER replid must match my replid.";
+        }
+
         if (!wasInStep)
+        {
             return "ERR PSYNC FAILOVER refused: this replica has not yet synchronised with its current master.";
+        }
+
         // With a quorum even FORCE must not lose writes: the master's data would be replaced by those of a node that lacks some of them.
         return (asking.RequiresLosslessFailover || asking.Member is not null) && offset > history.Offset
             ? $"ERR PSYNC FAILOVER refused: this replica lacks {offset - history.Offset} bytes of the stream."

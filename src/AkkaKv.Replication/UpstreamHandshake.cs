@@ -34,11 +34,16 @@ internal sealed class UpstreamHandshake(UpstreamSettings settings)
         var logins = new Credentials(settings.User, new SecretPair(settings.Password, settings.PreviousPassword)).ToCommands();
         _loginsNotRefused = logins.Length;
         foreach (var login in logins)
+        {
             Add(output, login);
+        }
 
         Add(output, "REPLCONF", "listening-port", $"{settings.ListeningPort}");
         if (settings.AnnouncedAddress.Length > 0)
+        {
             Add(output, "REPLCONF", "ip-address", settings.AnnouncedAddress);
+        }
+
         Add(output, "REPLCONF", "version", ValkeyVersion);
         string[] handover = settings.Takeover == TakeoverRequest.Lossless ? ["capa", ReplicaHandshake.LosslessFailover] : [];
         string[] hashes = settings.HashSeedMark.Length > 0 ? ["capa", ReplicaHandshake.HashSeed + settings.HashSeedMark] : [];
@@ -65,7 +70,10 @@ internal sealed class UpstreamHandshake(UpstreamSettings settings)
     public static ReadOnlyMemory<byte> Psync(ReplicationId id, long offset, bool isFailover)
     {
         if (isFailover)
+        {
             return Encode("PSYNC", id.ToString(), $"{offset + 1}", "FAILOVER");
+        }
+
         return id.IsNone ? Encode("PSYNC", "?", "-1") : Encode("PSYNC", id.ToString(), $"{offset + 1}");
     }
 

@@ -99,7 +99,10 @@ public sealed class UpstreamLink(UpstreamSettings settings)
                 var isNews = applied.Offset > _appliedOffset;
                 _appliedOffset = Math.Max(_appliedOffset, applied.Offset);
                 if (isNews && ConfirmsAtOnce && State == UpstreamState.Streaming)
+                {
                     Send(now, _handshake.Ack(Math.Min(_appliedOffset, KeptOffset), FsyncedOffset), outbox);
+                }
+
                 break;
             case UpstreamInput.AckRequested requested when State == UpstreamState.Streaming:
                 _appliedOffset = Math.Max(_appliedOffset, requested.Offset);
@@ -129,7 +132,10 @@ public sealed class UpstreamLink(UpstreamSettings settings)
     public int Receive(long now, ReadOnlyMemory<byte> bytes, List<UpstreamEffect> outbox)
     {
         if (!IsConnected)
+        {
             return bytes.Length;
+        }
+
         _ioAt = now;
         switch (State)
         {
@@ -147,7 +153,10 @@ public sealed class UpstreamLink(UpstreamSettings settings)
         }
 
         if (line is not null)
+        {
             Answer(now, line, outbox);
+        }
+
         return used;
     }
 
@@ -184,18 +193,27 @@ public sealed class UpstreamLink(UpstreamSettings settings)
                 }
 
                 if (!_handshake.IsComplete)
+                {
                     return;
+                }
+
                 State = UpstreamState.AwaitsSync;
                 AskSync(now, outbox);
                 break;
             case UpstreamState.AwaitsSync:
                 // An empty line says only that the master is alive and still preparing.
                 if (line.Length > 0)
+                {
                     AnswerSync(now, line, outbox);
+                }
+
                 break;
             case UpstreamState.AwaitsSnapshot:
                 if (line.Length > 0)
+                {
                     BeginSnapshot(now, line, outbox);
+                }
+
                 break;
             default:
                 throw new InvalidOperationException($"a line in state {State}");
@@ -214,7 +232,10 @@ public sealed class UpstreamLink(UpstreamSettings settings)
     private void AnswerSync(long now, string line, List<UpstreamEffect> outbox)
     {
         if (_asksFailover)
+        {
             AnswerFailover(line, outbox);
+        }
+
         var words = line.Split(' ', StringSplitOptions.RemoveEmptyEntries);
         if (words is ["+FULLRESYNC", var full, var text] && TryId(full, out var id)
             && long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var offset))
@@ -287,14 +308,19 @@ public sealed class UpstreamLink(UpstreamSettings settings)
         _saidAt = now;
         State = UpstreamState.ReceivesSnapshot;
         if (_payload.IsComplete)
+        {
             EndSnapshot(outbox);
+        }
     }
 
     private int ReceiveSnapshot(ReadOnlyMemory<byte> bytes, List<UpstreamEffect> outbox)
     {
         var used = _payload!.Take(bytes, outbox);
         if (_payload.IsComplete)
+        {
             EndSnapshot(outbox);
+        }
+
         return used;
     }
 
@@ -326,7 +352,10 @@ public sealed class UpstreamLink(UpstreamSettings settings)
         }
 
         if (!IsConnected)
+        {
             return;
+        }
+
         if (now - _ioAt >= Settings.TimeoutMs)
         {
             Fail(now, State == UpstreamState.Streaming ? "MASTER timeout: no data nor PING received..." : $"timeout in state {State}", outbox);
@@ -334,15 +363,22 @@ public sealed class UpstreamLink(UpstreamSettings settings)
         }
 
         if (State == UpstreamState.Streaming && now - _saidAt >= Settings.AckPeriodMs)
+        {
             Send(now, _handshake.Ack(Math.Min(_appliedOffset, KeptOffset), FsyncedOffset), outbox);
+        }
         else if (State is UpstreamState.ReceivesSnapshot or UpstreamState.Loading && now - _saidAt >= KeepAliveMs)
+        {
             Send(now, NewLine, outbox);
+        }
     }
 
     private void Connect(long now, List<UpstreamEffect> outbox)
     {
         if (_position is null || now < _attemptAt)
+        {
             return;
+        }
+
         outbox.Add(new UpstreamEffect.Announce($"Connecting to MASTER {Settings.Host}:{Settings.Port}"));
         outbox.Add(new UpstreamEffect.Connect(Settings.Host, Settings.Port));
         _ioAt = now;
@@ -377,10 +413,16 @@ public sealed class UpstreamLink(UpstreamSettings settings)
     private void Leave(string reason, long now, List<UpstreamEffect> outbox)
     {
         if (!IsConnected)
+        {
             return;
+        }
+
         _failoverOutcomeUnknown |= _asksFailover && State == UpstreamState.AwaitsSync;
         if (State.IsSyncing())
+        {
             outbox.Add(UpstreamEffect.AbandonLoad.Instance);
+        }
+
         outbox.Add(UpstreamEffect.Disconnect.Instance);
         if (State == UpstreamState.Streaming)
         {

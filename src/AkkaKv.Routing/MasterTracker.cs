@@ -17,10 +17,16 @@ public sealed class MasterTracker
     public bool OnReport(MasterAddress named, long now)
     {
         if (named.ConfigEpoch < Current?.ConfigEpoch && now - _namedAt < ForgottenAfterMs)
+        {
             return false;
+        }
+
         _namedAt = now;
         if (named == Current)
+        {
             return false;
+        }
+
         Current = named;
         return true;
     }

@@ -65,7 +65,9 @@ internal static class RouterErrors
         foreach (var code in CodesOfNotExecuted)
         {
             if (error.StartsWith(code))
+            {
                 return true;
+            }
         }
 
         return false;

@@ -80,7 +80,10 @@ public sealed class RouterLoop
 
         // The masters' settings are not polled while there are no clients.
         if (_clients.Count == 0)
+        {
             Shards.AskForSettings();
+        }
+
         _clients.Add(client);
         Host.RequestCron();
         return client;
@@ -119,7 +122,10 @@ public sealed class RouterLoop
     {
         IsDraining = true;
         foreach (var client in _clients.ToArray())
+        {
             client.Abort();
+        }
+
         Shards.Close();
     }
 
@@ -128,7 +134,10 @@ public sealed class RouterLoop
     {
         var isNeeded = Shards.Tick() || _waiting.Count > 0;
         foreach (var client in _waiting)
+        {
             client.Review();
+        }
+
         _waiting.Clear();
         return isNeeded;
     }
@@ -137,7 +146,10 @@ public sealed class RouterLoop
     public bool Cron()
     {
         foreach (var client in _clients.ToArray())
+        {
             client.Cron();
+        }
+
         return Shards.Cron(hasClients: _clients.Count > 0) || _clients.Count > 0;
     }
 
@@ -145,20 +157,30 @@ public sealed class RouterLoop
     public void Flush()
     {
         for (var i = 0; i < _dueClients.Count; i++)
+        {
             _dueClients[i].Advance();
+        }
 
         // Masters first, so that they work while the clients are answered.
         foreach (var connection in _dueConnections)
+        {
             connection.Flush();
+        }
+
         _dueConnections.Clear();
 
         // Closing a client may make others due.
         var count = _dueClients.Count;
         for (var i = 0; i < count; i++)
+        {
             _dueClients[i].Flush();
+        }
+
         _dueClients.RemoveRange(0, count);
         if (Common.HeldBytes > Limits.TotalBytesMax)
+        {
             ClientLimits.CloseLargest(this);
+        }
     }
 
     /// <summary>After an exception in <see cref="Flush"/>: closes the clients that it was processing, so that the others can continue.</summary>
@@ -192,7 +214,9 @@ public sealed class RouterLoop
     internal void ReviewAtTick(RoutedClient client)
     {
         if (_waiting.Add(client))
+        {
             Host.RequestTicks();
+        }
     }
 
     internal void Remove(RoutedClient client) => _clients.Remove(client);
@@ -201,6 +225,8 @@ public sealed class RouterLoop
     internal void WakeAll()
     {
         foreach (var client in _clients)
+        {
             client.Review();
+        }
     }
 }

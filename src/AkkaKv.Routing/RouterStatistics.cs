@@ -82,9 +82,15 @@ public sealed class RouterStatistics
     internal void AddCountersTo(RouterStatistics sum)
     {
         for (var i = 0; i < _errors.Length; i++)
+        {
             sum._errors[i] += _errors[i];
+        }
+
         for (var i = 0; i < _latencies.Length; i++)
+        {
             sum._latencies[i] += _latencies[i];
+        }
+
         sum.LatencySumNanoseconds += LatencySumNanoseconds;
     }
 }

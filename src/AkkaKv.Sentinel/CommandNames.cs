@@ -23,11 +23,19 @@ public sealed class CommandNames : IEquatable<CommandNames>
     {
         var changed = new CommandNames();
         foreach (var (known, knownName) in _names)
+        {
             changed._names[known] = knownName;
+        }
+
         if (command.Equals(name, StringComparison.OrdinalIgnoreCase))
+        {
             changed._names.Remove(command);
+        }
         else
+        {
             changed._names[command] = name;
+        }
+
         return changed;
     }
 

@@ -16,11 +16,16 @@ public sealed record ConfiguredLogin(string? User, SecretPair Passwords, bool Is
         var (mark, usedMark) = (PasswordFingerprint.Of(Passwords.Current), PasswordFingerprint.Of(master.AuthPassword));
         var wasSetByCommand = !master.IsPasswordFromFile && usedMark != master.ConfiguredPasswordMark && usedMark != mark;
         if (wasSetByCommand && (IsOnlyDefault || !Passwords.IsSet || mark == master.ConfiguredPasswordMark))
+        {
             return master;
+        }
 
         // State written by an earlier release does not show which of the two passwords is newer.
         if (wasSetByCommand && master is { ConfiguredPasswordMark: null, AuthPassword: not null } && !IsFromFile)
+        {
             return master with { FallbackPassword = Passwords.Current };
+        }
+
         return master with
         {
             AuthUser = mark == master.ConfiguredPasswordMark || mark == usedMark ? master.AuthUser : User ?? master.AuthUser,

@@ -53,7 +53,10 @@ public sealed class MasterMonitor
         State = new MonitorState(identity, restored?.RunTimeSettings ?? settings, timings, voters, now, seed);
         State.MayHaveForgotten = restored?.MayHaveForgotten ?? true;
         if (restored is not null)
+        {
             Restore(restored);
+        }
+
         _clock = new SteadyClock(now);
         _tilt = new TiltGuard(State);
         _objective = new ObjectiveDownDetector(State);
@@ -115,7 +118,10 @@ public sealed class MasterMonitor
     public void Step(long now, SentinelInput input, SentinelOutbox outbox)
     {
         if (_isEnded)
+        {
             return;
+        }
+
         State.Now = _clock.Read(now);
         State.AheadOfHostMs = _clock.AheadMs;
         State.Outbox = outbox;
@@ -129,12 +135,18 @@ public sealed class MasterMonitor
         State.DownTimeout.DropOldSamples();
         // A stall of this process suggests that other processes on the machine are delayed too.
         if (!State.InTilt)
+        {
             State.DownTimeout.RecordDelay(_clock.PausedMs);
+        }
+
         var isRoutine = now < NextDeadline && IsSignOfLifeOnly(input);
         var effectCount = outbox.Count;
         TakeIn(input);
         if (_isEnded || (isRoutine && outbox.Count == effectCount))
+        {
             return;
+        }
+
         Advance();
         NextDeadline = _clock.Expect(ComputeDeadline());
     }
@@ -149,7 +161,10 @@ public sealed class MasterMonitor
         Step(now, TimePassed.Instance, outbox);
         // With discovered voters, a candidate that is unknown here may still count this sentinel as a voter.
         if (State.Voters.AreDiscovered || State.Voters.Includes(candidate))
+        {
             _desk.Vote(candidate, epoch);
+        }
+
         Step(now, TimePassed.Instance, outbox);
         return (State.Leader, State.LeaderEpoch);
     }
@@ -170,7 +185,10 @@ public sealed class MasterMonitor
                 break;
             case LinkOpened opened:
                 if (!_redisSentinels.Opened(opened))
+                {
                     FindInstance(opened.Link)?.Link.Opened();
+                }
+
                 break;
             case HostReached reached:
                 State.ReachedHosts[reached.Name] = reached.Address;
@@ -224,7 +242,10 @@ public sealed class MasterMonitor
                 break;
             case LeaseMessageArrived { Message: HandoverRequest handover }:
                 if (handover.LacksData && _leases.IsHolder(handover))
+                {
                     Failover.MasterResignedAt = State.Now;
+                }
+
                 if (!Failover.IsRunning && _leases.IsHolder(handover) && MayVote && (handover.LacksData || ReplicaSelection.IsAnyEligible(State)))
                 {
                     State.Outbox.Add(new WriteLog(EventLevel.Warning, handover.LacksData
@@ -251,15 +272,24 @@ public sealed class MasterMonitor
 
                 // A replica that has moved to another shard tells the other sentinels itself.
                 if (!dismissed.IsElsewhere)
+                {
                     State.Outbox.Add(new TellPeers(new ReplicaForgotten(Name, State.Identity.Id, dismissed.Address)));
+                }
+
                 break;
             case MasterAssignmentReported assignment:
                 if (assignment.Address == State.Master.Address)
+                {
                     State.Master.IsElsewhere = assignment.IsElsewhere;
+                }
+
                 break;
             case LossAccepted:
                 foreach (var line in DataLossPlan.Describe(State))
+                {
                     State.Outbox.Add(new WriteLog(EventLevel.Warning, $"ACCEPT-DATA-LOSS {Name}: {line}"));
+                }
+
                 State.MasterEpoch = DataLossPlan.Accept(State);
                 State.Outbox.Add(new WriteLog(EventLevel.Warning, $"A user accepts that '{Name}' may lose acknowledged writes: the next master need not have them all"));
                 State.Persist();
@@ -294,13 +324,19 @@ public sealed class MasterMonitor
     {
         _leases.ReleaseEnded();
         foreach (var instance in State.Instances)
+        {
             instance.Link.Maintain(InfoPeriodOf(instance));
+        }
+
         _votes.ResumeVotingIfSafe();
         _subjective.Check();
         _leases.Expire();
         _desk.AnswerPostponed();
         if (!State.InTilt)
+        {
             Act();
+        }
+
         _peers.SendHelloIfDue();
         _leases.Grant();
         _redisSentinels.Maintain();
@@ -311,12 +347,18 @@ public sealed class MasterMonitor
     {
         // Once a replica is promoted, the peers watch it and stop reporting the old master down.
         if (State.NewMaster is null)
+        {
             _objective.Check();
+        }
+
         // At the end of a failover the new master is judged in the same step, hence the second round.
         for (var round = 0; round < 2; round++)
         {
             if (!Failover.IsRunning)
+            {
                 StartFailoverIfDue();
+            }
+
             Failover.Advance();
         }
         _correction.Check();
@@ -325,18 +367,28 @@ public sealed class MasterMonitor
     private void StartFailoverIfDue()
     {
         if (!State.Master.IsObjectivelyDown)
+        {
             _schedule.Reset();
+        }
         else if (_leases.IsFree && _schedule.IsDue())
+        {
             Failover.Start(manual: false);
+        }
     }
 
     private void OnReply(ReplyArrived reply)
     {
         if (_redisSentinels.Answered(reply) || FindInstance(reply.Link) is not { } instance)
+        {
             return;
+        }
+
         instance.Link.Answered(reply);
         if (instance is WatchedMaster { RestartedAt: not null } master && reply is { Tag: CommandTag.Ping, Text: "PONG" })
+        {
             master.RestartedAt = null;
+        }
+
         switch (reply.Tag)
         {
             case CommandTag.Info when reply.Kind == ReplyKind.Text:
@@ -375,7 +427,10 @@ public sealed class MasterMonitor
         var isBusy = Failover.IsRunning || (State.Master.IsObjectivelyDown && State.Replicas.Count > 0 && State.Now - State.Master.ObjectivelyDownSince < BusyAfterDeathMs);
         var next = State.Now + (isBusy ? BusyStepMs : IdleStepMs);
         foreach (var instance in State.Instances)
+        {
             next = Math.Min(next, instance.Link.NextDeadline(InfoPeriodOf(instance)));
+        }
+
         next = Math.Min(next, _subjective.NextDeadline());
         next = Math.Min(next, _leases.NextDeadline);
         next = Math.Min(next, _peers.NextDeadline);
@@ -398,7 +453,10 @@ public sealed class MasterMonitor
             DownReplicas = AddressesWhere(_lastSummary?.DownReplicas, replica => replica.IsDown),
         };
         if (summary == _lastSummary)
+        {
             return;
+        }
+
         _lastSummary = summary;
         State.Outbox.Add(new SummaryChanged(summary));
     }
@@ -411,9 +469,15 @@ public sealed class MasterMonitor
         foreach (var instance in State.Instances)
         {
             if (!IsOne(instance))
+            {
                 continue;
+            }
+
             if (!last.Contains(instance.Address))
+            {
                 return new AddressSet(State.Instances.Where(IsOne).Select(one => one.Address));
+            }
+
             count++;
         }
 
@@ -433,10 +497,16 @@ public sealed class MasterMonitor
         Failover.Abandon("reset");
         // The promoted replica's epoch is already in force, here and at the peers, so complete the switch.
         if (promoted is { } address)
+        {
             _configuration.SwitchTo(address);
+        }
+
         _schedule.Reset();
         foreach (var instance in State.Instances)
+        {
             instance.Link.Close();
+        }
+
         _redisSentinels.Close();
         State.Replicas.Clear();
         State.Peers.Clear();
@@ -449,7 +519,10 @@ public sealed class MasterMonitor
     private void Forget(HostPort address, bool isElsewhere)
     {
         if (State.FindReplica(address) is not { } replica || (!replica.IsDown && !isElsewhere) || replica == Failover.Promoted)
+        {
             return;
+        }
+
         replica.Link.Close();
         State.Replicas.Remove(replica);
         State.Event(EventLevel.Notice, "-slave", replica.Details);
@@ -459,10 +532,16 @@ public sealed class MasterMonitor
     private void End(bool isRemoved)
     {
         foreach (var instance in State.Instances)
+        {
             instance.Link.Close();
+        }
+
         _redisSentinels.Close();
         if (isRemoved)
+        {
             State.Event(EventLevel.Warning, "-monitor", State.Master.Details);
+        }
+
         _isEnded = true;
         NextDeadline = long.MaxValue;
     }
@@ -478,19 +557,26 @@ public sealed class MasterMonitor
         State.PromisedElsewhereSince = restored.HasPromisedElsewhere ? State.Now : null;
         // No failover has happened in config epoch 0, so the configured address applies; it may have been edited since.
         if (restored.ConfigEpoch > 0 && restored.Address != State.Master.Address)
+        {
             State.Master = new WatchedMaster(State, restored.Address);
+        }
+
         State.Master.IsConfirmed = restored.IsConfirmed;
         HostPort[] known = [restored.Address, .. restored.Replicas];
         // If the configured master is none of the known nodes, it belongs to another cluster, and they must not be made to follow it.
         foreach (var address in known.Contains(State.Master.Address) ? known : [])
         {
             if (address != State.Master.Address && State.FindReplica(address) is null)
+            {
                 State.Replicas.Add(new WatchedReplica(State, address));
+            }
         }
         foreach (var sentinel in restored.Sentinels)
         {
             if (sentinel.Id != State.Identity.Id && State.FindPeer(sentinel.Id) is null)
+            {
                 State.Peers.Add(new PeerSentinel(State, sentinel.Id, sentinel.Address));
+            }
         }
     }
 }

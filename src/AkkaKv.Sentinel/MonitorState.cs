@@ -114,7 +114,10 @@ internal sealed class MonitorState
         {
             var isSame = field.Length == Replicas.Count + 1 && field[0] == Master;
             for (var index = 1; isSame && index < field.Length; index++)
+            {
                 isSame = field[index] == Replicas[index - 1];
+            }
+
             return isSame ? field : field = [Master, .. Replicas];
         }
     } = [];
@@ -137,7 +140,10 @@ internal sealed class MonitorState
     public void MeetReplica(HostPort address)
     {
         if (address == Master.Address || FindReplica(address) is not null)
+        {
             return;
+        }
+
         var replica = new WatchedReplica(this, address);
         Replicas.Add(replica);
         Event(EventLevel.Notice, "+slave", replica.Details);
@@ -155,7 +161,9 @@ internal sealed class MonitorState
         Outbox.Add(new PublishEvent(level, channel, message));
         // TILT concerns the sentinel and not a master; Redis runs no script for it either.
         if (level == EventLevel.Warning && Settings.NotificationScript is { } script && channel is not ("+tilt" or "-tilt"))
+        {
             Outbox.Add(new RunScript([script, channel, message]));
+        }
     }
 
     /// <summary>Runs the client-reconfig-script for a change of master.</summary>
@@ -165,7 +173,10 @@ internal sealed class MonitorState
     public void RunClientReconfigScript(bool isLeader, HostPort from, HostPort to)
     {
         if (Settings.ClientReconfigScript is not { } script)
+        {
             return;
+        }
+
         (from, to) = (Shown(from), Shown(to));
         // Redis's sentinel.conf: <master-name> <role> <state> <from-ip> <from-port> <to-ip> <to-port>; the state is always "start".
         Outbox.Add(new RunScript(
@@ -176,7 +187,10 @@ internal sealed class MonitorState
     public void Record(FailoverTimeline timeline)
     {
         if (Timelines.Count == TimelinesMax)
+        {
             Timelines.RemoveAt(0);
+        }
+
         Timelines.Add(timeline);
         Outbox.Add(new RecordTimeline(timeline));
     }
@@ -186,7 +200,10 @@ internal sealed class MonitorState
     {
         var announcement = new AnnounceMaster(Settings.Name, address, ConfigEpoch);
         if (announcement == _lastAnnouncement)
+        {
             return;
+        }
+
         _lastAnnouncement = announcement;
         Outbox.Add(announcement);
     }
@@ -220,7 +237,10 @@ internal sealed class MonitorState
     public void CrashIfSimulated(int flag)
     {
         if ((SimulatedFailures & flag) == 0)
+        {
             return;
+        }
+
         Outbox.Add(new WriteLog(EventLevel.Warning, "Sentinel CRASH because of SENTINEL simulate-failure"));
         Outbox.Add(new CrashProcess());
     }

@@ -52,7 +52,9 @@ internal static partial class Daemon
                 try
                 {
                     if (Encoding.UTF8.GetString(said, 0, readiness.Receive(said)).Contains("READY=1", StringComparison.Ordinal))
+                    {
                         return ExitCodes.Ok;
+                    }
                 }
                 catch (SocketException)
                 {
@@ -71,19 +73,26 @@ internal static partial class Daemon
     public static void Detach()
     {
         if (!IsCurrentProcess || OperatingSystem.IsWindows())
+        {
             return;
+        }
+
         // Clear the variable, so that child processes do not take themselves for the daemon.
         Environment.SetEnvironmentVariable(Variable, null);
         _ = SetSession();
         int nowhere = Open("/dev/null", ReadWrite);
         for (int stream = 0; stream <= 2 && nowhere >= 0; stream++)
+        {
             _ = Duplicate(nowhere, stream);
+        }
     }
 
     private static void Say(TextWriter output, string? line)
     {
         if (line is not null)
+        {
             output.WriteLine(line);
+        }
     }
 
     [LibraryImport("libc", EntryPoint = "setsid")]

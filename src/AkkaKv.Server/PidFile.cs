@@ -19,7 +19,10 @@ internal sealed class PidFile : IDisposable
     public static PidFile? Write(ProcessDirectives process)
     {
         if ((process.PidFile ?? (Daemon.IsCurrentProcess ? OfDaemons : null)) is not { } path)
+        {
             return null;
+        }
+
         var isOpened = false;
         try
         {
@@ -32,9 +35,15 @@ internal sealed class PidFile : IDisposable
         {
             // Delete a partly written id, which would name another process.
             if (isOpened && new FileInfo(path) is { Exists: true, Length: > 0 })
+            {
                 DurableFiles.TryDelete(SystemDisk.Instance, path);
+            }
+
             if (process.PidFile is not null)
+            {
                 Console.Error.WriteLine($"pidfile: {path} cannot be written: {e.Message}");
+            }
+
             return null;
         }
     }

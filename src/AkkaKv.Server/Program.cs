@@ -6,7 +6,9 @@ using AkkaKv.Server.Health;
 SocketTuning.Apply();
 
 if (RedisProgramCommand.ArgumentsOf(args) is { } ofRedis)
+{
     return await RedisProgramCommand.RunAsync(ofRedis);
+}
 
 Command[] jobs = CommandTree.CreateJobs();
 var root = CommandTree.Create(jobs);
@@ -16,7 +18,9 @@ var parsed = root.Parse(args);
 var exitCode = await parsed.InvokeAsync(new InvocationConfiguration { ProcessTerminationTimeout = null });
 
 if (exitCode != ExitCodes.Ok && parsed.Errors.Count > 0 && args[0] == StatusCommand.Name)
+{
     return StatusCommand.Unknown;
+}
 
 // The other commands were released with the parser's own exit code.
 return exitCode != ExitCodes.Ok && parsed.Errors.Count > 0 && jobs.Any(job => job.Name == args[0]) ? ExitCodes.WrongConfiguration : exitCode;

@@ -11,7 +11,9 @@ internal static class ProgramName
         try
         {
             if (OperatingSystem.IsLinux())
+            {
                 return File.ReadAllText("/proc/self/cmdline").Split('\0')[0];
+            }
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

@@ -57,7 +57,10 @@ internal sealed class ServerProcessEnvironment(Func<LoadedConfiguration?> load, 
     {
         // Not earlier: systemd kills a service that announces its stop and then starts its node again.
         if (exit is ProcessExit.Stopped or ProcessExit.DataLost)
+        {
             SystemdNotifier.Notify(SystemdNotifier.Stopping);
+        }
+
         _exitCode.TrySetResult(exit switch
         {
             ProcessExit.Stopped => ExitCodes.Ok,

@@ -21,6 +21,8 @@ internal static class SocketTuning
     private static void SetDefault(string name, string value)
     {
         if (string.IsNullOrEmpty(Environment.GetEnvironmentVariable(name)))
+        {
             Environment.SetEnvironmentVariable(name, value);
+        }
     }
 }

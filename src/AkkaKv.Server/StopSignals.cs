@@ -25,9 +25,15 @@ internal sealed class StopSignals : IDisposable
                 bool insists = _stop.IsCancellationRequested;
                 context.Cancel = ignored || !insists || (_wentOn && !_insisted.IsCancellationRequested);
                 if (ignored || !context.Cancel)
+                {
                     return;
+                }
+
                 if (!insists)
+                {
                     IsInterrupt = context.Signal is PosixSignal.SIGINT;
+                }
+
                 (insists ? _insisted : _stop).Cancel();
             }));
         }
@@ -52,7 +58,10 @@ internal sealed class StopSignals : IDisposable
     public void Dispose()
     {
         foreach (PosixSignalRegistration registration in _registrations)
+        {
             registration.Dispose();
+        }
+
         _stop.Dispose();
         _insisted.Dispose();
     }

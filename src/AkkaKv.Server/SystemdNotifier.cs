@@ -19,7 +19,10 @@ internal static class SystemdNotifier
     public static void Notify(string state)
     {
         if (Environment.GetEnvironmentVariable(Variable) is not ['/' or '@', _, ..] path)
+        {
             return;
+        }
+
         try
         {
             using var socket = new Socket(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified);

@@ -19,12 +19,16 @@ internal static class ThreadPoolWarmUp
         ThreadPool.GetMinThreads(out int min, out int minOfPorts);
         ThreadPool.GetMaxThreads(out int max, out int maxOfPorts);
         if (!ThreadPool.SetMinThreads(Math.Max(min, count), minOfPorts))
+        {
             return;
+        }
 
         // Each work item waits for all others, so each needs its own thread.
         var together = new CountdownEvent(count);
         for (int i = 0; i < count; i++)
+        {
             ThreadPool.UnsafeQueueUserWorkItem(_ => Meet(), null);
+        }
 
         void Meet()
         {

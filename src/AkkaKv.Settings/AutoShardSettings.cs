@@ -21,17 +21,32 @@ public sealed record AutoShardSettings(int NodesPerShard, TimeSpan LeaveTimeout)
     internal NodeSettings Apply(NodeSettings settings, SettingsReader reader)
     {
         if (reader.Problems.Count > 0)
+        {
             return settings;
+        }
+
         DeclaredShard.CheckVoters(settings, reader);
         if (!settings.Cluster.Enabled)
+        {
             reader.Report(DeclaredShard.At, "expected nothing, because without akkakv.cluster.port this process has no sentinels that could assign it to a shard");
+        }
+
         QuorumSettings quorum = settings.Replication.Quorum;
         if (settings.Replication.ReplicaOf is not null)
+        {
             reader.Report("akkakv.replication.replicaof", $"expected nothing, because {DeclaredShard.At} leaves that to the sentinels");
+        }
+
         if (quorum.IsOn)
+        {
             reader.Report("akkakv.replication.quorum.nodes", $"expected [\"*\"] or nothing, because {DeclaredShard.At} lets the sentinels choose a shard's nodes");
+        }
+
         if (quorum.IsWholeShard && NodesPerShard < quorum.NodesMin)
+        {
             reader.Report(SizeAt, $"expected at least {quorum.NodesMin}, as akkakv.replication.quorum.min-nodes says, found {NodesPerShard}");
+        }
+
         return settings with { AutoShards = this };
     }
 }

@@ -28,9 +28,15 @@ public sealed record ClusterMembership(ShardNode Self, int BusPort, Bootstrapped
     public static ClusterMembership? Read(IDisk disk, string path)
     {
         if (!disk.FileExists(path) || disk.ReadAllText(path) is not { Length: > 0 } text)
+        {
             return null;
+        }
+
         if (text[0] != '{')
+        {
             throw new FormatException($"{path} belongs to a node of a Redis Cluster, which AkkaKv cannot join: name another file, and copy the keys");
+        }
+
         var isOther = false;
         try
         {
@@ -38,7 +44,10 @@ public sealed record ClusterMembership(ShardNode Self, int BusPort, Bootstrapped
             var json = document.RootElement;
             isOther = json.GetProperty("format").GetString() != Format;
             if (isOther)
+            {
                 throw new FormatException();
+            }
+
             var cluster = BootstrappedCluster.Parse(json.GetProperty("cluster"));
             var place = json.GetProperty("first-place").GetString();
             var self = new ShardNode(json.GetProperty("host").GetString()!, json.GetProperty("port").GetInt32());

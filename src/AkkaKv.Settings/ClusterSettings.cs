@@ -69,11 +69,20 @@ public sealed record ClusterSettings
         };
         // The name is part of every actor address, where Akka allows only these characters.
         if (!settings.Name.All(character => char.IsAsciiLetterOrDigit(character) || character == '-') || settings.Name.StartsWith('-'))
+        {
             reader.Report($"{At}.name", $"expected letters, digits and hyphens, the first one no hyphen, found '{settings.Name}'");
+        }
+
         if (settings is { Enabled: true, Secret.Current.Length: < SecretLengthMin, ConfigFile: "" } && reader.Text($"{At}.secret-file").Length == 0)
+        {
             reader.Report($"{At}.secret", $"expected at least {SecretLengthMin} characters, because {At}.port is set");
+        }
+
         if (reader.Text($"{At}.previous-secret").Length is > 0 and < SecretLengthMin)
+        {
             reader.Report($"{At}.previous-secret", $"expected at least {SecretLengthMin} characters, or nothing");
+        }
+
         return settings;
     }
 }

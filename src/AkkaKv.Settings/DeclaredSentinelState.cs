@@ -27,17 +27,25 @@ public sealed record DeclaredSentinelState(
         foreach (var item in reader.List($"{at}.known-sentinels", Default("known-sentinels")))
         {
             if (item.Split(' ', 2) is [var id, var rest] && IsId(id) && HostPort.TryParse(rest, out var address))
+            {
                 sentinels.Add((id, address));
+            }
             else
+            {
                 reader.Report($"{at}.known-sentinels", $"expected a list of \"ID HOST PORT\" with ids of 40 hexadecimal digits, found the item '{item}'");
+            }
         }
         var replicas = new List<HostPort>();
         foreach (var item in reader.List($"{at}.known-replicas", Default("known-replicas")))
         {
             if (HostPort.TryParse(item, out var address))
+            {
                 replicas.Add(address);
+            }
             else
+            {
                 reader.Report($"{at}.known-replicas", $"expected a list of \"HOST PORT\", found the item '{item}'");
+            }
         }
         var known = new DeclaredSentinelState(
             sentinels,

@@ -15,16 +15,23 @@ public sealed record DeclaredShard(string Name, IReadOnlyList<HostPort> Nodes)
     {
         var shards = new List<DeclaredShard>();
         if (reader.ListText(At) == AutoShardSettings.Mark)
+        {
             return shards;
+        }
+
         foreach (string item in reader.List(At))
         {
             var nodes = new List<HostPort>();
             foreach (string word in item.Split(' ', StringSplitOptions.RemoveEmptyEntries))
             {
                 if (HostPort.TryParse(word, out HostPort node) && !shards.Any(shard => shard.Nodes.Contains(node)) && !nodes.Contains(node))
+                {
                     nodes.Add(node);
+                }
                 else
+                {
                     reader.Report(At, $"expected host:port of each data node once, with blanks between those of a shard, found '{word}'");
+                }
             }
             shards.Add(new DeclaredShard(string.Create(CultureInfo.InvariantCulture, $"shard{shards.Count + 1}"), nodes));
         }
@@ -37,15 +44,24 @@ public sealed record DeclaredShard(string Name, IReadOnlyList<HostPort> Nodes)
         if (shards.Count == 0 || reader.Problems.Count > 0)
         {
             if (settings.Replication.Quorum.IsWholeShard && reader.Problems.Count == 0)
+            {
                 reader.Report("akkakv.replication.quorum.nodes", $"expected a list of host:port, because {At} is empty");
+            }
+
             return settings;
         }
         if (!settings.Cluster.Enabled)
+        {
             reader.Report(At, "expected nothing, because without akkakv.cluster.port this node cannot get the slot map");
+        }
+
         CheckVoters(settings, reader);
         settings = settings with { Shards = shards, Sentinel = settings.Sentinel.Watching(shards) };
         if (!settings.Has(RoleSet.Data))
+        {
             return settings;
+        }
+
         var self = new HostPort(settings.Gateway.ReachableHost, settings.Gateway.ReachablePort);
         if (shards.FirstOrDefault(shard => shard.Nodes.Contains(self)) is not { } own)
         {
@@ -58,6 +74,8 @@ public sealed record DeclaredShard(string Name, IReadOnlyList<HostPort> Nodes)
     internal static void CheckVoters(NodeSettings settings, SettingsReader reader)
     {
         if (settings.Sentinel.Voters.Any(DeclaredSentinelState.IsId))
+        {
             reader.Report(At, "expected nothing, because a Redis Sentinel is among akkakv.sentinel.voters, which does not support shards");
+        }
     }
 }

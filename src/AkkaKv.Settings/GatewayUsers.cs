@@ -14,9 +14,15 @@ internal static class GatewayUsers
         string file = reader.Text($"{at}.acl-file");
         string users = ReadDeclared(reader, at, CommandTable.Default);
         if (file.Length == 0)
+        {
             return users;
+        }
+
         if (users.Length > 0)
+        {
             reader.Report($"{at}.acl-file", $"expected nothing, because {at}.users are given");
+        }
+
         return ReadFile(reader, $"{at}.acl-file", file);
     }
 
@@ -32,9 +38,14 @@ internal static class GatewayUsers
             string path = $"{SettingPath.Join($"{at}.users", name)}.rules";
             string rules = reader.Text(path);
             if (rules.Contains('\n', StringComparison.Ordinal))
+            {
                 reader.Report(path, "expected one line of rules");
+            }
             else if (AclFile.CheckUser(AclFile.AsBytes(name), AclFile.AsBytes(rules), table) is { } error)
+            {
                 reader.Report(path, error);
+            }
+
             lines.Append("user ").Append(AclFile.AsBytes(name)).Append(' ').Append(AclFile.AsBytes(rules)).Append('\n');
         }
 
@@ -48,7 +59,9 @@ internal static class GatewayUsers
         foreach (string name in reader.Names($"{at}.users"))
         {
             if (reader.Secrets.ReadOptionalFile($"{SettingPath.Join($"{at}.users", name)}.password") is { } password)
+            {
                 passwords.Add(name, password);
+            }
         }
 
         return passwords;
@@ -60,7 +73,10 @@ internal static class GatewayUsers
         {
             string text = reader.Disk.ReadAllText(file, Encoding.Latin1);
             if (AclFile.Check(file, text) is { } errors)
+            {
                 reader.Report(path, errors);
+            }
+
             return text;
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)

@@ -137,7 +137,9 @@ public sealed record NodeSettings
     public NodeSettings WithShard(DeclaredShard? place)
     {
         if (place is not null)
+        {
             return this with { IsSpare = false, Replication = Replication.ForShard(place, new HostPort(Gateway.ReachableHost, Gateway.ReachablePort)) };
+        }
 
         return WithoutData() with { IsSpare = true };
     }
@@ -161,7 +163,10 @@ public sealed record NodeSettings
         var reader = new SettingsReader(entries, disk);
         NodeSettings settings = Read(reader);
         foreach (string path in reader.Unknown)
+        {
             reader.Report(path, "is not a setting" + Suggestion(path, reader.Asked));
+        }
+
         problems = reader.Problems;
         return settings;
     }
@@ -171,7 +176,10 @@ public sealed record NodeSettings
         RoleSet roles = ReadRoles(reader);
         string name = reader.Text("akkakv.name");
         if (!name.All(character => char.IsAsciiLetterOrDigit(character) || character is '.' or '-' or '_') || name is "." or "..")
+        {
             reader.Report("akkakv.name", $"expected letters, digits, . - and _, found '{name}'");
+        }
+
         var settings = new NodeSettings
         {
             Roles = roles,
@@ -219,11 +227,17 @@ public sealed record NodeSettings
                 _ => RoleSet.None,
             };
             if (role == RoleSet.None)
+            {
                 reader.Report(Path, $"expected a list of data, sentinel and router, found '{word}'");
+            }
+
             roles |= role;
         }
         if (words.Count == 0 && reader.Problems.Count == 0)
+        {
             reader.Report(Path, "expected at least one of data, sentinel and router");
+        }
+
         return roles;
     }
 
@@ -240,17 +254,31 @@ public sealed record NodeSettings
     private static void CheckTogether(NodeSettings settings, SettingsReader reader)
     {
         if (reader.Problems.Count > 0)
+        {
             return; // a rule over several settings says nothing useful while one of them is wrong
+        }
 
         IReadOnlyList<string> voters = settings.Sentinel.Voters;
         if (settings.FindsVoters && settings.Cluster.Enabled)
+        {
             reader.Report("akkakv.sentinel.voters", "expected names, because akkakv.cluster.port is set: only voters that are named can give a master its lease");
+        }
+
         if (settings.Has(RoleSet.Sentinel) && voters.Count > 0 && !settings.FindsVoters && !voters.Contains(settings.Name))
+        {
             reader.Report("akkakv.sentinel.voters", $"expected a list that has this process's name '{settings.Name}' in it (akkakv.name)");
+        }
+
         if (voters.Count > 1 && settings.Has(RoleSet.Sentinel) && !settings.Cluster.Enabled)
+        {
             reader.Report("akkakv.cluster.port", "expected a port, because akkakv.sentinel.voters names other sentinels to talk to");
+        }
+
         if (settings.Sentinel.Id.Length > 0 && settings.Has(RoleSet.Sentinel) && !settings.FindsVoters)
+        {
             reader.Report("akkakv.sentinel.id", "expected nothing, because without akkakv.sentinel.voters = [\"*\"] the id follows from akkakv.name");
+        }
+
         foreach (WatchedMasterSettings master in settings.Sentinel.Masters)
         {
             if (master.Quorum > Math.Max(1, voters.Count) && settings.Has(RoleSet.Sentinel) && !settings.FindsVoters)
@@ -260,9 +288,15 @@ public sealed record NodeSettings
             }
         }
         if (settings.Has(RoleSet.Gateway) && settings.Router.Sentinels.Count == 0)
+        {
             reader.Report("akkakv.router.sentinels", "expected at least one host:port, because this process has the role router");
+        }
+
         if (settings is { Cluster.Enabled: true, Gateway.HasTcpPort: false } && settings.Has(RoleSet.Data))
+        {
             reader.Report("akkakv.gateway.port", "expected a port, because akkakv.cluster.port is set: the other nodes cannot connect to a Unix socket");
+        }
+
         settings.Replication.Quorum.Check(settings, reader);
         CheckPorts(settings, reader);
         TlsSection.Check(reader, settings.Tls, settings.TlsPort, settings.TlsLink);
@@ -275,7 +309,9 @@ public sealed record NodeSettings
         void Check(bool used, string section, string host, string announceHost)
         {
             if (used && settings.Cluster is { Enabled: true, ConfigFile: "" } && announceHost.Length == 0 && ListenAddress.ParseAll(host) is [{ IsEveryAddress: true }, ..])
+            {
                 reader.Report($"{section}.announce-host", $"expected the address that others connect to, because {section}.host is {host}");
+            }
         }
         Check(settings.Has(RoleSet.Data), "akkakv.gateway", settings.Gateway.Host, settings.Gateway.AnnounceHost);
         Check(settings.Has(RoleSet.Sentinel), "akkakv.sentinel", settings.Sentinel.Host, settings.Sentinel.AnnounceHost);
@@ -288,7 +324,9 @@ public sealed record NodeSettings
         void Take(bool used, string path, int port)
         {
             if (used && port != 0 && !taken.TryAdd(port, path))
+            {
                 reader.Report(path, $"expected another port than {taken[port]}, found {port} in both");
+            }
         }
         Take(settings.Has(RoleSet.Data), "akkakv.gateway.port", settings.Gateway.Port);
         Take(settings.Has(RoleSet.Sentinel), "akkakv.sentinel.port", settings.Sentinel.Port);

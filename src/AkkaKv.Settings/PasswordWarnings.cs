@@ -11,7 +11,9 @@ public static class PasswordWarnings
     public static IEnumerable<string> Of(NodeSettings settings)
     {
         if (settings.Cluster.Enabled && settings.Cluster.Secret.Value.Accepted.Contains(ExampleSecret))
+        {
             yield return "akkakv.cluster.secret: the published secret of the examples is accepted, so anybody who reaches the cluster port can join. Set your own";
+        }
 
         var needsPassword = settings.Gateway.Password.Value.IsSet && settings.Tls.AuthClientsUser == TlsUserField.Off;
         if (needsPassword && MayReplicate(settings) && !settings.Replication.MasterPassword.Value.IsSet)
@@ -21,7 +23,10 @@ public static class PasswordWarnings
         }
 
         if (!settings.Has(RoleSet.Sentinel))
+        {
             yield break;
+        }
+
         IReadOnlyList<WatchedMasterSettings> masters = settings.AutoShards is null ? settings.Sentinel.Masters : [settings.Sentinel.MasterDefaults];
         if (needsPassword && masters.Any(master => !master.Password.Value.IsSet))
         {
@@ -30,7 +35,9 @@ public static class PasswordWarnings
         }
 
         if (IsSentinelOpen(settings) && (settings.Gateway.Password.Value.IsSet || masters.Any(master => master.Password.Value.IsSet)))
+        {
             yield return "The data nodes have a password, and this sentinel has none: anybody who reaches its port can order a failover. Set akkakv.sentinel.password";
+        }
     }
 
     private static bool MayReplicate(NodeSettings settings) => settings.Has(RoleSet.Data) && (settings.Cluster.Enabled || settings.Replication.ReplicaOf is not null);
@@ -39,7 +46,9 @@ public static class PasswordWarnings
     {
         var sentinel = settings.Sentinel;
         if (sentinel.Password.Value.IsSet || sentinel.UserPasswords.ContainsKey("default") || (sentinel is { Port: 0, TlsPort: not 0 } && settings.Tls.AuthClients == TlsClientAuth.Yes))
+        {
             return false;
+        }
 
         // A sentinel.conf that Redis has rewritten spells out the open default user.
         var rules = sentinel.UserLines.Split('\n').Select(line => line.Split(' ')).FirstOrDefault(words => words is ["user", "default", ..]);

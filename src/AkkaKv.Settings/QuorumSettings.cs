@@ -46,15 +46,26 @@ public sealed record QuorumSettings
     internal void Check(NodeSettings settings, SettingsReader reader)
     {
         if (!IsOn || !settings.Has(RoleSet.Data))
+        {
             return;
+        }
+
         var self = new HostPort(settings.Gateway.ReachableHost, settings.Gateway.ReachablePort);
         if (!settings.Cluster.Enabled || !settings.Replication.Fencing)
+        {
             reader.Report($"{At}.nodes", "expected nothing, because without akkakv.cluster.port and akkakv.replication.fencing a master cannot know whether it was replaced");
+        }
         else if (!Nodes.Contains(self) && !reader.IsRewritten($"{At}.nodes"))
+        {
             reader.Report($"{At}.nodes", $"expected a list that has this data node in it, {self}");
+        }
         else if (Nodes.Distinct().Count() < Nodes.Count)
+        {
             reader.Report($"{At}.nodes", "expected each data node once");
+        }
         else if (Nodes.Count < NodesMin)
+        {
             reader.Report($"{At}.nodes", string.Create(CultureInfo.InvariantCulture, $"expected at least {NodesMin} data nodes, found {Nodes.Count}: with two, everything stops while one is away. {At}.min-nodes = {Nodes.Count} allows that"));
+        }
     }
 }

@@ -29,13 +29,21 @@ public static class RedisParameters
             var value = reader.Text(path);
             var parameter = ConfigTable.Find(name);
             if (parameter?.Path is { } setting)
+            {
                 reader.Report(path, $"expected {setting} instead, which is the same");
+            }
             else if (parameter is not { IsAdjustable: true })
+            {
                 reader.Report(path, "is not a parameter that can be set here");
+            }
             else if (parameter.Check(value) is { } wrong)
+            {
                 reader.Report(path, wrong);
+            }
             else
+            {
                 parameters.Add((parameter.Name, value));
+            }
         }
         return parameters;
     }

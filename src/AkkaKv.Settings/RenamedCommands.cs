@@ -22,11 +22,17 @@ internal static class RenamedCommands
             }
             var name = item[(separator + 1)..];
             if (commands.Find(System.Text.Encoding.UTF8.GetBytes(item[..separator])) is not { } row)
+            {
                 reader.Report(path, $"item {number} renames a command that does not exist");
+            }
             else if (WhyNot(commands, row, name) is { } problem)
+            {
                 reader.Report(path, $"the new name of '{row.Name}' {problem}");
+            }
             else
+            {
                 commands = commands.Renamed(row, name);
+            }
         }
         return commands;
     }
@@ -34,10 +40,16 @@ internal static class RenamedCommands
     private static string? WhyNot(CommandTable commands, CommandRow row, string name)
     {
         if (!System.Text.Ascii.IsValid(name))
+        {
             return "has other characters than those of ASCII";
+        }
+
         var taken = commands.Find(System.Text.Encoding.ASCII.GetBytes(name));
         if (taken is not null && taken != row)
+        {
             return "is the name of another command";
+        }
+
         return NodeHandshakeCommands.IsReserved(name) && !row.Name.Equals(name, StringComparison.OrdinalIgnoreCase) ? "is reserved, because other nodes still call another command by it" : null;
     }
 }

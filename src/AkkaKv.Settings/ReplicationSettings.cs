@@ -62,10 +62,18 @@ public sealed record ReplicationSettings
     {
         string source = values.Get(Setting.SourceAddress);
         if (values.Get(Setting.ReplTimeout) <= values.Get(Setting.ReplPingPeriod))
+        {
             yield return "akkakv.replication.timeout (repl-timeout) is not more than ping-period (repl-ping-replica-period): every idle replication link will time out";
+        }
+
         if (source.Length > 0 && !IPAddress.TryParse(source, out _))
+        {
             yield return $"akkakv.replication.source-address (bind-source-addr) is '{source}', which is no address: the system chooses one";
+        }
+
         if (values.Get(Setting.MasterUser).Length > 0 && values.Get(Setting.MasterPassword).Length == 0)
+        {
             yield return "akkakv.replication.master-user (masteruser) is set, and master-password (masterauth) is not: this node does not log in to its master";
+        }
     }
 }

@@ -31,7 +31,10 @@ public sealed class RewrittenSettings(IDisk disk, string directory)
     public IReadOnlyList<RewrittenSetting> Read()
     {
         if (_file.Read() is not { } bytes)
+        {
             return [];
+        }
+
         try
         {
             using var document = JsonDocument.Parse(bytes);
@@ -54,7 +57,10 @@ public sealed class RewrittenSettings(IDisk disk, string directory)
     {
         var bytes = Encode(settings);
         if (settings.Count == 0 ? !_file.Exists : _file.Read() is { } stored && stored.AsSpan().SequenceEqual(bytes))
+        {
             return;
+        }
+
         _file.Write(bytes);
     }
 

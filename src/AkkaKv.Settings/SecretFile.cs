@@ -35,7 +35,10 @@ public sealed record SecretFile(string Setting, string Path)
         {
             var current = Decode(contents, Path);
             if (current.Length == 0 && !IsKeyPassword)
+            {
                 return $"{Path} is empty";
+            }
+
             var previous = contents.Exists(PreviousPath) ? Decode(contents, PreviousPath) : "";
             secret = new SecretPair(current, previous.Length > 0 ? previous : DeclaredPrevious);
             return null;
@@ -50,7 +53,10 @@ public sealed record SecretFile(string Setting, string Path)
     internal string? Load(IDisk disk)
     {
         if (TryRead(FileContents.Read(disk, Paths), out var secret) is { } problem)
+        {
             return problem;
+        }
+
         Secret.Change(secret);
         try
         {
@@ -68,11 +74,16 @@ public sealed record SecretFile(string Setting, string Path)
     {
         var text = contents.GetText(path).TrimEnd('\r', '\n');
         if (string.IsNullOrWhiteSpace(text))
+        {
             return "";
+        }
 
         // Bytes that are not UTF-8 all decode to the same character, so different secrets would become equal.
         if (text.AsSpan().ContainsAny('\0', '\uFFFD'))
+        {
             throw new FormatException($"{path} is not UTF-8 text");
+        }
+
         return text.Length >= LengthMin ? text : throw new FormatException($"{path} has fewer than {LengthMin} characters");
     }
 }

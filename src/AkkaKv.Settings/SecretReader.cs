@@ -18,7 +18,10 @@ internal sealed class SecretReader(SettingsReader reader)
     public RotatingSecret Read(string path, string previous = "", int fileLengthMin = 0)
     {
         if (_secrets.TryGetValue(path, out var known))
+        {
             return known;
+        }
+
         var given = new SecretPair(reader.Text(path), previous);
         return _secrets[path] = Choose(path, given, reader.Text(SecretSettings.FileSettingOf(path)), fileLengthMin);
     }
@@ -37,12 +40,21 @@ internal sealed class SecretReader(SettingsReader reader)
     private RotatingSecret Choose(string path, SecretPair given, string fileName, int fileLengthMin = 0)
     {
         if (fileName.Length == 0)
+        {
             return new RotatingSecret(given);
+        }
+
         if (given.IsSet)
+        {
             reader.Report(SecretSettings.FileSettingOf(path), $"expected nothing, because {path} is given");
+        }
+
         var file = new SecretFile(path, fileName) { DeclaredPrevious = given.Previous, LengthMin = fileLengthMin };
         if (file.Load(reader.Disk) is { } problem)
+        {
             reader.Report(SecretSettings.FileSettingOf(path), $"expected a file with the secret, but {problem}");
+        }
+
         _files.Add(file);
         return file.Secret;
     }

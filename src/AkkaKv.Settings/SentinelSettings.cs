@@ -131,7 +131,10 @@ public sealed record SentinelSettings
     {
         var id = reader.Text(path);
         if (id.Length > 0 && !DeclaredSentinelState.IsId(id))
+        {
             reader.Report(path, $"expected 40 hexadecimal digits, or nothing, found '{id}'");
+        }
+
         return id;
     }
 }
@@ -218,7 +221,10 @@ public sealed record WatchedMasterSettings
     {
         var script = reader.Text(path, orElse);
         if (script.Length > 0 && !ExecutableFiles.Has(reader.Disk, script))
+        {
             reader.Report(path, $"expected a program that exists and is executable, found '{script}'");
+        }
+
         return script;
     }
 
@@ -229,7 +235,9 @@ public sealed record WatchedMasterSettings
         {
             // The error does not quote the item, because the new name may be a secret.
             if (item.IndexOf('=') is <= 0 || item.EndsWith('='))
+            {
                 reader.Report(path, "expected a list of COMMAND=NAME");
+            }
         }
         return renamed;
     }

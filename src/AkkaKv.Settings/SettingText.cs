@@ -41,15 +41,23 @@ public static class SettingText
         value = default;
         (ReadOnlySpan<char> number, ReadOnlySpan<char> unit) = Split(text);
         if (!double.TryParse(number, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out double count))
+        {
             return false;
+        }
+
         double ms = unit.Length == 0 ? 1 : 0;
         foreach ((string name, double length) in DurationUnits)
         {
             if (unit.SequenceEqual(name))
+            {
                 ms = length;
+            }
         }
         if (ms == 0 || count * ms > TimeSpan.MaxValue.TotalMilliseconds / 2)
+        {
             return false;
+        }
+
         value = TimeSpan.FromMilliseconds(count * ms);
         return true;
     }
@@ -60,15 +68,23 @@ public static class SettingText
         value = 0;
         (ReadOnlySpan<char> number, ReadOnlySpan<char> unit) = Split(text);
         if (!long.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out long count))
+        {
             return false;
+        }
+
         long factor = unit.Length == 0 ? 1 : 0;
         foreach ((string name, long size) in SizeUnits)
         {
             if (unit.SequenceEqual(name))
+            {
                 factor = size;
+            }
         }
         if (factor == 0 || count > long.MaxValue / factor)
+        {
             return false;
+        }
+
         value = count * factor;
         return true;
     }
@@ -86,7 +102,10 @@ public static class SettingText
         text = text.Trim();
         int end = 0;
         while (end < text.Length && (char.IsAsciiDigit(text[end]) || text[end] == '.'))
+        {
             end++;
+        }
+
         return (text[..end], text[end..].Trim());
     }
 }

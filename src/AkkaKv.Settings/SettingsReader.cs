@@ -54,14 +54,19 @@ public sealed class SettingsReader(IReadOnlyDictionary<string, SettingEntry> ent
     public void ReadRow(ConfigParameter row)
     {
         if (_rowsRead.Add(row))
+        {
             _values = row.Read(this, _values);
+        }
     }
 
     /// <summary>Reads all rows up to this one in the order of reference.conf. This only affects the order in which errors are listed.</summary>
     public void ReadRowsThrough(ConfigParameter last)
     {
         foreach (string path in entries.Keys.TakeWhile(path => path != last.Path).Where(ConfigTable.ByPath.ContainsKey))
+        {
             ReadRow(ConfigTable.ByPath[path]);
+        }
+
         ReadRow(last);
     }
 
@@ -69,7 +74,10 @@ public sealed class SettingsReader(IReadOnlyDictionary<string, SettingEntry> ent
     public SettingValues ReadAllRows()
     {
         foreach (ConfigParameter row in ConfigTable.ByPath.Values)
+        {
             ReadRow(row);
+        }
+
         return _values;
     }
 
@@ -84,7 +92,10 @@ public sealed class SettingsReader(IReadOnlyDictionary<string, SettingEntry> ent
     {
         SettingEntry? entry = Find(path, orElse);
         if (entry is { Items: not null })
+        {
             Expected(path, "one value", entry);
+        }
+
         return entry?.Text ?? "";
     }
 
@@ -103,7 +114,10 @@ public sealed class SettingsReader(IReadOnlyDictionary<string, SettingEntry> ent
     {
         string text = Text(path);
         if (text.Length == 0 && Find(path, null) is { Items: null } entry)
+        {
             Expected(path, what, entry);
+        }
+
         return text;
     }
 
@@ -112,10 +126,16 @@ public sealed class SettingsReader(IReadOnlyDictionary<string, SettingEntry> ent
     {
         SettingEntry? entry = Find(path, null);
         if (entry is null)
+        {
             return "";
+        }
+
         string[] words = string.Join(' ', entry.Items ?? [entry.Text]).Split([' ', '\t', ','], StringSplitOptions.RemoveEmptyEntries);
         if (words.Length == 0 || words.Contains("-"))
+        {
             Expected(path, "an address to listen on, or several", entry);
+        }
+
         return string.Join(' ', words);
     }
 
@@ -151,7 +171,10 @@ public sealed class SettingsReader(IReadOnlyDictionary<string, SettingEntry> ent
         Read(path, null, $"{SettingText.BytesForms}, or a percentage from 1% to 100%", (string text, out long value) =>
         {
             if (!SettingText.TryPercentage(text, out decimal percent))
+            {
                 return SettingText.TryBytes(text, out value);
+            }
+
             value = (long)(ContainerMemory.ReadLimitBytes(disk) * percent / 100);
             return true;
         });
@@ -189,7 +212,10 @@ public sealed class SettingsReader(IReadOnlyDictionary<string, SettingEntry> ent
         Read(path, null, $"{SettingText.BytesForms}, or a share such as 5%", static (string text, out ClientMemoryLimit value) =>
         {
             if (text.EndsWith('%'))
+            {
                 return ClientMemoryLimit.Parse(text, out value) is null;
+            }
+
             var isSize = SettingText.TryBytes(text, out var bytes);
             value = new ClientMemoryLimit(bytes, 0);
             return isSize;
@@ -200,14 +226,20 @@ public sealed class SettingsReader(IReadOnlyDictionary<string, SettingEntry> ent
     {
         SettingEntry? entry = Find(path, orElse);
         if (entry is null)
+        {
             return [];
+        }
+
         if (entry.Items is null)
         {
             Expected(path, "a list, e.g. [a, b]", entry);
             return [];
         }
         if (entry.Items.Any(item => item.Length == 0) || entry.Items.Distinct().Count() != entry.Items.Count)
+        {
             Expected(path, "a list without empty or repeated items", entry);
+        }
+
         return entry.Items;
     }
 
@@ -219,9 +251,13 @@ public sealed class SettingsReader(IReadOnlyDictionary<string, SettingEntry> ent
         foreach (string item in items)
         {
             if (HostPort.TryParse(item, out HostPort endpoint))
+            {
                 endpoints.Add(endpoint);
+            }
             else
+            {
                 Report(path, $"expected a list of host:port, found the item '{item}'");
+            }
         }
         return endpoints;
     }
@@ -249,9 +285,15 @@ public sealed class SettingsReader(IReadOnlyDictionary<string, SettingEntry> ent
     {
         SettingEntry? entry = Find(path, orElse);
         if (entry is null)
+        {
             return default!;
+        }
+
         if (entry.Items is null && tryRead(entry.Text, out T value))
+        {
             return value;
+        }
+
         Expected(path, expected, entry);
         return default!;
     }
@@ -260,9 +302,15 @@ public sealed class SettingsReader(IReadOnlyDictionary<string, SettingEntry> ent
     {
         _asked.Add(path);
         if (entries.TryGetValue(path, out SettingEntry? entry) || (orElse is not null && entries.TryGetValue(orElse, out entry)))
+        {
             return entry;
+        }
+
         if (_problems.All(problem => problem.Path != path))
+        {
             Report(path, "is missing");
+        }
+
         return null;
     }
 

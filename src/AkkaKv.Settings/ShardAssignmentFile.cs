@@ -32,13 +32,19 @@ public sealed class ShardAssignmentFile(IDisk disk, string directory)
     public DeclaredShard? Read()
     {
         if (_file.Read() is not { } bytes)
+        {
             return null;
+        }
+
         try
         {
             using var document = JsonDocument.Parse(bytes);
             JsonElement root = document.RootElement;
             if (root.GetProperty("format").GetString() != Format)
+            {
                 throw new FormatException($"{_file.FilePath} was written by another version");
+            }
+
             return new DeclaredShard(root.GetProperty("shard").GetString()!, [.. root.GetProperty("nodes").EnumerateArray().Select(node => Parse(node.GetString()!))]);
         }
         catch (Exception problem) when (problem is JsonException or InvalidOperationException or KeyNotFoundException)
@@ -58,9 +64,14 @@ public sealed class ShardAssignmentFile(IDisk disk, string directory)
     public void Change(DeclaredShard? place, SettingValues persistence)
     {
         if (_file.Exists || IsPuttingAside)
+        {
             PutAside(persistence);
+        }
+
         if (place is not null)
+        {
             _file.Write(JsonSerializer.SerializeToUtf8Bytes(new { format = Format, shard = place.Name, nodes = place.Nodes.Select(node => node.ToString()) }));
+        }
     }
 
     private void PutAside(SettingValues persistence)
@@ -69,18 +80,26 @@ public sealed class ShardAssignmentFile(IDisk disk, string directory)
 
         // Move the assignment first: without it, no later start takes the remaining files for data to serve.
         if (_file.Exists)
+        {
             disk.Move(_file.FilePath, Path.Combine(_beingPutAside, Name));
+        }
+
         disk.SyncDirectory(directory);
 
         // The directory may also hold the files of a sentinel and of the user. A sentinel shares the record of the cluster's id, and must not forget it.
         List<string> names = [persistence.Get(Setting.DbFileName), persistence.Get(Setting.AppendDirName), persistence.Get(Setting.AppendFileName), "quorum.json"];
         if (!disk.FileExists(Path.Combine(directory, "sentinel.json")))
+        {
             names.Add("cluster.json");
+        }
+
         foreach (string path in disk.ListFiles(directory).Concat(disk.ListDirectories(directory)))
         {
             // CONFIG SET dbfilename may have renamed the snapshot since the start.
             if (Path.GetFileName(path) is var name && (names.Contains(name) || name.EndsWith(".rdb", StringComparison.Ordinal)))
+            {
                 disk.MoveDirectory(path, FreePath(Path.Combine(_beingPutAside, name)));
+            }
         }
 
         disk.SyncDirectory(_beingPutAside);
@@ -88,7 +107,10 @@ public sealed class ShardAssignmentFile(IDisk disk, string directory)
         // Keep earlier sets of files, because nothing proves that another node has their data.
         string former = Path.Combine(directory, FormerName);
         if (disk.DirectoryExists(former))
+        {
             disk.MoveDirectory(former, FreePath(former));
+        }
+
         disk.MoveDirectory(_beingPutAside, former);
         disk.SyncDirectory(directory);
     }
@@ -97,7 +119,10 @@ public sealed class ShardAssignmentFile(IDisk disk, string directory)
     {
         string path = wanted;
         for (int number = 1; disk.Exists(path); number++)
+        {
             path = string.Create(CultureInfo.InvariantCulture, $"{wanted}.{number}");
+        }
+
         return path;
     }
 

@@ -37,11 +37,18 @@ internal static class TlsSection
     internal static void Check(SettingsReader reader, TlsSettings tls, string? port, string? link)
     {
         if (port is not null && (tls.CertFile.Length == 0 || tls.KeyFile.Length == 0))
+        {
             reader.Report(tls.CertFile.Length == 0 ? "akkakv.tls.cert-file" : "akkakv.tls.key-file", $"expected a file, because {port} is set");
+        }
+
         if (port is not null && tls.AuthClients != TlsClientAuth.No && !tls.HasAuthorities)
+        {
             reader.Report("akkakv.tls.ca-file", "expected a file, or a directory in akkakv.tls.ca-dir, because akkakv.tls.auth-clients is not no");
+        }
         else if (link is not null && !tls.HasAuthorities)
+        {
             reader.Report("akkakv.tls.ca-file", $"expected a file, or a directory in akkakv.tls.ca-dir, because {link} is on");
+        }
     }
 
     private static KeyPasswordSource? SourceOf(SettingsReader reader, Setting<string> password) =>

@@ -19,14 +19,20 @@ public sealed record BootstrapNode(ShardNode Node, int BusPort, long Stamp, IRea
     {
         var parts = line.Split(' ');
         if (parts.Length != 7 || parts[0].Length == 0)
+        {
             throw new FormatException($"'{line}' is not a valid node line.");
+        }
+
         try
         {
             var port = int.Parse(parts[1], NumberStyles.None, CultureInfo.InvariantCulture);
             var busPort = int.Parse(parts[2], NumberStyles.None, CultureInfo.InvariantCulture);
             var slots = parts[4] == None ? [] : parts[4].Split(',').Select(SlotRange.Parse).ToList();
             if (port is < 1 or > ushort.MaxValue || busPort > ushort.MaxValue || slots.Exists(range => range.First > range.Last || range.Last >= KeySlot.Count))
+            {
                 throw new FormatException($"'{line}' is not a valid node line.");
+            }
+
             return new BootstrapNode(
                 new ShardNode(parts[0], port), busPort, long.Parse(parts[3], NumberStyles.None, CultureInfo.InvariantCulture), slots, parts[5] == None ? "" : parts[5], parts[6] == None ? "" : parts[6]);
         }

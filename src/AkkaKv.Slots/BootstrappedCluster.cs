@@ -85,7 +85,10 @@ public sealed record BootstrappedCluster(string Secret, int NodesPerShard, IRead
     {
         var json = new JsonObject { ["host"] = node.Host, ["port"] = node.Port };
         foreach (var (name, value) in more)
+        {
             json[name] = value;
+        }
+
         return json;
     }
 }

@@ -53,7 +53,10 @@ public sealed class ClusterBootstrap
     public IReadOnlyList<ShardNode> NextPeers(long now)
     {
         if (now < _askAt)
+        {
             return [];
+        }
+
         _askAt = now + AskEveryMs;
         var others = _nodes.Values.Select(node => node.Node).Where(node => node.Id != Own.Node.Id).ToList();
         var turn = Enumerable.Range(_asked, Math.Min(now - _changedAt < NewsMs ? PeersPerRound : 1, others.Count)).Select(number => others[number % others.Count]).ToList();
@@ -68,7 +71,10 @@ public sealed class ClusterBootstrap
     public bool TrySetHost(string host, long now)
     {
         if (!IsAlone || host == Own.Node.Host)
+        {
             return false;
+        }
+
         _nodes.Clear();
         SetOwn(Own with { Node = new ShardNode(host, Own.Node.Port) }, now);
         return true;
@@ -79,7 +85,10 @@ public sealed class ClusterBootstrap
     {
         taken = slots.FirstOrDefault(slot => _nodes.Values.Any(node => Has(node, slot)), -1);
         if (taken >= 0)
+        {
             return false;
+        }
+
         SetOwn(Own with { Slots = Join(Slots(Own).Concat(slots)) }, now);
         return true;
     }
@@ -89,7 +98,10 @@ public sealed class ClusterBootstrap
     {
         free = slots.FirstOrDefault(slot => !Has(Own, slot), -1);
         if (free >= 0)
+        {
             return false;
+        }
+
         SetOwn(Own with { Slots = Join(Slots(Own).Except(slots)) }, now);
         return true;
     }
@@ -102,7 +114,9 @@ public sealed class ClusterBootstrap
     {
         _changedAt = now;
         if (other.Id != Own.Node.Id && !_nodes.ContainsKey(other.Id))
+        {
             _toMeet.Add(other);
+        }
     }
 
     /// <summary>Forgets all other nodes, and this node's slots and master.</summary>
@@ -127,12 +141,18 @@ public sealed class ClusterBootstrap
         var heard = lines.ConvertAll(BootstrapNode.Parse);
         _read.UnionWith(lines);
         if (from is not null)
+        {
             _toMeet.Remove(from);
+        }
+
         foreach (var node in heard)
         {
             _toMeet.Remove(node.Node);
             if (node.Node.Id == Own.Node.Id || (_nodes.TryGetValue(node.Node.Id, out var known) && known.Stamp >= node.Stamp))
+            {
                 continue;
+            }
+
             _nodes[node.Node.Id] = node;
             (_changedAt, _told) = (now, null);
             isNews = true;
@@ -145,7 +165,10 @@ public sealed class ClusterBootstrap
     public void Join(BootstrappedCluster cluster, long now)
     {
         if (Joined is null)
+        {
             _changedAt = now;
+        }
+
         Joined = cluster;
     }
 
@@ -155,7 +178,10 @@ public sealed class ClusterBootstrap
     public BootstrappedCluster? TryCreateCluster(string secret, long now)
     {
         if (Joined is not null || _toMeet.Count > 0 || now - _changedAt < QuietMs || !Has(Own, 0))
+        {
             return null;
+        }
+
         var masters = Masters().ToList();
         var isWhole = masters.TrueForAll(master => master.Slots.Count > 0) && masters.Sum(master => master.Slots.Sum(range => range.Count)) == KeySlot.Count
             && _nodes.Values.All(node => node.MasterId.Length == 0 || masters.Exists(master => master.Node.Id == node.MasterId));
@@ -169,11 +195,16 @@ public sealed class ClusterBootstrap
     public BootstrappedShard ShardInJoined()
     {
         if (Joined?.Shards.FirstOrDefault(IsIn) is { } first)
+        {
             return first;
+        }
 
         // The name must be unique: shard names are never reused, and other nodes may be joining at the same time.
         if (!_nodes.TryGetValue(Own.MasterId, out var master) || master.ShardName.Length == 0)
+        {
             return new BootstrappedShard(string.Create(CultureInfo.InvariantCulture, $"shard-{Own.Node.Port}-{Own.Stamp / 1000}"), [], [Own.Node]);
+        }
+
         return new BootstrappedShard(master.ShardName, master.Slots, [master.Node, .. Replicas(master).Select(replica => replica.Node).Where(node => node.Id != Own.Node.Id), Own.Node]);
     }
 
@@ -202,9 +233,13 @@ public sealed class ClusterBootstrap
         foreach (var slot in slots.Order())
         {
             if (ranges.Count > 0 && ranges[^1].Last == slot - 1)
+            {
                 ranges[^1] = ranges[^1] with { Last = slot };
+            }
             else
+            {
                 ranges.Add(new SlotRange(slot, slot));
+            }
         }
 
         return ranges;

@@ -66,7 +66,10 @@ public sealed class ClusterView(SlotMap? map, IReadOnlyList<Shard> shards)
         {
             text.Append(CultureInfo.InvariantCulture, $"|{shard.Name} {shard.Epoch}");
             foreach (var node in shard.Nodes)
+            {
                 text.Append(' ').Append(node).Append(node.IsDown ? "!" : "");
+            }
+
             text.AppendJoin(',', shard.Hostnames);
         }
 
@@ -75,7 +78,9 @@ public sealed class ClusterView(SlotMap? map, IReadOnlyList<Shard> shards)
         foreach (var chunk in text.GetChunks())
         {
             foreach (var character in chunk.Span)
+            {
                 hash = (hash ^ character) * 1099511628211;
+            }
         }
 
         return (long)hash;

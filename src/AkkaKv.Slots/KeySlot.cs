@@ -22,7 +22,9 @@ public static class KeySlot
         {
             var length = key[(open + 1)..].IndexOf((byte)'}');
             if (length > 0)
+            {
                 key = key.Slice(open + 1, length);
+            }
         }
 
         return Crc16(key) & (Count - 1);
@@ -35,9 +37,15 @@ public static class KeySlot
 
         // Slicing-by-4: these table look-ups are independent of each other.
         for (; bytes.Length >= Slices; bytes = bytes[Slices..])
+        {
             crc = Table[768 + (byte)((crc >> 8) ^ bytes[0])] ^ Table[512 + (byte)(crc ^ bytes[1])] ^ Table[256 + bytes[2]] ^ Table[bytes[3]];
+        }
+
         foreach (var value in bytes)
+        {
             crc = ((crc << 8) ^ Table[((crc >> 8) ^ value) & 0xFF]) & 0xFFFF;
+        }
+
         return (ushort)crc;
     }
 
@@ -48,7 +56,10 @@ public static class KeySlot
         {
             var crc = (i % 256) << 8;
             for (var bit = 0; bit < 8 * (1 + (i / 256)); bit++)
+            {
                 crc = (crc & 0x8000) != 0 ? (crc << 1) ^ 0x1021 : crc << 1;
+            }
+
             table[i] = (ushort)crc;
         }
 

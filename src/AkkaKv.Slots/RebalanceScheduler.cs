@@ -38,12 +38,21 @@ public sealed class RebalanceScheduler(Func<string, long, bool> isEmptied, Func<
     {
         _loads[load.ShardName] = (load, now);
         if (view is not { IsComplete: true, Map: { } map })
+        {
             return null;
+        }
+
         if (map.Version != _mapVersion)
+        {
             (_mapVersion, _restsUntil) = (map.Version, now + RestMs);
+        }
+
         var isRoutine = _unevenSince is null && _withoutShare.Count == 0 && !load.Leaves && map.IndexOf(load.ShardName) >= 0;
         if (isRoutine && ++_unplannedReports < _loads.Count / PlansPerRound)
+        {
             return null;
+        }
+
         _unplannedReports = 0;
         var known = KnownLoads(view, now);
 
@@ -54,7 +63,10 @@ public sealed class RebalanceScheduler(Func<string, long, bool> isEmptied, Func<
         {
             // A new shard with few slots also has its share if those slots carry enough load.
             if (map.Moves.Count == 0 && KnowsAll(view, known))
+            {
                 _withoutShare.ExceptWith(known.Select(one => one.ShardName).Where(name => map.RangesOf(name).Count > 0 && !Except.Contains(name)));
+            }
+
             _unevenSince = null;
             return null;
         }
@@ -62,7 +74,10 @@ public sealed class RebalanceScheduler(Func<string, long, bool> isEmptied, Func<
         // A leaving shard is drained without delay.
         _unevenSince ??= now;
         if (!IsLeaving(share, known) && (!IsOn || now < _restsUntil || (_withoutShare.Count == 0 && now - _unevenSince < UnevenMs)))
+        {
             return null;
+        }
+
         _restsUntil = now + RestMs;
         return share;
     }
@@ -77,12 +92,21 @@ public sealed class RebalanceScheduler(Func<string, long, bool> isEmptied, Func<
         }
 
         foreach (var move in map.Moves)
+        {
             yield return $"{move.Slots.Sum(range => range.Count)} slots are on their way from {move.From} to {move.To}";
+        }
+
         var known = KnownLoads(view, now);
         foreach (var load in known.Where(one => one.IsIndivisible))
+        {
             yield return $"{load.ShardName} keeps more than its share: a single slot has nearly all of its load";
+        }
+
         if (map.Moves.Count > 0 || FindShare(map, view, known, now) is not { } share)
+        {
             yield break;
+        }
+
         var when = IsLeaving(share, known) ? "now"
             : !IsOn ? "when the balance is resumed"
             : _withoutShare.Count > 0 ? "in a few seconds"

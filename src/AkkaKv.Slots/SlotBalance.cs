@@ -27,14 +27,23 @@ public static class SlotBalance
     {
         var staying = loads.Where(load => !load.Leaves).ToList();
         if (map.Moves.Count > 0 || staying.Count == 0)
+        {
             return null;
+        }
+
         if (loads.FirstOrDefault(load => load.Leaves && SlotsOf(map, load) > 0) is { } leaving)
+        {
             return PlanLeaving(map, leaving, staying);
+        }
+
         var all = new ShardLoad("", loads.Sum(load => load.Bytes), loads.Sum(load => load.CommandsPerSecond));
         var hasLoad = all.Bytes >= BytesMin || all.CommandsPerSecond >= CommandsPerSecondMin;
         staying.RemoveAll(load => load.IsIndivisible);
         if (staying.Exists(load => newcomers.Contains(load.ShardName)))
+        {
             return PlanEven([.. staying.Select(load => ShareOf(load, map, all, withSlots: true))], newcomers);
+        }
+
         return hasLoad ? PlanEven([.. staying.Where(load => SlotsOf(map, load) > 0).Select(load => ShareOf(load, map, all, withSlots: false))], newcomers) : null;
     }
 
@@ -53,7 +62,10 @@ public static class SlotBalance
     private static RebalanceMove? PlanEven(List<(ShardLoad Load, double Share, LoadWeights? Weights)> shards, IReadOnlySet<string> newcomers)
     {
         if (shards.Count < 2)
+        {
             return null;
+        }
+
         var average = shards.Average(shard => shard.Share);
         var most = shards.MaxBy(shard => shard.Share);
         var candidates = shards.Where(shard => newcomers.Count == 0 || newcomers.Contains(shard.Load.ShardName)).DefaultIfEmpty(most).ToList();

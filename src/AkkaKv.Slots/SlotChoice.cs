@@ -32,7 +32,10 @@ public static class SlotChoice
         {
             var part = partOf(owned[i]);
             if (sum + part > max)
+            {
                 continue;
+            }
+
             sum += part;
             chosen.Add(owned[i]);
         }

@@ -41,7 +41,10 @@ public sealed class SlotMap : IEquatable<SlotMap>
     public static SlotMap Even(IReadOnlyList<string> shards)
     {
         if (shards.Count is 0 or > ShardsMax)
+        {
             throw new ArgumentException($"A cluster has 1 to {ShardsMax} shards, not {shards.Count}.", nameof(shards));
+        }
+
         var owners = new ushort[KeySlot.Count];
         var spans = new SlotSpan[shards.Count];
         var first = 0;
@@ -65,7 +68,10 @@ public sealed class SlotMap : IEquatable<SlotMap>
     public static SlotMap Of(long version, IReadOnlyList<(string Shard, IReadOnlyList<SlotSpan> Slots)> shards, IReadOnlyList<SlotMove>? moves = null)
     {
         if (version < 1 || shards.Count is 0 or > ShardsMax || shards.Select(shard => shard.Shard).Distinct(StringComparer.Ordinal).Count() < shards.Count)
+        {
             throw new FormatException("A slot map has a version from 1 on and shards with different names.");
+        }
+
         var owners = new ushort[KeySlot.Count];
         owners.AsSpan().Fill(NoOwner);
         for (var shard = 0; shard < shards.Count; shard++)
@@ -73,14 +79,20 @@ public sealed class SlotMap : IEquatable<SlotMap>
             foreach (var ((first, last), from, _) in shards[shard].Slots)
             {
                 if (first < 0 || last >= KeySlot.Count || first > last || from < 1 || from > version || owners.AsSpan(first, last - first + 1).ContainsAnyExcept(NoOwner))
+                {
                     throw new FormatException($"The slots {first} to {last} of shard '{shards[shard].Shard}' are invalid, or also belong to another shard.");
+                }
+
                 owners.AsSpan(first, last - first + 1).Fill((ushort)shard);
             }
         }
 
         var map = new SlotMap(version, [.. shards.Select(shard => shard.Shard)], owners, Join(shards.SelectMany(shard => shard.Slots), owners), []);
         foreach (var move in moves ?? [])
+        {
             map = map.With(move) ?? throw new FormatException($"The slots {move} cannot be moved in this map.");
+        }
+
         return map;
     }
 
@@ -94,7 +106,10 @@ public sealed class SlotMap : IEquatable<SlotMap>
         {
             var hasSlots = new bool[Shards.Count];
             foreach (var span in _spans)
+            {
                 hasSlots[_owners[span.Range.First]] = true;
+            }
+
             _hasSlots = hasSlots;
         }
 
@@ -122,7 +137,9 @@ public sealed class SlotMap : IEquatable<SlotMap>
         foreach (var move in Moves)
         {
             if (move.Has(slot))
+            {
                 return move;
+            }
         }
 
         return null;
@@ -132,7 +149,10 @@ public sealed class SlotMap : IEquatable<SlotMap>
     public IReadOnlyList<SlotRange> RangesOf(string shard)
     {
         if (IndexOf(shard) is var index && index < 0)
+        {
             return [];
+        }
+
         _ranges ??= new IReadOnlyList<SlotRange>?[Shards.Count];
         return _ranges[index] ??= SlotRange.Join(SpansOf(shard).Select(span => span.Range));
     }
@@ -184,17 +204,26 @@ public sealed class SlotMap : IEquatable<SlotMap>
     {
         var from = IndexOf(move.From);
         if (from < 0 || move.To.Length == 0 || move.From == move.To || move.Slots.Count == 0 || Moves.Any(other => other.Id == move.Id))
+        {
             return null;
+        }
+
         var last = -1;
         foreach (var range in move.Slots)
         {
             if (range.First <= last || range.Last < range.First || range.Last >= KeySlot.Count || _owners.AsSpan(range.First, range.Count).ContainsAnyExcept((ushort)from))
+            {
                 return null;
+            }
+
             last = range.Last;
         }
 
         if (Moves.Any(other => other.HasAnyOf(move.Slots)))
+        {
             return null;
+        }
+
         return new SlotMap(Version, With(move.To), _owners, _spans, [.. Moves, move]);
     }
 
@@ -203,12 +232,20 @@ public sealed class SlotMap : IEquatable<SlotMap>
     {
         var shards = Shards.ToList();
         if (shards.Contains(shard))
+        {
             return shards;
+        }
+
         var free = shards.Count < IndexesKept ? -1 : Enumerable.Range(0, shards.Count).FirstOrDefault(index => !IsInUse(index), -1);
         if (free < 0)
+        {
             shards.Add(shard);
+        }
         else
+        {
             shards[free] = shard;
+        }
+
         return shards;
     }
 
@@ -220,7 +257,10 @@ public sealed class SlotMap : IEquatable<SlotMap>
         var next = Version + 1;
         List<SlotRange> given = [.. SlotRange.Join(slots).SelectMany(range => range.Without(RangesOf(shard)))];
         foreach (var range in given)
+        {
             owners.AsSpan(range.First, range.Count).Fill(index);
+        }
+
         var kept = _spans.SelectMany(span => span.Range.Without(given).Select(range => span with { Range = range }));
 
         // Drop the moves whose slots have just been reassigned.
@@ -234,11 +274,17 @@ public sealed class SlotMap : IEquatable<SlotMap>
         {
             var middle = (low + high) / 2;
             if (slot < _spans[middle].Range.First)
+            {
                 high = middle - 1;
+            }
             else if (slot > _spans[middle].Range.Last)
+            {
                 low = middle + 1;
+            }
             else
+            {
                 return _spans[middle];
+            }
         }
 
         return default;
@@ -251,9 +297,13 @@ public sealed class SlotMap : IEquatable<SlotMap>
         foreach (var span in spans.OrderBy(span => span.Range.First))
         {
             if (joined is [.., var last] && last.Range.Last + 1 == span.Range.First && owners[last.Range.Last] == owners[span.Range.First] && last with { Range = span.Range } == span)
+            {
                 joined[^1] = last with { Range = last.Range with { Last = span.Range.Last } };
+            }
             else
+            {
                 joined.Add(span);
+            }
         }
 
         return [.. joined];

@@ -13,7 +13,9 @@ public sealed record SlotMove(string Id, string From, string To, IReadOnlyList<S
         foreach (var (first, last) in Slots)
         {
             if (slot >= first && slot <= last)
+            {
                 return true;
+            }
         }
 
         return false;

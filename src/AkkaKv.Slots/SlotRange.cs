@@ -39,9 +39,13 @@ public readonly record struct SlotRange(int First, int Last)
         foreach (var range in ranges.OrderBy(range => range.First))
         {
             if (joined.Count > 0 && joined[^1].Last + 1 >= range.First)
+            {
                 joined[^1] = joined[^1] with { Last = Math.Max(joined[^1].Last, range.Last) };
+            }
             else
+            {
                 joined.Add(range);
+            }
         }
 
         return joined;
@@ -54,14 +58,22 @@ public readonly record struct SlotRange(int First, int Last)
         foreach (var other in others)
         {
             if (other.First > Last)
+            {
                 break;
+            }
+
             if (other.First > first)
+            {
                 yield return new SlotRange(first, other.First - 1);
+            }
+
             first = Math.Max(first, other.Last + 1);
         }
 
         if (first <= Last)
+        {
             yield return new SlotRange(first, Last);
+        }
     }
 
     /// <summary>As Redis writes it: <c>0-5460</c>, or <c>7</c> for a single one.</summary>

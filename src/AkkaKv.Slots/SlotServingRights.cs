@@ -17,11 +17,16 @@ public sealed class SlotServingRights(string shardName, long leaseMaxMs)
     public void Learn(SlotMap map, long now)
     {
         if (map.Version <= (Map?.Version ?? 0))
+        {
             return;
+        }
 
         // Slots of the first version had no previous owner. A restarted node does not know which slots it had, so it waits for all later ones.
         if (map.Version > 1)
+        {
             _known.Enqueue((Math.Max(1, Map?.Version ?? 0), now + leaseMaxMs));
+        }
+
         (Map, _index) = (map, map.IndexOf(shardName));
     }
 
@@ -41,7 +46,10 @@ public sealed class SlotServingRights(string shardName, long leaseMaxMs)
     public bool IsAwaited(int slot, long now)
     {
         while (_known.TryPeek(out var oldest) && now >= oldest.Until)
+        {
             _known.Dequeue();
+        }
+
         return _known.TryPeek(out var known) && Owns(slot) && Map!.SinceOf(slot) > known.Version && !Map.IsHandedOver(slot);
     }
 }

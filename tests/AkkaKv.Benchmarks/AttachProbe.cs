@@ -22,7 +22,10 @@ internal static class AttachProbe
 
         // Redis waits five seconds for more replicas unless told otherwise.
         if (RedisBenchmark.CanCompare("redis-server"))
+        {
             Measure(static () => ServerProcess.StartRedis("--repl-diskless-sync-delay", "0"), data);
+        }
+
         return 0;
     }
 
@@ -30,7 +33,9 @@ internal static class AttachProbe
     {
         using var master = start();
         using (var connection = new RespConnection(master.Port))
+        {
             connection.Fill(data);
+        }
 
         // Warm-up: the first full resynchronisation is not measured.
         SnapshotReader.ReadAll(master.Port);
@@ -56,7 +61,10 @@ internal static class AttachProbe
         }
 
         foreach (var figures in (double[][])[longest, alone, taken])
+        {
             Array.Sort(figures);
+        }
+
         Console.WriteLine($"| {what} | {longest[0]:F1} | {longest[Times / 2]:F1} | {longest[^1]:F1} | {alone[Times / 2]:F1} | {alone[^1]:F1} | {taken[Times / 2]:F0} |");
     }
 
@@ -72,6 +80,8 @@ internal static class AttachProbe
         using var connection = new RespConnection(port);
         var random = new Random(1);
         while (!stop.IsCancellationRequested)
+        {
             connection.Call($"SET {System.Text.Encoding.ASCII.GetString(data.Key(random.Next(data.KeyCount)))} changed");
+        }
     }
 }

@@ -24,7 +24,10 @@ internal sealed class Dataset : IDisposable
         _order = new int[1 << 20];
         var random = new Random(1);
         for (var i = 0; i < _order.Length; i++)
+        {
             _order[i] = random.Next(keyCount);
+        }
+
         random.NextBytes(_value);
         for (var i = 0; i < keyCount; i++)
         {
@@ -53,7 +56,9 @@ internal sealed class Dataset : IDisposable
     public void Fill(ReadOnlySpan<byte> value)
     {
         for (var i = 0; i < KeyCount; i++)
+        {
             Database.SetString(Key(i), value, Database.NoExpiry);
+        }
     }
 
     public void Dispose() => Store.Dispose();

@@ -12,14 +12,18 @@ internal static class GrowthProbe
     public static int Execute(int keyCount)
     {
         using (var warmUp = new Dataset(50_000))
+        {
             Run(warmUp, new PreallocatedMemory(), new KeyChangeTimer(warmUp.KeyCount), new KeyChangeTimer(warmUp.KeyCount), new KeyChangeTimer(warmUp.KeyCount));
+        }
 
         // Free memory on another thread, as a node does.
         using var data = new Dataset(keyCount, freesElsewhere: static memory => ThreadPool.UnsafeQueueUserWorkItem(static freed => freed.Dispose(), memory, preferLocal: false));
         var oldMemory = new PreallocatedMemory();
         KeyChangeTimer alone = new(keyCount), adding = new(keyCount), removing = new(keyCount);
         for (var round = 0; round < Rounds; round++)
+        {
             Run(data, oldMemory, alone, adding, removing);
+        }
 
         Console.WriteLine($"{keyCount:N0} keys of {Dataset.KeyLength} bytes with {Dataset.ValueLength}-byte values, {Rounds} times; single changes, us");
         Console.WriteLine();

@@ -16,9 +16,15 @@ internal sealed class ModeArguments(ReadOnlySpan<string> arguments, string usage
     {
         var at = _left.IndexOf(name);
         if (at < 0)
+        {
             return standard;
+        }
+
         if (at + 1 == _left.Count)
+        {
             throw Wrong($"{name} lacks its value.");
+        }
+
         var value = _left[at + 1];
         _left.RemoveRange(at, 2);
         return value;
@@ -50,7 +56,9 @@ internal sealed class ModeArguments(ReadOnlySpan<string> arguments, string usage
     public void End()
     {
         if (_left.Count > 0)
+        {
             throw Wrong($"{_left[0]} is unknown.");
+        }
     }
 
     /// <summary>Creates the exception for an invalid argument.</summary>

@@ -13,7 +13,10 @@ internal static partial class Processes
     public static TimeSpan ProcessorTime(Process process)
     {
         if (OperatingSystem.IsLinux() && GetClock(process.Id, out var clock) == 0 && ThreadTime.ReadClock(clock) is { } nanoseconds)
+        {
             return TimeSpan.FromTicks(nanoseconds / TimeSpan.NanosecondsPerTick);
+        }
+
         process.Refresh();
         return process.TotalProcessorTime;
     }
@@ -26,7 +29,9 @@ internal static partial class Processes
             try
             {
                 if (File.ReadAllText($"{thread}/comm").StartsWith(".NET Tiered", StringComparison.Ordinal))
+                {
                     return TimeSpan.FromTicks(long.Parse(File.ReadAllText($"{thread}/schedstat").Split(' ')[0]) / TimeSpan.NanosecondsPerTick);
+                }
             }
             catch (IOException)
             {

@@ -31,7 +31,10 @@ internal static class QuickRun
         clean &= Measure("store: overwrite SET", text, StoreOperations.OverwriteSet);
         clean &= Measure("store: INCR", numbers, StoreOperations.Increment);
         foreach (var workload in Workload.Strings)
+        {
             clean &= Measure(text, workload);
+        }
+
         clean &= Measure(numbers, new Workload("INCR of many keys", [], [$"INCR {PipelinedRequests.RandomKey}"]));
         clean &= Measure("store: DEL and SET", text, StoreOperations.RemoveAndSet);
         clean &= Measure("store: SET of another length", text, StoreOperations.ResizingSet);
@@ -55,7 +58,9 @@ internal static class QuickRun
             {
                 var prepare = new PipelinedRequests(data, workload.Prepare);
                 for (var i = 0; i < Members / PipelinedRequests.Pipeline; i++)
+                {
                     prepare.ExecuteBatch();
+                }
             }
 
             requests = new PipelinedRequests(data, workload.Commands);
@@ -69,14 +74,18 @@ internal static class QuickRun
         return Measure(name, () =>
         {
             for (var i = 0; i < Operations / PipelinedRequests.Pipeline; i++)
+            {
                 requests.ExecuteBatch();
+            }
         });
     }
 
     private static bool Measure(string name, Dataset data, Func<Dataset, int> operation) => Measure(name, () =>
     {
         for (var i = 0; i < Operations; i++)
+        {
             operation(data);
+        }
     });
 
     private static bool Measure(string name, Action millionOperations)

@@ -68,7 +68,9 @@ public sealed class HostedNodeTests
             InstrumentPublished = (instrument, self) =>
             {
                 if (instrument.Meter.Name == "AkkaKv")
+                {
                     self.EnableMeasurementEvents(instrument);
+                }
             },
         };
         listener.SetMeasurementEventCallback<long>((instrument, value, tags, _) =>

@@ -17,7 +17,9 @@ public sealed class PublicApiTests
             var bases = type.GetInterfaces().Select(Name).Order(StringComparer.Ordinal);
             api.Append($"{type.FullName} : {string.Join(", ", type.BaseType is { } parent ? bases.Prepend(Name(parent)) : bases)}\n");
             foreach (var member in type.GetMembers(Declared).Select(Describe).OfType<string>().Order(StringComparer.Ordinal))
+            {
                 api.Append($"    {member}\n");
+            }
         }
 
         Assert.Equal(File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "PublicApi.txt")), api.ToString());

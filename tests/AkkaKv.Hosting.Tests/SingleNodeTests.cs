@@ -69,7 +69,9 @@ public sealed class SingleNodeTests
         using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
         await Assert.ThrowsAsync<SocketException>(() => socket.ConnectAsync(server.EndPoint));
         if (OperatingSystem.IsLinux())
+        {
             await Eventually.TrueAsync("the node's threads end", () => Task.FromResult(!ThreadNames().Any(name => name.StartsWith("akka-", StringComparison.Ordinal))));
+        }
     }
 
     [Fact]
@@ -78,7 +80,10 @@ public sealed class SingleNodeTests
         await (await AkkaKvServer.StartAsync()).DisposeAsync();
         var before = OwnThreads();
         for (var round = 0; round < 5; round++)
+        {
             await (await AkkaKvServer.StartAsync()).DisposeAsync();
+        }
+
         await Eventually.TrueAsync($"no more than {before} threads", () => Task.FromResult(OwnThreads() <= before));
 
         // The number of thread pool and runtime threads varies with the machine's load.
@@ -94,7 +99,9 @@ public sealed class SingleNodeTests
             var options = new AkkaKvOptions { DataDirectory = directory.FullName, AppendOnly = appendOnly };
             await using (var server = await AkkaKvServer.StartAsync(options))
             await using (var client = await ConnectionMultiplexer.ConnectAsync(server.ConnectionString))
+            {
                 await client.GetDatabase().StringIncrementAsync("starts");
+            }
         }
 
         await using var last = await AkkaKvServer.StartAsync(new AkkaKvOptions { DataDirectory = directory.FullName, AppendOnly = true });
@@ -108,7 +115,10 @@ public sealed class SingleNodeTests
         using var directory = new TestDirectory();
         var options = new AkkaKvOptions { DataDirectory = directory.FullName };
         await using (await AkkaKvServer.StartAsync(options))
+        {
             Assert.Contains("in use", (await Assert.ThrowsAsync<AkkaKvException>(() => AkkaKvServer.StartAsync(options))).Message);
+        }
+
         await using var next = await AkkaKvServer.StartAsync(options);
     }
 

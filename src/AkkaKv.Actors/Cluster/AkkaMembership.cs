@@ -58,7 +58,9 @@ internal sealed class AkkaMembership(ExtendedActorSystem system) : IMembership
         protected override void OnReceive(object message)
         {
             if (message is ClusterEvent.IMemberEvent change)
+            {
                 subscriber.Tell(Translate(change.Member), ActorRefs.NoSender);
+            }
         }
     }
 }

@@ -37,7 +37,10 @@ internal sealed class AssociationReports : HandlerActor
         var reason = cause.Message;
         var now = Environment.TickCount64;
         if (_reported.TryGetValue(error.RemoteAddress, out var reported) && reported.Reason == reason && (cause is not NodeRefusedException || now - reported.At < LogThrottle.SilenceMs))
+        {
             return;
+        }
+
         _reported[error.RemoteAddress] = (reason, now);
         _log.Warning("No connection to node {0}: {1}", error.RemoteAddress, reason);
     }
@@ -45,6 +48,8 @@ internal sealed class AssociationReports : HandlerActor
     private void OnAssociated(AssociatedEvent associated)
     {
         if (_reported.Remove(associated.RemoteAddress))
+        {
             _log.Info("Node {0} is reachable again", associated.RemoteAddress);
+        }
     }
 }

@@ -40,7 +40,9 @@ internal sealed class DowningActor : HandlerActor
         _looking = Context.System.Scheduler.Advanced.ScheduleRepeatedlyCancelable(interval, interval, () =>
         {
             if (_sawUnreachable || _cluster.State.Unreachable.Count > 0)
+            {
                 self.Tell(CheckTick.Instance, ActorRefs.NoSender);
+            }
         });
     }
 
@@ -55,7 +57,10 @@ internal sealed class DowningActor : HandlerActor
         _lookedAt = now;
 
         foreach (var (uid, _) in _reportedAt.Where(report => now - report.Value > ReportValidMs).ToList())
+        {
             _reportedAt.Remove(uid);
+        }
+
         var state = _cluster.State;
         _sawUnreachable = state.Unreachable.Count > 0;
         ReportReached(state);
@@ -72,7 +77,9 @@ internal sealed class DowningActor : HandlerActor
     private void OnReached(MembersReached reached)
     {
         foreach (var uid in reached.Uids)
+        {
             _reportedAt[uid] = Environment.TickCount64;
+        }
     }
 
     /// <summary>The leader is the first reachable member, and every member is reachable in its own view. So all members before the leader also consider themselves the leader.</summary>
@@ -80,13 +87,21 @@ internal sealed class DowningActor : HandlerActor
     {
         List<int> uids = [.. state.Unreachable.Where(member => HasSeenGossip(member, state)).Select(member => member.UniqueAddress.Uid)];
         if (uids.Count == 0)
+        {
             return;
+        }
+
         foreach (var member in state.Members.Where(member => member.Status is MemberStatus.Up or MemberStatus.Leaving))
         {
             if (!member.Address.Equals(_cluster.SelfAddress))
+            {
                 Context.ActorSelection(new RootActorPath(member.Address) / "user" / Self.Path.Name).Tell(new MembersReached(uids), Self);
+            }
+
             if (!state.Unreachable.Contains(member))
+            {
                 return;
+            }
         }
     }
 

@@ -16,11 +16,20 @@ internal sealed class GossipThrottle(Akka.Cluster.Cluster cluster)
         var settings = cluster.Settings;
         var mayReap = interval == settings.UnreachableNodesReaperInterval;
         if (interval != settings.GossipInterval && interval != settings.LeaderActionsInterval && !mayReap)
+        {
             return false;
+        }
+
         if (receiver is not IActorRef { Path: { Name: "daemon", Parent.Name: "core" } })
+        {
             return false;
+        }
+
         if (cluster.State is var state && !ReferenceEquals(state, _judged))
+        {
             (_judged, _isSettled, _addresses) = (state, IsSettled(state), [.. state.Members.Select(member => member.Address)]);
+        }
+
         return _isSettled && (!mayReap || Array.TrueForAll(_addresses, cluster.FailureDetector.IsAvailable));
     }
 

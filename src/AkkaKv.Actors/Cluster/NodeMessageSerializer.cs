@@ -88,13 +88,19 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
             case NodeAnnouncement m:
                 writer.Write((byte)m.Roles.Length);
                 foreach (var role in m.Roles)
+                {
                     writer.Write(role);
+                }
+
                 writer.Write(m.Host);
                 writer.Write(m.Port);
                 writer.Write(m.Id);
                 writer.Write(m.MasterName);
                 if (m.ViewDigest is { } known)
+                {
                     writer.Write(known);
+                }
+
                 WriteMemory(writer, m);
                 break;
             case SettingsUpdate m:
@@ -107,7 +113,10 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
                 SlotMapLayout.Write(writer, m.Map);
                 writer.Write((ushort)m.Shards.Count);
                 foreach (var shard in m.Shards)
+                {
                     SlotMapLayout.Write(writer, shard);
+                }
+
                 writer.Write(m.IsWhole);
                 WriteHostnames(writer, m.Shards);
                 break;
@@ -132,7 +141,10 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
                 writer.Write(m.Hostname);
                 writer.Write(m.NodeTimeoutMs);
                 if (m.Zone is not null)
+                {
                     writer.Write(m.Zone);
+                }
+
                 break;
             case KeyspaceBusyNotice m:
                 writer.Write(m.Host);
@@ -164,12 +176,18 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
             case MembersReached m:
                 writer.Write(m.Uids.Count);
                 foreach (var uid in m.Uids)
+                {
                     writer.Write(uid);
+                }
+
                 break;
             case OtherClusterNotice m:
                 writer.Write(m.MemberCount);
                 if (m.Rank is not { } rank)
+                {
                     break;
+                }
+
                 writer.Write(rank.SentinelCount);
                 writer.Write(rank.FirstAddress);
                 writer.Write(m.Uid);
@@ -225,7 +243,10 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
                 throw new ArgumentException($"{obj.GetType()} is not a node message.", nameof(obj));
         }
         if (obj is SentinelNotice { ClusterId.Length: > 0 } news)
+        {
             writer.Write(news.ClusterId);
+        }
+
         writer.Flush();
         return stream.ToArray();
     }
@@ -289,7 +310,10 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
     private static void WriteMemory(BinaryWriter writer, NodeAnnouncement announcement)
     {
         if (announcement is { ClusterId.Length: 0, Witness: null, Zone.Length: 0 })
+        {
             return;
+        }
+
         writer.Write(announcement.ClusterId);
         writer.Write(announcement.Witness is not null);
         if (announcement.Witness is { } witness)
@@ -301,9 +325,14 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
         }
 
         if (announcement is not { Witness: null, Zone.Length: 0 })
+        {
             writer.Write(announcement.AsksForSettings);
+        }
+
         if (announcement.Zone.Length > 0)
+        {
             writer.Write(announcement.Zone);
+        }
     }
 
     private static void WriteRequests(BinaryWriter writer, IReadOnlyList<byte[][]> requests)
@@ -313,7 +342,9 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
         {
             writer.Write(request.Length);
             foreach (var word in request)
+            {
                 Write(writer, word);
+            }
         }
     }
 
@@ -325,7 +356,10 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
         {
             var words = new List<byte[]>();
             for (var count = reader.ReadInt32(); count > 0; count--)
+            {
                 words.Add(ReadBytes(reader));
+            }
+
             requests.Add([.. words]);
         }
 
@@ -338,7 +372,9 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
         {
             writer.Write(shard.Hostnames.Count > 0);
             foreach (var hostname in shard.Hostnames)
+            {
                 writer.Write(hostname);
+            }
         }
     }
 
@@ -349,7 +385,9 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
         for (var i = 0; i < shards.Length && HasMore(reader); i++)
         {
             if (reader.ReadBoolean())
+            {
                 shards[i] = shards[i] with { Hostnames = [.. shards[i].Nodes.Select(_ => reader.ReadString())] };
+            }
         }
 
         return new ShardsUpdate(map, shards) { IsWhole = isWhole, ClusterId = HasMore(reader) ? reader.ReadString() : "" };
@@ -360,7 +398,10 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
     {
         var uids = new List<int>();
         for (var left = reader.ReadInt32(); left > 0; left--)
+        {
             uids.Add(reader.ReadInt32());
+        }
+
         return new MembersReached(uids);
     }
 
@@ -389,7 +430,10 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
     {
         var length = reader.ReadInt32();
         if (length is < 0 or > ViewLengthMax)
+        {
             throw new InvalidDataException($"A sentinel's view has {length} bytes; at most {ViewLengthMax} are allowed.");
+        }
+
         using var decompressing = new DeflateStream(reader.BaseStream, CompressionMode.Decompress, leaveOpen: true);
         var bytes = new byte[length];
         decompressing.ReadExactly(bytes);
@@ -400,10 +444,16 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
     {
         var count = reader.ReadUInt16();
         if (count > SlotMap.ShardsMax)
+        {
             throw new InvalidDataException($"A sentinel names {count} shards; at most {SlotMap.ShardsMax} are allowed.");
+        }
+
         var shards = new Shard[count];
         for (var i = 0; i < count; i++)
+        {
             shards[i] = SlotMapLayout.ReadShard(reader);
+        }
+
         return shards;
     }
 
@@ -411,10 +461,16 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
     {
         var count = reader.ReadUInt16();
         if (count > SlotMapLayout.ReplicasMax)
+        {
             throw new InvalidDataException($"A sentinel names {count} nodes of a shard; at most {SlotMapLayout.ReplicasMax} are allowed.");
+        }
+
         var nodes = new ShardNode[count];
         for (var i = 0; i < count; i++)
+        {
             nodes[i] = new ShardNode(reader.ReadString(), reader.ReadInt32());
+        }
+
         return nodes;
     }
 
@@ -437,10 +493,16 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
     {
         var count = reader.ReadByte();
         if (count > RolesMax)
+        {
             throw new InvalidDataException($"A node announced {count} roles; at most {RolesMax} are allowed.");
+        }
+
         var roles = ImmutableArray.CreateBuilder<string>(count);
         for (var i = 0; i < count; i++)
+        {
             roles.Add(reader.ReadString());
+        }
+
         return roles.MoveToImmutable();
     }
 }

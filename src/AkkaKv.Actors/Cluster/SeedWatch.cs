@@ -75,19 +75,30 @@ internal sealed class SeedWatch : HandlerActor, IWithTimers
     private void OnAsk()
     {
         if (!IsJoined)
+        {
             return;
+        }
+
         _round++;
         NoteMembers();
         NoteSentinels();
         foreach (var (address, _) in _answers.Where(answer => _round - answer.Value.Round > SilentRoundsMax).ToList())
+        {
             _answers.Remove(address);
+        }
+
         foreach (var (address, _) in _refusals.Where(refusal => _round - refusal.Value.Round > RefusedRoundsMin).ToList())
+        {
             _refusals.Remove(address);
+        }
 
         // Members are queried round-robin, which keeps an idle cluster cheap.
         var known = _seeds.Union(_sentinelsSeenAt.Keys).Where(address => !address.Equals(_cluster.SelfAddress)).ToList();
         foreach (var address in known.Where((address, index) => index == _round % known.Count || !IsMember(address)).Union(_answers.Keys).Union(_refusals.Keys).Union(_strangers))
+        {
             _membership.At(address, Self.Path.Name).Tell(new MembershipRequest(_cluster.SelfUniqueAddress.Uid) { IsStranger = !IsMember(address) }, Self);
+        }
+
         _strangers.Clear();
     }
 
@@ -103,7 +114,10 @@ internal sealed class SeedWatch : HandlerActor, IWithTimers
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             if (!_isNotingFailing)
+            {
                 _log.Warning("Cannot save the list of cluster members: {0}. Retrying until the disk works.", e.Message);
+            }
+
             _isNotingFailing = true;
         }
     }
@@ -111,9 +125,15 @@ internal sealed class SeedWatch : HandlerActor, IWithTimers
     private void NoteSentinels()
     {
         foreach (var member in _cluster.State.Members.Where(member => member.HasRole(RoleNames.Sentinel)))
+        {
             _sentinelsSeenAt[member.Address] = _round;
+        }
+
         foreach (var (address, _) in _sentinelsSeenAt.Where(sentinel => _round - sentinel.Value > FormerSentinelRounds).ToList())
+        {
             _sentinelsSeenAt.Remove(address);
+        }
+
         _memory.Contacts = [.. _sentinelsSeenAt.Keys.Select(ToHostPort)];
     }
 
@@ -121,14 +141,22 @@ internal sealed class SeedWatch : HandlerActor, IWithTimers
     {
         var asker = Sender.Path.Address;
         if (!IsJoined)
+        {
             return;
+        }
 
         // Query the sender back: this node may be the one that must rejoin, and may know no other node of that cluster.
         var isMember = IsMember(asker, asked.Uid);
         if (!isMember || asked.IsStranger)
+        {
             _strangers.Add(asker);
+        }
+
         if (isMember)
+        {
             return;
+        }
+
         var rank = Rank();
         Sender.Tell(new OtherClusterNotice(rank.MemberCount) { Rank = rank, Uid = _cluster.SelfUniqueAddress.Uid }, Self);
     }
@@ -138,13 +166,18 @@ internal sealed class SeedWatch : HandlerActor, IWithTimers
         var node = Sender.Path.Address;
         var (answers, round) = _answers.GetValueOrDefault(node);
         if (!IsJoined || round == _round)
+        {
             return;
+        }
+
         _answers[node] = (++answers, _round);
         var own = Rank();
         if (other.Rank is null ? IsMember(node) : IsMember(node, other.Uid))
         {
             if (other.Rank is { } rank && RejoinPolicy.WasRemoved(answers, _cluster.SelfMember.Status == MemberStatus.Up))
+            {
                 OnRemoved(node, own, rank);
+            }
         }
         else if (RejoinPolicy.JoinsOtherCluster(answers, own, other))
         {
@@ -176,7 +209,9 @@ internal sealed class SeedWatch : HandlerActor, IWithTimers
         var since = _refusals.TryGetValue(node, out var known) ? known.Since : _round;
         _refusals[node] = (since, _round);
         if (IsJoined && _round - since >= RefusedRoundsMin)
+        {
             Rejoin(node, $"The cluster of node {node} has removed this node");
+        }
     }
 
     private void Rejoin(Address through, string reason)

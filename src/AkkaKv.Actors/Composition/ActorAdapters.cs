@@ -51,7 +51,9 @@ internal static class ActorAdapters
         private void Write(LogLevel level, Exception? cause, string format, object?[] arguments)
         {
             if (log.IsEnabled(level))
+            {
                 log.Log(level, cause, arguments.Length == 0 ? format : string.Format(System.Globalization.CultureInfo.InvariantCulture, format, arguments));
+            }
         }
     }
 }

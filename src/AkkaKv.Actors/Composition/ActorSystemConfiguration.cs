@@ -46,10 +46,16 @@ internal static class ActorSystemConfiguration
             .AppendLine(CultureInfo.InvariantCulture, $"akka.cluster.seed-nodes = [{string.Join(", ", cluster.Seeds.Concat(contacts.Where(contact => contact != cluster.Reachable)).Distinct().Select(seed => Quote($"{(cluster.Tls ? "akka.ssl.tcp" : "akka.tcp")}://{cluster.Name}@{seed}")))}]");
         // The first seed node starts its own cluster if no seed answers within this timeout. The others only retry, so theirs can be short.
         if (cluster.Seeds is [var first, ..] && first != cluster.Reachable)
+        {
             text.AppendLine("akka.cluster.seed-node-timeout = 500ms");
+        }
+
         // There may be hundreds of such nodes. Akka.Cluster gossips faster by itself while a change spreads, and sentinels always use the fast rate.
         if (settings.HasShards && !settings.Has(RoleSet.Sentinel))
+        {
             text.AppendLine("akka.cluster.gossip-interval = 1s");
+        }
+
         return akka.WithFallback(ConfigurationFactory.ParseString(text.ToString()).WithFallback(DefaultsOf(settings)));
     }
 
@@ -57,11 +63,19 @@ internal static class ActorSystemConfiguration
     public static IEnumerable<string> Roles(NodeSettings settings)
     {
         if (settings.Has(RoleSet.Data))
+        {
             yield return RoleNames.Data;
+        }
+
         if (settings.Has(RoleSet.Sentinel))
+        {
             yield return RoleNames.Sentinel;
+        }
+
         if (settings.Has(RoleSet.Gateway))
+        {
             yield return RoleNames.Gateway;
+        }
     }
 
     private static Config DefaultsOf(NodeSettings settings)

@@ -22,7 +22,9 @@ internal sealed class ActorTurnScheduler(IActorRef self, ITimerScheduler timers)
     public void Run(Work work)
     {
         if (work.Owner == this)
+        {
             work.Action();
+        }
     }
 
     /// <summary>Work that is due.</summary>

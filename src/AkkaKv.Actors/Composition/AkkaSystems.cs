@@ -43,14 +43,19 @@ public sealed class AkkaSystems(Config akka, ILoggerFactory loggers) : IActorSys
         cluster.ActorOf(Props.Create(() => new DowningActor()), "downing");
         cluster.ActorOf(Props.Create(() => new SeedWatch(settings, FormerMembersOf(settings), memory)), "seeds");
         if (cluster.Scheduler is SleepingScheduler scheduler)
+        {
             scheduler.IsIdle = new GossipThrottle(Akka.Cluster.Cluster.Get(cluster)).IsIdle;
+        }
     }
 
     /// <inheritdoc/>
     public void WarmUp(ActorSystem local, NodeSettings settings)
     {
         if (settings.Roles.HasFlag(RoleSet.Data))
+        {
             local.ActorOf(FullSyncWarmUp.Props(settings.StateDirectory), "rehearsal");
+        }
+
         SystemWorkers.Instance.Run(() => FailoverWarmUp.Run(settings));
     }
 

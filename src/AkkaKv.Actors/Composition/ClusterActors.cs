@@ -110,11 +110,17 @@ internal sealed class ClusterActors : IClusterActorSystem
     private void SendLeaveRequest()
     {
         if (_leaving is not var (request, answered))
+        {
             return;
+        }
+
         Requests.Send<LeaveVerdict>(_place, request, verdict =>
         {
             if (_leaving is null)
+            {
                 return;
+            }
+
             _leaving = null;
             answered(verdict);
         });
@@ -133,7 +139,10 @@ internal sealed class ClusterActors : IClusterActorSystem
     {
         var system = _system;
         if (_localActors.Fence is { } fence)
+        {
             _lease = system.ActorOf(LeaseActor.Props(Settings, fence), "lease");
+        }
+
         if (!Settings.Has(RoleSet.Sentinel))
         {
             Finish(null);
@@ -155,10 +164,15 @@ internal sealed class ClusterActors : IClusterActorSystem
         var (keyspace, _, router) = _localActors;
         _context.Systems.StartMembershipActors(system, Settings, _memory);
         if (Settings.AutoShards is { } found && Settings.Has(RoleSet.Data))
+        {
             _place = system.ActorOf(PlaceActor.Props(Settings, found, keyspace, _context.Control.Reassign), "place");
+        }
+
         _node = system.ActorOf(NodeActor.Props(_context.Machine, Announcement(Settings) with { Zone = Settings.Zone }, keyspace, _sentinel, router, Settings, _memory), "node");
         if (Settings.Has(RoleSet.Data))
+        {
             system.ActorOf(BusyNoticeActor.Props(Settings, keyspace), "pulse");
+        }
     }
 
     private static NodeAnnouncement Announcement(NodeSettings settings)

@@ -16,7 +16,10 @@ internal sealed class LogForwarder : HandlerActor
     private static void Forward(ILoggerFactory loggers, LogEvent e)
     {
         if (IsAboutConnections(e) || (IsOfAkkaItself(e) && Context.System.EventStream.LogLevel > Akka.Event.LogLevel.DebugLevel))
+        {
             return;
+        }
+
         var level = e switch
         {
             Error => LogLevel.Error,
@@ -26,7 +29,9 @@ internal sealed class LogForwarder : HandlerActor
         };
         var logger = loggers.CreateLogger(e.LogClass.Name);
         if (logger.IsEnabled(level))
+        {
             logger.Log(level, e.Cause, "{Message}", e.Message);
+        }
     }
 
     /// <summary>Akka's own lines about membership decisions and shutdown steps are only for debugging. Our actors log the outcomes.</summary>

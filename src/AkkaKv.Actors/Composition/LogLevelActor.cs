@@ -14,6 +14,8 @@ internal sealed class LogLevelActor(Action<LogLevel> changed) : UntypedActor
     protected override void OnReceive(object message)
     {
         if (message is LogLevel level)
+        {
             changed(level);
+        }
     }
 }

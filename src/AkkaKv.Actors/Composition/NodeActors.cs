@@ -82,7 +82,10 @@ internal sealed class NodeActors(NodeContext context) : INodeActors
         context.Systems.Watch(_system, context.Control.OnActorsEnded);
         tls.HandshakeFailed += reason => Log.Debug("A TLS handshake failed: {0}", reason);
         if (_settings.Cluster.Enabled)
+        {
             _cluster = new ClusterActors(context, tls, _system);
+        }
+
         StartData(tls, () => StartRouter(tls, () => StartClusterOrSentinel(tls, Finish, failed), failed), failed);
 
         void Finish()
@@ -107,9 +110,13 @@ internal sealed class NodeActors(NodeContext context) : INodeActors
         Requests.Send<object>(Keyspace, AkkaKv.Node.DataNode.AwaitData.Instance, answer =>
         {
             if (answer is Status.Failure failure)
+            {
                 failed(failure.Cause);
+            }
             else
+            {
                 Requests.Send<object>(_gateway!, DataLoaded.Instance, _ => loaded());
+            }
         });
     }
 
@@ -120,9 +127,13 @@ internal sealed class NodeActors(NodeContext context) : INodeActors
     public void AskToLeave(Action<LeaveVerdict> answered)
     {
         if (_cluster is { } cluster)
+        {
             cluster.AskToLeave(answered);
+        }
         else
+        {
             answered(LeaveVerdict.Go);
+        }
     }
 
     /// <inheritdoc/>
@@ -143,11 +154,17 @@ internal sealed class NodeActors(NodeContext context) : INodeActors
         Certificates?.Dispose();
         context.Files.Dispose();
         if (_system is not { } system)
+        {
             terminated();
+        }
         else if (_cluster is { } cluster)
+        {
             cluster.Stop(() => TerminateLocal(system, terminated));
+        }
         else
+        {
             TerminateLocal(system, terminated);
+        }
     }
 
     private void TerminateLocal(ActorSystem system, Action terminated) => context.Systems.Terminate(system, () => context.Queue.Post(terminated));

@@ -57,7 +57,10 @@ public sealed class NodeHost : INodeListener
     void INodeListener.OnStopped(NodeStopResult outcome)
     {
         if (outcome.Failure is { } failure && !_started.TrySetException(failure))
+        {
             _stopped.SetException(failure);
+        }
+
         _stopped.TrySetResult();
         _started.TrySetResult();
         _ended.SetResult();

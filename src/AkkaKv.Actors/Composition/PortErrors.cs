@@ -16,7 +16,10 @@ internal static class PortErrors
     public static Exception NameSetting(Exception error, string section)
     {
         if (Find<PortException>(error) is { } port)
+        {
             return new NodeStartException($"{section}.{port.Setting}: cannot listen on {new HostPort(port.Host, port.Port)}: {Explain((SocketException)port.InnerException!)}", error);
+        }
+
         return Find<UnixSocketException>(error) is { } unix ? new NodeStartException($"{section}.unix-socket: {unix.Message}", error) : error;
     }
 
@@ -40,7 +43,9 @@ internal static class PortErrors
         for (; e is not null; e = e.InnerException)
         {
             if (e is T error)
+            {
                 return error;
+            }
         }
         return null;
     }

@@ -89,9 +89,13 @@ internal sealed class KeyspaceActor : UntypedActor, IWithTimers, IDataNodeHost
     protected override void OnReceive(object message)
     {
         if (message is AwaitData)
+        {
             AnswerWhenLoaded(Sender);
+        }
         else if (!_node.Receive(message))
+        {
             Unhandled(message);
+        }
     }
 
     private void AnswerWhenLoaded(IActorRef asker) => _node.AwaitData(failure => asker.Tell(failure is null ? Done.Instance : new Status.Failure(failure)));

@@ -38,9 +38,13 @@ public abstract class HandlerActor : UntypedActor
     {
         var type = message.GetType();
         if ((_handlerByType.GetValueOrDefault(type) ?? FindHandler(type)) is { } handle)
+        {
             handle(message);
+        }
         else
+        {
             Unhandled(message);
+        }
     }
 
     private Action<object>? FindHandler(Type type) => _handlers.Find(handler => handler.Type.IsAssignableFrom(type)).Handle is { } found ? _handlerByType[type] = found : null;

@@ -32,9 +32,13 @@ public sealed class InlineDispatcher : MessageDispatcher
     protected override void ExecuteTask(IRunnable run)
     {
         if (!_neverWaits && InlineActorPolicy.IsForbidden)
+        {
             ThreadPool.UnsafeQueueUserWorkItem(run, preferLocal: false);
+        }
         else
+        {
             _trampoline.Value!.Run(run);
+        }
     }
 
     /// <inheritdoc/>
@@ -60,14 +64,21 @@ public sealed class InlineDispatcher : MessageDispatcher
             {
                 run.Run();
                 if (_waiting.Count == 0)
+                {
                     return;
+                }
+
                 var since = Stopwatch.GetTimestamp();
                 while (_waiting.TryDequeue(out var next))
                 {
                     if (Stopwatch.GetElapsedTime(since) < BorrowedMax)
+                    {
                         next.Run();
+                    }
                     else
+                    {
                         ThreadPool.UnsafeQueueUserWorkItem(next, preferLocal: false);
+                    }
                 }
             }
             finally

@@ -33,7 +33,9 @@ internal sealed class SentinelDispatcher : MessageDispatcher
         if (_mayWait)
         {
             lock (_gate)
+            {
                 _mayWait = cell.HasMessages;
+            }
         }
         base.Dispatch(cell, envelope);
     }
@@ -52,9 +54,13 @@ internal sealed class SentinelDispatcher : MessageDispatcher
     protected override void ExecuteTask(IRunnable run)
     {
         if (_mayWait)
+        {
             ThreadPool.UnsafeQueueUserWorkItem(run, preferLocal: false);
+        }
         else
+        {
             _trampoline.Value!.Run(run);
+        }
     }
 
     /// <inheritdoc/>

@@ -71,7 +71,11 @@ public sealed class SleepingScheduler : SchedulerBase, IDisposable
         void Tell()
         {
             var period = Monotonic().Ticks / IdleInterval;
-            if (period == toldIn && IsIdle?.Invoke(receiver, interval) == true) return;
+            if (period == toldIn && IsIdle?.Invoke(receiver, interval) == true)
+            {
+                return;
+            }
+
             toldIn = period;
             receiver.Tell(message, sender);
         }
@@ -96,7 +100,11 @@ public sealed class SleepingScheduler : SchedulerBase, IDisposable
         var entry = new Entry(action, interval, cancelable);
         lock (_lock)
         {
-            if (_stopped) throw new SchedulerException("The scheduler has been shut down.");
+            if (_stopped)
+            {
+                throw new SchedulerException("The scheduler has been shut down.");
+            }
+
             long dueTicks = Monotonic().Ticks + delay.Ticks;
             bool joinsBeat = interval is { Ticks: > 0 } repeated ? repeated.Ticks % Beat == 0 : delay.Ticks >= Beat / 2 && OnBeat(dueTicks, Beat) - dueTicks <= 2 * Lag;
             Enqueue(entry, joinsBeat ? OnBeat(dueTicks, Beat) : dueTicks);
@@ -122,7 +130,10 @@ public sealed class SleepingScheduler : SchedulerBase, IDisposable
             _entriesAfterPurge = Math.Max(64, kept.Count);
         }
         _entries.Enqueue(entry, dueTicks);
-        if (dueTicks < _sleepsUntil) Monitor.Pulse(_lock);
+        if (dueTicks < _sleepsUntil)
+        {
+            Monitor.Pulse(_lock);
+        }
     }
 
     private void Run()
@@ -134,7 +145,9 @@ public sealed class SleepingScheduler : SchedulerBase, IDisposable
             using var batch = HeartbeatBatch.Open();
             Perform(first);
             for (var count = 1; count < BatchLengthMax && TakeDue(waits: false) is { } next; count++)
+            {
                 Perform(next);
+            }
         }
     }
 
@@ -152,13 +165,25 @@ public sealed class SleepingScheduler : SchedulerBase, IDisposable
                     if (waitTicks <= 0 || next.IsCanceled)
                     {
                         _entries.Dequeue();
-                        if (next.IsCanceled) continue;
-                        if (next.Interval is { } interval) Enqueue(next, NextDue(dueTicks, interval.Ticks));
+                        if (next.IsCanceled)
+                        {
+                            continue;
+                        }
+
+                        if (next.Interval is { } interval)
+                        {
+                            Enqueue(next, NextDue(dueTicks, interval.Ticks));
+                        }
+
                         return next;
                     }
                     waitMs = (int)Math.Min(int.MaxValue, (waitTicks + TimeSpan.TicksPerMillisecond - 1) / TimeSpan.TicksPerMillisecond);
                 }
-                if (!waits) break;
+                if (!waits)
+                {
+                    break;
+                }
+
                 _sleepsUntil = next is null ? long.MaxValue : dueTicks;
                 Monitor.Wait(_lock, waitMs);
                 _sleepsUntil = long.MinValue;

@@ -17,9 +17,14 @@ internal static class FailoverWarmUp
     public static void Run(NodeSettings settings)
     {
         if (settings.Roles.HasFlag(RoleSet.Sentinel))
+        {
             SentinelFailoverWarmUp.Run();
+        }
+
         if (!settings.Cluster.Enabled)
+        {
             return;
+        }
 
         FailOnSocket();
         if (settings.Roles.HasFlag(RoleSet.Data))
@@ -49,11 +54,17 @@ internal static class FailoverWarmUp
         var lease = new WriteLease(Name, Name, term: 1, new HostPort(Name, 1), now: 0, epoch: 1);
         lease.Ask(now: 0);
         foreach (var sentinel in (string[])["a", "b"])
+        {
             lease.OnGrant(new LeaseGrant(Name, Name, Term: 1, AskedAt: 0, sentinel, LengthMs: 100, Needed: 2) { Epoch = 1 }, now: 0);
+        }
+
         var leadership = new QuorumLeadership(new QuorumMemberState(Name), [Name]);
         leadership.Lead(lease.Epoch, hasPast: false, lease.IsEstablished(now: 0));
         if (leadership.NextMark() is { } mark)
+        {
             leadership.Marked(mark, mark.Encode().Length);
+        }
+
         leadership.Count(long.MaxValue);
 
         // Warm up the .NET code used to count the members' confirmations and to admit a router.

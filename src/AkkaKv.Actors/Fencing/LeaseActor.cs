@@ -76,17 +76,25 @@ internal sealed class LeaseActor : HandlerActor, IWithTimers
     private void OnMember(ClusterMember member)
     {
         if (_sentinels.Observe(member.Address.ToHostPort(), member.Roles, member.Status))
+        {
             _keeper.OnSentinelFound();
+        }
     }
 
     private void OnFenceRequest(FenceRequest request)
     {
         if (request == FenceRequest.RoleChanged)
+        {
             _keeper.OnRoleChanged();
+        }
         else if (request == FenceRequest.Establish)
+        {
             _keeper.Establish();
+        }
         else
+        {
             _keeper.RequestReplacement();
+        }
     }
 
     private void OnHandOver(IActorRef asker) => _keeper.HandOver(() => asker.Tell(Done.Instance));

@@ -44,7 +44,10 @@ public sealed class LeaseMessageSerializer(ExtendedActorSystem system) : Seriali
     public override byte[] ToBinary(object obj)
     {
         if (obj is not LeaseMessage message)
+        {
             throw new ArgumentException($"{obj.GetType()} is not a message about leases.", nameof(obj));
+        }
+
         using var stream = new MemoryStream();
         using var writer = new BinaryWriter(stream);
         writer.Write(message.MasterName);
@@ -77,7 +80,9 @@ public sealed class LeaseMessageSerializer(ExtendedActorSystem system) : Seriali
                 }
 
                 if (m.SlotMap > 0)
+                {
                     writer.Write(m.SlotMap);
+                }
 
                 break;
         }
@@ -90,7 +95,10 @@ public sealed class LeaseMessageSerializer(ExtendedActorSystem system) : Seriali
     public override object FromBinary(byte[] bytes, string manifest)
     {
         if (manifest is not (RequestManifest or QuorumRequestManifest or ReturnedManifest or HandoverManifest or QuorumHandoverManifest or GrantManifest or QuorumGrantManifest or ShardGrantManifest))
+        {
             throw new ArgumentException($"Unknown message about leases '{manifest}'.", nameof(manifest));
+        }
+
         using var reader = new BinaryReader(new MemoryStream(bytes, writable: false));
         var (masterName, runId, term) = (reader.ReadString(), reader.ReadString(), reader.ReadInt32());
         return manifest switch

@@ -38,7 +38,10 @@ internal static class TakeoverPreloader
     {
         var commandTypes = CommandTypes.Select(name => typeof(CommandEngine).Assembly.GetType($"AkkaKv.Commands.{name}")).OfType<Type>().ToList();
         foreach (var type in NodeTypes.Concat(commandTypes))
+        {
             Load(type);
+        }
+
         return commandTypes.Count == CommandTypes.Length;
     }
 
@@ -47,11 +50,15 @@ internal static class TakeoverPreloader
         foreach (var method in type.GetMethods(Declared).Concat<MethodBase>(type.GetConstructors(Declared)))
         {
             if (!method.IsAbstract && !method.ContainsGenericParameters)
+            {
                 RuntimeHelpers.PrepareMethod(method.MethodHandle);
+            }
         }
 
         // Lambdas and iterators are nested types.
         foreach (var nested in type.GetNestedTypes(Declared).Where(nested => !nested.ContainsGenericParameters))
+        {
             Load(nested);
+        }
     }
 }

@@ -56,13 +56,18 @@ internal sealed class BusyNoticeActor : HandlerActor
     private void CheckStall(long lateMs)
     {
         if (_isStopped)
+        {
             return;
+        }
+
         var forMs = Math.Max(_probe.Check(_machine.Clock.MonotonicMs, lateMs), _machine.Network.LongestStallMs);
 
         // A stall that starts after this check cannot reach the reporting threshold any sooner.
         ScheduleCheck(forMs == 0 && _probe.IsIdle ? Math.Max(_intervalMs, ReportThresholdMs) : _intervalMs);
         if (forMs >= ReportThresholdMs)
+        {
             _self.Tell(new KeyspaceBusyNotice(_gateway.ReachableHost, _gateway.ReachablePort, _probe.RunId, forMs), ActorRefs.NoSender);
+        }
     }
 
     private void ScheduleCheck(long periodMs)

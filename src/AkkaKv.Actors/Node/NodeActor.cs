@@ -62,7 +62,9 @@ public sealed class NodeActor : HandlerActor, IWithTimers
         // Every actor answers Identify, also those of earlier versions.
         _published = new PublishRelay(_links, _members, _messenger, position => new Identify(position), WarnOfDrops);
         if (_memory is not null)
+        {
             _memory.Saved += _announcer.PublishRecord;
+        }
 
         Receive<ActorTurnScheduler.Work>(_turns.Run);
         Receive<MessagePublished>(OnPublished);
@@ -97,7 +99,10 @@ public sealed class NodeActor : HandlerActor, IWithTimers
     {
         // Read here so that a damaged file fails the node's start, and not only the actor.
         if (ClusterRecordKeeper.IsKeptBy(settings))
+        {
             _ = new ClusterRecordFile(machine.Disk, settings.StateDirectory).Read(settings.Membership);
+        }
+
         var props = Akka.Actor.Props.Create(() => new NodeActor(self, keyspace, sentinel, router, settings, rejoin ?? new RejoinState()));
 
         // A sentinel gets a message from every node every second, and forwards it without a thread hop. Not with a keyspace, which would occupy the socket's thread with client requests.
@@ -111,7 +116,9 @@ public sealed class NodeActor : HandlerActor, IWithTimers
         _turns.StartPeriodicTimer(nameof(Repeat), NodeAnnouncer.RepeatInterval, NodeAnnouncer.RepeatInterval, Repeat);
         _announcer.Start();
         if (_self.ViewDigest is not null)
+        {
             _settings?.Fetch();
+        }
     }
 
     /// <inheritdoc/>
@@ -150,13 +157,17 @@ public sealed class NodeActor : HandlerActor, IWithTimers
 
             // A leaving node gets a removal event for every peer; do not log those.
             if (_members.Remove(node, member.Uid) && !_announcer.IsLeaving)
+            {
                 _log.Info("Node {0} has left the cluster", member.Address);
+            }
         }
         else if (member.Status is not (ClusterMemberStatus.Down or ClusterMemberStatus.Exiting) && _members.Add(node, member.Uid, member.Roles))
         {
             _log.Info("Node {0} with roles {1} is in the cluster", member.Address, string.Join(", ", member.Roles));
             if (member.Roles.Contains(RoleNames.Sentinel))
+            {
                 _announcer.Greet(node);
+            }
         }
     }
 
@@ -164,23 +175,34 @@ public sealed class NodeActor : HandlerActor, IWithTimers
     {
         var sender = ReplyTo;
         if (!_announcer.Hear(announcement, Sender.GetNode(), sender))
+        {
             return;
+        }
+
         if (announcement.AsksForSettings)
+        {
             _settings?.OnRequest(sender);
+        }
+
         _sentinel.Tell(announcement, Sender);
     }
 
     private void OnMapAsked()
     {
         if (_memory?.Record.Map is { } map)
+        {
             ReplyTo.Post(new SlotMapResponse(map));
+        }
     }
 
     private void OnShards(ShardsUpdate told)
     {
         _topology.OnShards(told, IsFromThisNode ? _links.Self : Sender.GetNode(), ReplyTo);
         if (!IsFromThisNode)
+        {
             return;
+        }
+
         _messenger.TellRole(RoleNames.Gateway, told);
         _messenger.TellRole(RoleNames.Data, told);
     }
@@ -197,19 +219,28 @@ public sealed class NodeActor : HandlerActor, IWithTimers
         var others = _messenger.FindSentinels();
         var count = others.Count + (_sentinel.IsNobody() ? 0 : 1);
         if (count == 0)
+        {
             return;
+        }
+
         var chosen = asked.Attempt % count;
         if (chosen < others.Count)
+        {
             _messenger.Tell(others[chosen], asked);
+        }
         else
+        {
             _sentinel.Tell(asked, Self);
+        }
     }
 
     private void OnLoad(ShardLoadReport load)
     {
         _sentinel.Tell(load, Sender);
         if (IsFromThisNode)
+        {
             _messenger.TellRole(RoleNames.Sentinel, load);
+        }
     }
 
     /// <summary>Sent to all nodes of the shard; each knows whether it is the master.</summary>
@@ -217,24 +248,34 @@ public sealed class NodeActor : HandlerActor, IWithTimers
     {
         _keyspace.Tell(asked, Sender);
         if (IsFromThisNode)
+        {
             _messenger.TellShard(asked.Share.From, asked);
+        }
     }
 
     /// <summary>Messages published at this node's own master arrive by replication. The announcement tells that master to stop sending them here as well.</summary>
     private void OnPublished(MessagePublished message)
     {
         if (IsFromThisNode)
+        {
             _published.Publish(message);
+        }
         else if (!message.AtReplica && message.ShardName == _self.MasterName)
+        {
             ReplyTo.Post(_announcer.Announcement);
+        }
         else
+        {
             _keyspace.Tell(message, Self);
+        }
     }
 
     private void OnProbeAnswered(ActorIdentity answer)
     {
         if (answer is { MessageId: long position, Subject: { } actor })
+        {
             _published.Confirm(actor.GetNode(), position);
+        }
     }
 
     private void WarnOfDrops(HostPort node, long count) => _log.Warning(
@@ -243,9 +284,13 @@ public sealed class NodeActor : HandlerActor, IWithTimers
     private void OnStatus(DataNodeStatus status)
     {
         if (IsFromThisNode)
+        {
             _announcer.Report(status);
+        }
         else
+        {
             _sentinel.Tell(status, Sender);
+        }
     }
 
     private void OnMasterChanged(MasterChanged change)
@@ -253,7 +298,10 @@ public sealed class NodeActor : HandlerActor, IWithTimers
         _topology.OnMasterChanged(change);
         _router.Tell(change, Sender);
         if (!IsFromThisNode)
+        {
             return;
+        }
+
         _messenger.TellRole(RoleNames.Gateway, change);
         _messenger.TellShard(change.MasterName, change);
     }
@@ -262,14 +310,19 @@ public sealed class NodeActor : HandlerActor, IWithTimers
     {
         _router.Tell(leaves, Sender);
         if (IsFromThisNode)
+        {
             _messenger.TellRole(RoleNames.Gateway, leaves);
+        }
     }
 
     private void OnAskSentinels()
     {
         List<ICanTell> sentinels = [.. _members.With(RoleNames.Sentinel).Select(node => _membership.At(_links.AddressOf(node), ActorNames.Node))];
         if (!_sentinel.IsNobody())
+        {
             sentinels.Add(Self);
+        }
+
         var question = new SentinelViewRequest { OutlookVersion = _hyperion.TryUse() ? SentinelOutlook.Version : 0 };
         Context.ActorOf(SentinelViewsActor.Props(sentinels, question, Sender));
     }
@@ -278,6 +331,8 @@ public sealed class NodeActor : HandlerActor, IWithTimers
     {
         var credentials = StatusCollector.Of(Context)?.Credentials ?? CredentialOutlook.Fine;
         if (!_sentinel.IsNobody())
+        {
             _ = NodeInspector.TellViewAsync(_sentinel, Sender, byHyperion: question.OutlookVersion == SentinelOutlook.Version && _hyperion.TryUse(), credentials);
+        }
     }
 }

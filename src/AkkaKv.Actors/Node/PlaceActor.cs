@@ -56,8 +56,12 @@ internal sealed class PlaceActor : HandlerActor, IWithTimers
     private void OnAnswered(LeavePermissionResponse answer)
     {
         if (Sender.Path.Name == ActorNames.Assignment)
+        {
             _departure.OnDataNodeAnswered();
+        }
         else
+        {
             _departure.OnSentinelAnswered(answer.Verdict);
+        }
     }
 }

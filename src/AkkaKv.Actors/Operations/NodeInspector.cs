@@ -45,7 +45,9 @@ internal sealed class NodeInspector(IActorRef keyspace, IActorRef sentinel, IAct
     public static async Task TellViewAsync(IActorRef sentinel, IActorRef asker, bool byHyperion, CredentialOutlook credentials)
     {
         if (await ViewAsync(sentinel, credentials).ConfigureAwait(false) is { } outlook)
+        {
             asker.Tell(byHyperion ? outlook : OutlookJson.Write(outlook), ActorRefs.NoSender);
+        }
     }
 
     /// <summary>A sentinel's view after it has refreshed INFO from its data nodes; null if it does not answer.</summary>
@@ -61,7 +63,10 @@ internal sealed class NodeInspector(IActorRef keyspace, IActorRef sentinel, IAct
         {
             var answer = await actor.Ask<T>(question, AskTimeout).ConfigureAwait(false);
             if (isFinal(answer, waited.Elapsed))
+            {
                 return answer;
+            }
+
             await Task.Delay(PollInterval).ConfigureAwait(false);
         }
     }
@@ -72,7 +77,10 @@ internal sealed class NodeInspector(IActorRef keyspace, IActorRef sentinel, IAct
         where T : class
     {
         if (actor.IsNobody())
+        {
             return null;
+        }
+
         try
         {
             return await ask().ConfigureAwait(false);

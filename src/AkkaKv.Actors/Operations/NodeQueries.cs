@@ -15,7 +15,10 @@ public sealed class NodeQueries(RunningNode node)
     public async Task<NodeReport> InspectAsync()
     {
         if (node.Actors is not { AreStarted: true } actors)
+        {
             return new NodeReport { Silent = node.Settings.Roles };
+        }
+
         var report = await new NodeInspector(actors.Keyspace, actors.Sentinel, actors.Router).InspectAsync().ConfigureAwait(false);
         return report with { IsStopping = node.State > NodeState.Serving, HasSecretReloadFailed = actors.Secrets is { HasFailed: true }, Tls = actors.Certificates?.Describe() };
     }
@@ -30,7 +33,10 @@ public sealed class NodeQueries(RunningNode node)
     {
         var member = node.Actors.Node;
         if (member.IsNobody())
+        {
             return await NodeInspector.ViewAsync(node.Actors.Sentinel, node.Status.Credentials).ConfigureAwait(false) is { } alone ? [alone] : [];
+        }
+
         try
         {
             var answer = await member.Ask<SentinelViews>(AskSentinels.Instance, ViewTimeout).ConfigureAwait(false);

@@ -53,20 +53,29 @@ internal sealed class SentinelViewsActor : HandlerActor, IWithTimers
     {
         Timers.StartSingleTimer(nameof(DeadlineReached), DeadlineReached.Instance, _sentinels.Count == 0 ? TimeSpan.Zero : FirstAnswerTimeout);
         foreach (var sentinel in _sentinels)
+        {
             sentinel.Tell(_question, Self);
+        }
     }
 
     private void OnView(SentinelOutlook? view)
     {
         if (view is null)
+        {
             return;
+        }
 
         // Earlier releases answer at once but with an incomplete view, so their answer does not shorten the wait.
         if (view.Self.Id.Length > 0)
+        {
             Timers.StartSingleTimer(nameof(NextAnswerTimeout), DeadlineReached.Instance, NextAnswerTimeout);
+        }
+
         _views.Add(view);
         if (_views.Count == _sentinels.Count)
+        {
             Finish();
+        }
     }
 
     private void Finish()

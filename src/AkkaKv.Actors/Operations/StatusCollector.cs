@@ -51,7 +51,10 @@ internal sealed class StatusCollector(RunningNode node, IClock clock) : IStatusS
         lock (_gate)
         {
             if (_latest is null or { IsFaulted: true } or { IsCanceled: true } || (_latest.IsCompletedSuccessfully && clock.MonotonicMs - _latest.Result.EndedAtMs > ReuseMs))
+            {
                 _latest = Task.Run(CollectAsync);
+            }
+
             return _latest;
         }
     }

@@ -25,16 +25,23 @@ internal readonly ref struct HeartbeatBatch
     public static void Flush(NodeAssociation connection)
     {
         if (_isOpen)
+        {
             (_held ??= []).Add(connection);
+        }
         else
+        {
             connection.Flush();
+        }
     }
 
     /// <summary>Sends the buffered frames.</summary>
     public void Dispose()
     {
         if (!_isOutermost)
+        {
             return;
+        }
+
         _isOpen = false;
         while (_held is [.., var connection] held)
         {

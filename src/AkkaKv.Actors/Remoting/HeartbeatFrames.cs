@@ -34,11 +34,16 @@ internal sealed class HeartbeatFrames(ExtendedActorSystem system, Address node)
         foreach (var route in _outbound)
         {
             if (route.Type == message.GetType() && ReferenceEquals(route.Sender, sender) && route.Uid == uid && route.Receiver == receiver && route.Manifest == route.Serializer.Manifest(message))
+            {
                 return [.. route.Header, .. route.Serializer.ToBinary(message)];
+            }
         }
 
         if (sender?.Path is not { Address.HasLocalScope: true } from || !CanName(from) || system.Serialization.FindSerializerFor(message) is not SerializerWithStringManifest serializer)
+        {
             return null;
+        }
+
         var manifest = serializer.Manifest(message);
         var header = Encoding.UTF8.GetBytes(FormattableString.Invariant($"\0{receiver}#{uid} {from.Name}#{from.Uid} {serializer.Identifier} {manifest}\n"));
         _outbound = [.. _outbound.TakeLast(RoutesMax), new Outbound(receiver, uid, sender, message.GetType(), serializer, manifest, header)];
@@ -51,7 +56,10 @@ internal sealed class HeartbeatFrames(ExtendedActorSystem system, Address node)
         try
         {
             if (FindRoute(frame) is not { } route)
+            {
                 return;
+            }
+
             var body = frame[route.Header.Length..];
             if (route.Recent.Find(body) is not { } message)
             {
@@ -71,17 +79,24 @@ internal sealed class HeartbeatFrames(ExtendedActorSystem system, Address node)
         foreach (var known in _inbound)
         {
             if (frame.StartsWith(known.Header))
+            {
                 return known;
+            }
         }
 
         var end = frame.IndexOf((byte)'\n');
         if (end is < 0 or > HeaderLengthMax || Encoding.UTF8.GetString(frame[1..end]).Split(' ') is not [var to, var from, var serializer, var manifest])
+        {
             throw new InvalidDataException("its header is malformed");
+        }
 
         // The actor may not have started yet, so its absence is not remembered.
         var receiver = system.Guardian.GetChild([to]);
         if (receiver.IsNobody())
+        {
             return null;
+        }
+
         var route = new Inbound(frame[..(end + 1)].ToArray(), receiver, system.Provider.ResolveActorRef($"{node}/user/{from}"), int.Parse(serializer, CultureInfo.InvariantCulture), manifest);
         _inbound = [.. _inbound.TakeLast(RoutesMax), route];
         return route;

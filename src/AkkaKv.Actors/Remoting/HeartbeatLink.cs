@@ -42,13 +42,18 @@ internal sealed class HeartbeatLink(ExtendedActorSystem system, Address node)
     {
         var connection = HeartbeatLinks.Carries(message) && Volatile.Read(ref _connection) is { TakesHeartbeats: true } able ? able : null;
         if (connection is not null && IsSettled && connection.TryWriteHeartbeat(target.Name, target.Uid, message, sender))
+        {
             return;
+        }
+
         target.ByRemoting.Tell(message, sender);
 
         // Counted after sending, so that a probe that includes this message in its count is sent after it.
         Interlocked.Increment(ref _sentByRemoting);
         if (connection is not null && !Interlocked.Exchange(ref _isAsking, true))
+        {
             _ = SettleAsync(connection);
+        }
     }
 
     private async Task SettleAsync(NodeAssociation connection)
@@ -57,7 +62,10 @@ internal sealed class HeartbeatLink(ExtendedActorSystem system, Address node)
         {
             await Task.Delay(ProbeDelay).ConfigureAwait(false);
             if (connection != Volatile.Read(ref _connection))
+            {
                 return;
+            }
+
             var sent = Volatile.Read(ref _sentByRemoting);
             await system.ActorSelection(new RootActorPath(node) / "user").Ask(new Identify(null), 2 * connection.ReceiptTimeout).ConfigureAwait(false);
             Volatile.Write(ref _settled, sent);

@@ -49,7 +49,9 @@ internal sealed class HyperionGuard : ITypeFilter
     {
         SkipObject(ref message, declared: null, seen: [], depth: 0);
         if (!message.IsEmpty)
+        {
             throw Refusal("bytes follow its end");
+        }
     }
 
     private static string NameOf(Type type) => $"{type.FullName}, {type.Assembly.GetName().Name}";
@@ -59,7 +61,10 @@ internal sealed class HyperionGuard : ITypeFilter
     private static ReadOnlySpan<byte> Take(ref ReadOnlySpan<byte> rest, int count)
     {
         if ((uint)count > (uint)rest.Length)
+        {
             throw Refusal("it is shorter than it says");
+        }
+
         var taken = rest[..count];
         rest = rest[count..];
         return taken;
@@ -71,29 +76,48 @@ internal sealed class HyperionGuard : ITypeFilter
     private void SkipObject(ref ReadOnlySpan<byte> rest, Type? declared, List<Shape> seen, int depth)
     {
         if (depth > DepthMax)
+        {
             throw Refusal("it is nested too deeply");
+        }
+
         var shape = TakeType(ref rest, seen) ?? throw Refusal("it has a type that is not listed");
         if (declared is not null && shape.Type != declared)
+        {
             throw Refusal($"it has a {shape.Type} instead of a {declared}");
+        }
+
         if (shape.Type.GetElementType() is { } element)
         {
             for (var left = TakeLength(ref rest); left > 0; left--)
+            {
                 SkipObject(ref rest, element, seen, depth + 1);
+            }
+
             return;
         }
 
         foreach (var field in shape.Fields)
         {
             if (field == typeof(bool))
+            {
                 Take(ref rest, sizeof(bool));
+            }
             else if (field == typeof(int))
+            {
                 Take(ref rest, sizeof(int));
+            }
             else if (field == typeof(long))
+            {
                 Take(ref rest, sizeof(long));
+            }
             else if (field == typeof(string))
+            {
                 SkipString(ref rest);
+            }
             else
+            {
                 SkipObject(ref rest, field, seen, depth + 1);
+            }
         }
     }
 
@@ -108,15 +132,24 @@ internal sealed class HyperionGuard : ITypeFilter
     {
         var kind = Take(ref rest, 1)[0];
         if (kind == NumberedType)
+        {
             return seen.ElementAtOrDefault(BinaryPrimitives.ReadUInt16LittleEndian(Take(ref rest, sizeof(ushort))));
+        }
+
         if (kind != NamedType)
+        {
             return null;
+        }
+
         var length = TakeLength(ref rest);
         var name = Take(ref rest, length);
         foreach (var shape in _shapes.Values)
         {
             if (!name.SequenceEqual(shape.Name))
+            {
                 continue;
+            }
+
             seen.Add(shape);
             return shape;
         }

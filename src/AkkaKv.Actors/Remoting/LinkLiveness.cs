@@ -26,7 +26,10 @@ internal sealed class LinkLiveness(long now, long patienceMs)
     {
         _writtenAt = now;
         if (now - _heardAt >= OwedAfterMs)
+        {
             _owedSince ??= now;
+        }
+
         return !(now - _owedSince > patienceMs);
     }
 

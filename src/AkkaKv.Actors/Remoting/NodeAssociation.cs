@@ -78,7 +78,9 @@ internal sealed class NodeAssociation : AssociationHandle
     public override bool Write(ByteString payload)
     {
         if (payload.Length <= _frameLengthMax)
+        {
             return WriteForRemoting(payload.Span);
+        }
 
         // Akka checks the size before it adds its last envelope. False would mean "try again", and block the link permanently.
         _dropped(payload.Length);
@@ -89,7 +91,10 @@ internal sealed class NodeAssociation : AssociationHandle
     public bool TryWriteHeartbeat(string receiver, long uid, object message, IActorRef? sender)
     {
         if (_heartbeats?.Encode(receiver, uid, message, sender) is not { } frame || frame.Length > _frameLengthMax || !Append(frame))
+        {
             return false;
+        }
+
         HeartbeatBatch.Flush(this);
         return true;
     }
@@ -99,7 +104,9 @@ internal sealed class NodeAssociation : AssociationHandle
     public void OnInboundAccepted()
     {
         if (IsOutbound || _hasSentMessage)
+        {
             _isUnread = true;
+        }
     }
 
     /// <summary>Starts sending the buffered frames.</summary>
@@ -108,7 +115,10 @@ internal sealed class NodeAssociation : AssociationHandle
         lock (_gate)
         {
             if (_isSending || _unsentLength == 0)
+            {
                 return;
+            }
+
             _isSending = true;
         }
         _ = SendAsync();
@@ -124,10 +134,15 @@ internal sealed class NodeAssociation : AssociationHandle
         lock (_gate)
         {
             if (_isClosing)
+            {
                 return;
+            }
+
             _isClosing = true;
             if (_isSending || _unsentLength > 0)
+            {
                 return;
+            }
         }
         _stream.Dispose();
     }
@@ -136,7 +151,10 @@ internal sealed class NodeAssociation : AssociationHandle
     public void Abort()
     {
         lock (_gate)
+        {
             _isClosing = true;
+        }
+
         _stream.Dispose();
     }
 
@@ -147,11 +165,16 @@ internal sealed class NodeAssociation : AssociationHandle
     {
         // False means "try again". Akka.Remote would do so with its greeting until the handshake times out, and ignore that the connection has ended.
         if (!Append(payload))
+        {
             return Volatile.Read(ref _isClosing);
+        }
 
         // The offer follows Akka.Remote's greeting, which must be the first frame.
         if (_link is not null && !Interlocked.Exchange(ref _hasOffered, true))
+        {
             Append(HeartbeatFrames.Offer);
+        }
+
         if (HasMessage(payload))
         {
             _hasSentMessage = true;
@@ -165,16 +188,28 @@ internal sealed class NodeAssociation : AssociationHandle
     {
         bool isAlive;
         lock (_gate)
+        {
             isAlive = _liveness.OnWrite(Environment.TickCount64);
+        }
+
         if (!isAlive)
+        {
             Abort();
+        }
+
         lock (_gate)
         {
             if (_isClosing || _unsentLength > UnsentMax)
+            {
                 return false;
+            }
+
             var length = _unsentLength + Frames.HeaderLength + payload.Length;
             if (length > _unsent.Length)
+            {
                 Array.Resize(ref _unsent, Math.Max(length, _unsent.Length * 2));
+            }
+
             BinaryPrimitives.WriteInt32LittleEndian(_unsent.AsSpan(_unsentLength), payload.Length);
             payload.CopyTo(_unsent.AsSpan(_unsentLength + Frames.HeaderLength));
             _unsentLength = length;
@@ -188,9 +223,14 @@ internal sealed class NodeAssociation : AssociationHandle
         var isReceipt = unread.Length == Frames.HeaderLength + LinkLiveness.Receipt.Length && unread.EndsWith(LinkLiveness.Receipt);
         bool isDue;
         lock (_gate)
+        {
             isDue = _liveness.OnReceived(isReceipt, Environment.TickCount64);
+        }
+
         if (isDue && Append(LinkLiveness.Receipt))
+        {
             Flush();
+        }
     }
 
     private async Task SendAsync()
@@ -198,7 +238,9 @@ internal sealed class NodeAssociation : AssociationHandle
         try
         {
             while (TakeUnsent() is { Length: > 0 } bytes)
+            {
                 await _stream.WriteAsync(bytes).ConfigureAwait(false);
+            }
         }
         catch (Exception e) when (e is IOException or ObjectDisposedException)
         {
@@ -221,7 +263,10 @@ internal sealed class NodeAssociation : AssociationHandle
             }
             _isSending = false;
             if (_isClosing)
+            {
                 _stream.Dispose();
+            }
+
             return default;
         }
     }
@@ -241,9 +286,14 @@ internal sealed class NodeAssociation : AssociationHandle
                 var start = Deliver(listener, buffer.AsSpan(0, end), out var frameLength);
                 var kept = buffer.AsSpan(start, end - start);
                 if (frameLength > buffer.Length)
+                {
                     buffer = new byte[frameLength];
+                }
                 else if (kept.Length == 0 && buffer.Length > BufferLengthKept)
+                {
                     buffer = new byte[BufferLengthMin];
+                }
+
                 kept.CopyTo(buffer);
                 end = kept.Length;
             }
@@ -274,16 +324,28 @@ internal sealed class NodeAssociation : AssociationHandle
         {
             frameLength = Frames.HeaderLength + Frames.LengthOf(bytes[start..], _frameLengthMax);
             if (bytes.Length - start < frameLength)
+            {
                 return start;
+            }
+
             var frame = bytes.Slice(start + Frames.HeaderLength, frameLength - Frames.HeaderLength);
             if (_heartbeats is not null && HeartbeatFrames.IsHeartbeat(frame))
+            {
                 _heartbeats.Deliver(frame);
+            }
             else if (frame.SequenceEqual(HeartbeatFrames.Offer))
+            {
                 _takesHeartbeats = true;
+            }
             else if (_isUnread && HasMessage(frame))
+            {
                 throw new IOException("Akka.Remote no longer reads this connection.");
+            }
             else
+            {
                 listener.Notify(new InboundPayload(ByteString.CopyFrom(frame)));
+            }
+
             start += frameLength;
         }
         frameLength = 0;

@@ -47,7 +47,9 @@ internal sealed class NodeHandshake(string secret, string self, string previousS
         await Frames.WriteAsync(stream, Prove(_secret.Current, Kind.Proof, hello, challenge), cancellation).ConfigureAwait(false);
         var welcome = await ReadAsync(stream, Kind.Welcome, cancellation).ConfigureAwait(false);
         if (!CryptographicOperations.FixedTimeEquals(welcome, Prove(_secret.Current, Kind.Welcome, hello, challenge)))
+        {
             throw new NodeRefusedException(RefusalReason.OtherSecret, byThisSide: true);
+        }
     }
 
     /// <summary>Runs the accepting side of the handshake, and returns the caller's address.</summary>
@@ -60,7 +62,9 @@ internal sealed class NodeHandshake(string secret, string self, string previousS
         var hello = await ReadAsync(stream, Kind.Hello, cancellation).ConfigureAwait(false);
         var version = Decode(hello, out var caller, out var called);
         if (version != Version)
+        {
             objection ??= new NodeRefusedException(RefusalReason.OtherVersion, byThisSide: true);
+        }
         else if (called != self)
         {
             objection ??= new NodeRefusedException(
@@ -88,10 +92,16 @@ internal sealed class NodeHandshake(string secret, string self, string previousS
     {
         caller = called = "";
         if (hello.Length < 2 + Magic.Length || hello[0] != (byte)Kind.Hello || !hello[1..].StartsWith(Magic))
+        {
             throw new InvalidDataException("it does not speak the nodes' protocol");
+        }
+
         var version = hello[1 + Magic.Length];
         if (version != Version)
+        {
             return version;
+        }
+
         var rest = hello[(2 + Magic.Length)..];
         caller = Text(ref rest);
         called = Text(ref rest);
@@ -111,7 +121,10 @@ internal sealed class NodeHandshake(string secret, string self, string previousS
     {
         var length = rest.Length < 2 ? int.MaxValue : rest[0] | (rest[1] << 8);
         if (length > AddressLengthMax || length > rest.Length - 2)
+        {
             throw new InvalidDataException("a greeting that is cut off");
+        }
+
         var text = Encoding.UTF8.GetString(rest.Slice(2, length));
         rest = rest[(2 + length)..];
         return text;
@@ -121,7 +134,10 @@ internal sealed class NodeHandshake(string secret, string self, string previousS
     {
         var frame = await Frames.ReadAsync(stream, FrameLengthMax, cancellation).ConfigureAwait(false);
         if (frame is [(byte)Kind.Refusal, var reason])
+        {
             throw new NodeRefusedException((RefusalReason)reason, byThisSide: false);
+        }
+
         return frame[0] == (byte)expected ? frame : throw new InvalidDataException("it does not speak the nodes' protocol");
     }
 

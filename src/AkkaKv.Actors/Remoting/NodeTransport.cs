@@ -54,12 +54,17 @@ public sealed class NodeTransport : Transport
         SchemeIdentifier = _tls is null ? "tcp" : "ssl.tcp";
         MaximumPayloadBytes = config.GetByteSize("maximum-frame-size") ?? 0;
         if (MaximumPayloadBytes is < FrameLengthMin or > int.MaxValue / 4)
+        {
             throw new ConfigurationException($"akka.remote.dot-netty.tcp.maximum-frame-size: {MaximumPayloadBytes} is not between {FrameLengthMin} bytes and 512 MB");
+        }
+
         _handshakeTimeout = config.GetTimeSpan("connection-timeout");
         _flushTimeout = system.Settings.Config.GetTimeSpan("akka.remote.flush-wait-on-shutdown");
         _secret = setup is { HasValue: true, Value.Secret: { } rotating } ? rotating : new RotatingSecret(system.Settings.Config.GetString("akka.remote.secure-cookie", ""));
         if (!_secret.Value.IsSet)
+        {
             throw new ConfigurationException("akka.remote.secure-cookie: is empty");
+        }
     }
 
     /// <inheritdoc/>
@@ -75,7 +80,10 @@ public sealed class NodeTransport : Transport
         _acceptors = TcpAcceptors.Open(host, Config.GetInt("port"), ListenBacklog, socket => _ = WelcomeAsync(socket, (IPEndPoint)socket.RemoteEndPoint!));
         _local = new Address(SchemeIdentifier, System.Name, announced.Host.Length > 0 ? announced.Host : host, announced.Port != 0 ? announced.Port : _acceptors[0].LocalEndPoint.Port);
         foreach (var acceptor in _acceptors)
+        {
             acceptor.Start();
+        }
+
         return await Task.FromResult((_local, _listener)).ConfigureAwait(false);
     }
 
@@ -99,15 +107,24 @@ public sealed class NodeTransport : Transport
     public override async Task<bool> Shutdown()
     {
         foreach (var acceptor in _acceptors)
+        {
             acceptor.Dispose();
+        }
+
         var associations = _associations.Keys.ToArray();
         foreach (var association in associations)
+        {
             association.Close();
+        }
+
         var ended = Task.WhenAll(associations.Select(association => association.Ended));
         await Task.WhenAny(ended, Task.Delay(_flushTimeout)).ConfigureAwait(false);
         await _shutdown.CancelAsync().ConfigureAwait(false);
         foreach (var association in associations)
+        {
             association.Abort();
+        }
+
         return ended.IsCompleted;
     }
 
@@ -143,7 +160,10 @@ public sealed class NodeTransport : Transport
         try
         {
             if (_tls is not null)
+            {
                 stream = await NodeTls.ConnectAsync(stream, _tls, cancellation).ConfigureAwait(false);
+            }
+
             await new NodeHandshake(secret, _local.ToString()).CallAsync(stream, remote.ToString(), cancellation).ConfigureAwait(false);
             return stream;
         }
@@ -165,7 +185,10 @@ public sealed class NodeTransport : Transport
         };
         _associations[association] = true;
         if (isOutbound)
+        {
             CloseOtherCalls(association);
+        }
+
         association.Ended.ContinueWith(_ => _associations.TryRemove(association, out var _), TaskScheduler.Default);
         return association;
     }
@@ -174,7 +197,9 @@ public sealed class NodeTransport : Transport
     private void CloseOtherCalls(NodeAssociation call)
     {
         foreach (var other in ConnectionsTo(call.RemoteAddress).Where(other => other.IsOutbound && other != call))
+        {
             other.Close();
+        }
     }
 
     private IEnumerable<NodeAssociation> ConnectionsTo(Address remote) => _associations.Keys.Where(association => association.RemoteAddress.Equals(remote));
@@ -182,9 +207,14 @@ public sealed class NodeTransport : Transport
     private void OnAssociated(AssociatedEvent associated)
     {
         if (!associated.IsInbound)
+        {
             return;
+        }
+
         foreach (var association in ConnectionsTo(associated.RemoteAddress.WithProtocol(SchemeIdentifier)))
+        {
             association.OnInboundAccepted();
+        }
     }
 
     private async Task WelcomeAsync(Socket socket, IPEndPoint caller)
@@ -201,7 +231,9 @@ public sealed class NodeTransport : Transport
             {
                 (stream, var refusal) = await NodeTls.AcceptAsync(stream, _tls, deadline.Token).ConfigureAwait(false);
                 if (refusal is not null)
+                {
                     objection = new NodeRefusedException(RefusalReason.OtherAuthority, byThisSide: true, $"it is no process of this cluster: {refusal}");
+                }
             }
             var (current, previous) = _secret.Value;
             var remote = Address.Parse(await new NodeHandshake(current, _local.ToString(), previous).AnswerAsync(stream, objection, deadline.Token).ConfigureAwait(false));
@@ -212,7 +244,9 @@ public sealed class NodeTransport : Transport
         {
             await stream.DisposeAsync().ConfigureAwait(false);
             if (!_shutdown.IsCancellationRequested && _lines.IsDue($"{caller.Address} {e.Message}", Environment.TickCount64))
+            {
                 _log.Warning("Connection from {0} closed: {1}", caller, Explain(e));
+            }
         }
         finally
         {

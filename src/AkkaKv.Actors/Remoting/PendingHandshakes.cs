@@ -13,7 +13,9 @@ internal sealed class PendingHandshakes(int countMax)
         get
         {
             lock (_gate)
+            {
                 return _streams.Count;
+            }
         }
     }
 
@@ -41,7 +43,9 @@ internal sealed class PendingHandshakes(int countMax)
         lock (_gate)
         {
             if (node.List is not null)
+            {
                 _streams.Remove(node);
+            }
         }
     }
 }

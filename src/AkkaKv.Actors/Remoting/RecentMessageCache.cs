@@ -16,7 +16,10 @@ internal sealed class RecentMessageCache
     public void Add(byte[] body, object message)
     {
         if (message is not SentinelHello || _byHash.Count >= HellosMax)
+        {
             _byHash.Clear();
+        }
+
         _byHash[Hash(body)] = (body, message);
     }
 

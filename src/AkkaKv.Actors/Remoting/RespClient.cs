@@ -57,18 +57,29 @@ public sealed class RespClient : IDisposable
         {
             ParseStatus status = _reader.Read(_buffer.AsSpan(0, _end), ref _start, out RespValue value);
             if (status == ParseStatus.Ok)
+            {
                 return value;
+            }
+
             if (status == ParseStatus.Error)
+            {
                 throw new IOException($"no RESP: {_reader.ErrorMessage}");
+            }
 
             _buffer.AsSpan(_start, _end - _start).CopyTo(_buffer);
             _end -= _start;
             _start = 0;
             if (_end == _buffer.Length)
+            {
                 Array.Resize(ref _buffer, _buffer.Length * 2);
+            }
+
             int received = await ReadAsync(cancel).ConfigureAwait(false);
             if (received == 0)
+            {
                 throw new IOException("the connection was closed");
+            }
+
             _end += received;
         }
     }

@@ -7,14 +7,19 @@ internal static class TrailingField
     public static void Write(BinaryWriter writer, string value)
     {
         if (value.Length > 0)
+        {
             writer.Write(value);
+        }
     }
 
     /// <summary>Writes two optional strings. The first is omitted only if both are empty.</summary>
     public static void Write(BinaryWriter writer, string first, string second)
     {
         if (first.Length > 0 || second.Length > 0)
+        {
             writer.Write(first);
+        }
+
         Write(writer, second);
     }
 

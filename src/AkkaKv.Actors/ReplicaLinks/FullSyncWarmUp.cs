@@ -83,7 +83,9 @@ internal sealed class FullSyncWarmUp : HandlerActor, IWithTimers
         replicas.FullSyncs.Cron();
         turn.End();
         if (replicas.Roster.Views(_machine.Clock.MonotonicMs).All(replica => replica.State == ReplicaState.Online))
+        {
             Context.Stop(Self);
+        }
     }
 
     private static ClientSession Connect(KeyspaceTurn turn) => turn.Engine.Connect(new NullReplicaConnection(), "", "", turn.NowMs);
@@ -96,7 +98,9 @@ internal sealed class FullSyncWarmUp : HandlerActor, IWithTimers
         session.Kind = SessionKind.Master;
         session.IsAuthenticated = true;
         for (var index = 0; index < batch.Count; index++)
+        {
             turn.Engine.Execute(session, batch[index], turn.NowMs);
+        }
     }
 
     private sealed class Begin

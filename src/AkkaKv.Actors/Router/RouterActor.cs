@@ -56,7 +56,9 @@ public sealed class RouterActor : HandlerActor, IWithTimers
     protected override void PreStart()
     {
         foreach (var sentinel in _router.Sentinels)
+        {
             Context.ActorOf(SentinelLinkActor.Props(sentinel, _masterName, _router.LinkTls), $"sentinel-{sentinel.Host}-{sentinel.Port}");
+        }
     }
 
     /// <inheritdoc/>
@@ -79,7 +81,9 @@ public sealed class RouterActor : HandlerActor, IWithTimers
     private void OnTick(Ticker ticker)
     {
         if (!ticker.Tick())
+        {
             Timers.Cancel(ticker);
+        }
     }
 }
 

@@ -35,7 +35,10 @@ internal sealed class MonitorActor : HandlerActor, IWithTimers
         Receive<DescribeMaster>(question =>
         {
             if (question == DescribeMaster.Refreshed)
+            {
                 _driver.Step(new InfoRefreshRequested());
+            }
+
             Sender.Tell(MasterReport.Of(monitor, machine.Clock.SentinelMs()));
         });
     }
@@ -60,6 +63,8 @@ internal sealed class MonitorActor : HandlerActor, IWithTimers
     private void OnLinkEnded(LinkEnded ended)
     {
         if (_links.OnEnded(ended) is { } lost)
+        {
             _driver.Step(lost);
+        }
     }
 }

@@ -194,7 +194,10 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
         _profile.ListeningPort = endPoint.Port;
         _log.Info("Sentinel ID is {0}", _profile.MyId);
         foreach (var master in SentinelConfiguration.WatchedAtStart(_settings, _journal.State))
+        {
             _masters.WatchDeclared(master);
+        }
+
         _port.Start();
         _shards?.Step(null);
         Sender.Tell(new Listening(endPoint));
@@ -204,7 +207,10 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
     {
         _foreign = cluster.Foreign;
         if (_profile.ClusterId == cluster.ClusterId)
+        {
             return;
+        }
+
         _profile.ClusterId = cluster.ClusterId;
         _masters.TellAll(new IdentityChanged(_profile.Identity));
     }
@@ -218,14 +224,19 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
     private void OnLeaveAsked(LeavePermissionRequest asked)
     {
         if (_shards?.Hear(asked) is { } answer)
+        {
             ReplyTo.Post(answer);
+        }
     }
 
     private void OnPersist(PersistState persist)
     {
         var monitor = Sender;
         if (_masters.Find(persist.State.Name) is null)
+        {
             return;
+        }
+
         _journal.Change(_journal.State.With(persist.State), () => monitor.Tell(new StatePersisted(persist.Ticket)));
         _writer.Schedule();
     }
@@ -233,6 +244,8 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
     private void OnEvent(PublishEvent happened)
     {
         if (_events.Record(happened))
+        {
             _clients.Publish(happened.Channel, happened.Message);
+        }
     }
 }

@@ -42,7 +42,10 @@ public sealed class SentinelMessageSerializer(ExtendedActorSystem system) : Seri
         using var stream = new MemoryStream();
         using var writer = new BinaryWriter(stream);
         if (obj is not PeerMessage message)
+        {
             throw new ArgumentException($"{obj.GetType()} is not a message between sentinels.", nameof(obj));
+        }
+
         writer.Write(message.MasterName);
         writer.Write(message.SenderId);
         switch (message)
@@ -60,7 +63,10 @@ public sealed class SentinelMessageSerializer(ExtendedActorSystem system) : Seri
                 Write(writer, m.Successor ?? new HostPort("", 0));
                 writer.Write(m.Replicas.Addresses.Count);
                 foreach (var replica in m.Replicas.Addresses)
+                {
                     Write(writer, replica);
+                }
+
                 if (m.MasterEpoch is { Number: > 0 } epoch)
                 {
                     writer.Write(epoch.Number);
@@ -130,7 +136,10 @@ public sealed class SentinelMessageSerializer(ExtendedActorSystem system) : Seri
         // The list grows as addresses are read, so a false count allocates no memory.
         var addresses = new List<HostPort>();
         for (var index = 0; index < count; index++)
+        {
             addresses.Add(ReadAddress(reader));
+        }
+
         return new AddressSet(addresses);
     }
 

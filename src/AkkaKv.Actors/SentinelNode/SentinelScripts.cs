@@ -39,7 +39,10 @@ internal sealed class SentinelScripts(IActorRef self, ITurnScheduler turns, Acti
     public void OnEnded(ScriptEnded ended)
     {
         if (!_processes.Remove(ended.Number, out var process))
+        {
             return;
+        }
+
         var exit = ScriptExit.Of(process.ExitCode);
         process.Dispose();
         _queue.Ended(clock.SentinelMs(), ended.Number, exit.Code, exit.Signal, _outbox);
@@ -78,11 +81,17 @@ internal sealed class SentinelScripts(IActorRef self, ITurnScheduler turns, Acti
     {
         var info = new ProcessStartInfo(job.Path) { UseShellExecute = false };
         foreach (var argument in job.Arguments.Skip(1))
+        {
             info.ArgumentList.Add(argument);
+        }
+
         try
         {
             if (Process.Start(info) is not { } process)
+            {
                 throw new InvalidOperationException("no process was started");
+            }
+
             _processes.Add(job.Number, process);
             _queue.Started(job.Number, process.Id, _outbox);
             process.WaitForExitAsync().PipeTo(self, success: () => new ScriptEnded(job.Number), failure: _ => new ScriptEnded(job.Number));

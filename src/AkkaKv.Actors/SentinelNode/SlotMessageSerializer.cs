@@ -39,7 +39,10 @@ public sealed class SlotMessageSerializer(ExtendedActorSystem system) : Serializ
     public override byte[] ToBinary(object obj)
     {
         if (obj is not SlotMessage message)
+        {
             throw new ArgumentException($"{obj.GetType()} is not a message about slots.", nameof(obj));
+        }
+
         using var stream = new MemoryStream();
         using var writer = new BinaryWriter(stream);
         writer.Write(message.SenderId);

@@ -42,7 +42,10 @@ internal sealed class ArchiveFiles(JobEventLoop loop, IArchiveStore store, bool 
     {
         using var download = new ResumingDownload(this, name);
         if (await download.OpenAsync(stop) is not { } length)
+        {
             return null;
+        }
+
         var bytes = length <= ManifestJson.BytesMax ? new byte[length] : throw Damaged(name, "it is too large");
         await download.FillAsync(bytes, stop);
         return bytes;
@@ -99,12 +102,18 @@ internal sealed class ArchiveFiles(JobEventLoop loop, IArchiveStore store, bool 
         {
             var piece = buffer.AsMemory(0, (int)Math.Min(left, buffer.Length));
             if (piece.IsEmpty)
+            {
                 return piece;
+            }
+
             await download.FillAsync(piece, reading.Token);
             await loop.OffloadAsync(() => hash.AppendData(piece.Span));
             left -= piece.Length;
             if (left == 0)
+            {
                 CheckHash(name, file, Convert.ToHexStringLower(hash.GetCurrentHash()));
+            }
+
             return piece;
         }
     }
@@ -112,13 +121,17 @@ internal sealed class ArchiveFiles(JobEventLoop loop, IArchiveStore store, bool 
     private void CheckLength(string name, StoredFile file, long? length)
     {
         if (length != file.Bytes)
+        {
             throw length is null ? Missing(name) : Damaged(name, $"it has {length} bytes instead of {file.Bytes}");
+        }
     }
 
     private void CheckHash(string name, StoredFile file, string sha256)
     {
         if (sha256 != file.Sha256)
+        {
             throw Damaged(name, "its checksum is wrong");
+        }
     }
 
     /// <summary>A download that reopens the file at the same offset after a failed read.</summary>

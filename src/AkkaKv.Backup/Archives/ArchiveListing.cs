@@ -74,15 +74,21 @@ internal sealed record ArchiveListing(IReadOnlyList<RestorableRange> Ranges, IRe
         foreach (var flush in flushes.OrderBy(flush => flush.Event.TimeMs).DistinctBy(flush => (flush.Chain.Shard, flush.Chain.End.ReplicationId, flush.Event.Offset, flush.Action)))
         {
             while (firstRecent < groups.Count && groups[firstRecent][0].Event.TimeMs < flush.Event.TimeMs - FlushSpreadMs)
+            {
                 firstRecent++;
+            }
 
             // Client addresses are not compared: one client has a different port at each shard.
             var same = groups.FindIndex(firstRecent, group =>
                 group[0].Action == flush.Action && group.All(other => other.Chain.Shard != flush.Chain.Shard || other.Event.Offset == flush.Event.Offset));
             if (same < 0)
+            {
                 groups.Add([flush]);
+            }
             else
+            {
                 groups[same].Add(flush);
+            }
         }
 
         return groups.Select(group => new ListedFlush(

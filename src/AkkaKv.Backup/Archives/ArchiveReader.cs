@@ -19,7 +19,10 @@ internal sealed class ArchiveReader(ArchiveFiles files, IReadOnlyList<BackupFold
         var files = new ArchiveFiles(loop, store);
         var backups = await BackupFolder.LoadAllAsync(files, stop);
         foreach (var backup in backups.Where(backup => backup.Damage is not null))
+        {
             loop.Log.Warning("{0}", backup.Damage!.Message);
+        }
+
         return new ArchiveReader(files, backups);
     }
 
@@ -34,7 +37,10 @@ internal sealed class ArchiveReader(ArchiveFiles files, IReadOnlyList<BackupFold
         {
             var last = await backup.ReadAsync(manifest => _pages.FindLastAsync(backup.Index, ListKinds.Points, manifest.Points, timeMs, stop), stop);
             if (last?.TimeMs == timeMs)
+            {
                 return (last, last);
+            }
+
             var first = await backup.ReadAsync(manifest => _pages.FindFirstAsync(backup.Index, ListKinds.Points, manifest.Points, timeMs, long.MaxValue, stop), stop);
             before = before is null || last?.TimeMs > before.TimeMs ? last : before;
             after = after is null || first?.TimeMs < after.TimeMs ? first : after;
@@ -55,7 +61,10 @@ internal sealed class ArchiveReader(ArchiveFiles files, IReadOnlyList<BackupFold
         {
             events = (chain.Events, await _pages.ReadAllAsync(ArchiveNames.FolderOf(chainId), ListKinds.Events, chain.Events, stop));
             if (_events.Count >= CachedEventLists)
+            {
                 _events.Clear();
+            }
+
             _events[chainId] = events;
         }
 
@@ -69,7 +78,9 @@ internal sealed class ArchiveReader(ArchiveFiles files, IReadOnlyList<BackupFold
         var chain = await ReadChainAsync(chainId, stop, Task.FromResult);
         await using var pieces = files.StreamAsync(ArchiveNames.FolderOf(chainId), chain.Base, stop).GetAsyncEnumerator(stop);
         while (await MoveNextAsync())
+        {
             yield return pieces.Current;
+        }
 
         Task<bool> MoveNextAsync()
         {
@@ -112,7 +123,10 @@ internal sealed class ArchiveReader(ArchiveFiles files, IReadOnlyList<BackupFold
     {
         var (folder, segment) = (ArchiveNames.FolderOf(chainId), await FindSegmentAsync(chain, fromOffset, stop));
         if (segment.End() < toOffset)
+        {
             throw files.Damaged($"{folder}/{segment.File.Name}", $"it ends before offset {toOffset}");
+        }
+
         return (await files.ReadAsync(folder, segment.File, stop)).Slice((int)(fromOffset - segment.Offset), (int)(toOffset - fromOffset));
     });
 

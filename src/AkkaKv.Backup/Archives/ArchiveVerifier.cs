@@ -45,13 +45,20 @@ internal sealed class ArchiveVerifier
         foreach (var backup in await BackupFolder.LoadAllAsync(_files, _stop))
         {
             if (backup.Damage is { } damage)
+            {
                 Report(damage);
+            }
+
             await TryAsync(() => CheckSpareAsync(backup));
             chains.AddRange((await CheckIndexAsync(backup)).Select(chain => (backup, chain)));
             if (backup.IsUnfinished)
+            {
                 _leftovers.Add(backup.Name);
+            }
             else if (backup.Damage is null)
+            {
                 await StoreTasks.SettleAsync(FindLeftoversAsync(backup));
+            }
         }
 
         _progress.TotalBytes = chains.Sum(found => found.Chain.CountBytes());
@@ -62,7 +69,9 @@ internal sealed class ArchiveVerifier
             await CheckLogAsync(new ArchiveReader(_files, [backup]), chain);
             await _pages.ReadAllAsync(ArchiveNames.FolderOf(chain.Id), ListKinds.Events, chain.Events, _stop);
             if (_problems.Count > known)
+            {
                 await TryAsync(() => ForgetIfExpiredAsync(backup, chain, known));
+            }
         }
 
         return new VerifyReport(_fileCount, _bytes, _points, [.. _problems.Distinct()], _leftovers.ConvertAll(_files.PathOf));
@@ -113,11 +122,16 @@ internal sealed class ArchiveVerifier
         await foreach (var point in _pages.WalkAsync(backup.Index, ListKinds.Points, manifest.Points, _stop))
         {
             if (point.TimeMs <= lastMs)
+            {
                 ReportOnce("its points are out of order");
+            }
+
             foreach (var shard in point.Shards)
             {
                 if (byId.TryGetValue(shard.ChainId, out var chain) ? shard.Offset < chain.BaseOffset || shard.Offset > chain.End.Offset : hasAllChains)
+                {
                     ReportOnce($"a point needs data that {ArchiveNames.FolderOf(shard.ChainId)} does not have");
+                }
             }
 
             (count, lastMs) = (count + 1, point.TimeMs);
@@ -128,7 +142,9 @@ internal sealed class ArchiveVerifier
         void ReportOnce(string problem)
         {
             if (reported.Add(problem))
+            {
                 Report(_files.Damaged(ArchiveNames.Root(backup.Name, ArchiveNames.ManifestPrefix, manifest.Sequence), problem));
+            }
         }
     }
 
@@ -164,11 +180,16 @@ internal sealed class ArchiveVerifier
             offset = segment.End();
             ahead.Enqueue((segment, reader.ReadSegmentAsync(chain.Id, segment.Offset, offset, _stop)));
             if (ahead.Count == ArchiveFiles.Parallelism)
+            {
                 await TryAsync(CheckNextAsync);
+            }
         }
 
         while (ahead.Count > 0)
+        {
             await TryAsync(CheckNextAsync);
+        }
+
         Require(offset == chain.End.Offset, folder, $"its log ends at offset {offset} instead of {chain.End.Offset}");
 
         async Task CheckNextAsync()
@@ -179,7 +200,10 @@ internal sealed class ArchiveVerifier
             var problem = _problems.Count > known ? null : await _files.Loop.OffloadAsync(() => FindProblem(commands, bytes));
             ArrayPool<byte>.Shared.Return(bytes.Array!);
             if (problem is not null)
+            {
                 _problems.Add($"{_files.PathOf($"{folder}/{segment.File.Name}")} cannot be restored: {problem}.");
+            }
+
             Require(segment.End() < chain.End.Offset || !commands.IsInsideCommand, $"{folder}/{segment.File.Name}", "it does not consist of whole commands");
             Count(segment.File);
         }
@@ -188,7 +212,9 @@ internal sealed class ArchiveVerifier
         void Require(bool condition, string name, string problem)
         {
             if (!condition && _problems.Count == known)
+            {
                 Report(_files.Damaged(name, problem));
+            }
         }
     }
 
@@ -200,7 +226,9 @@ internal sealed class ArchiveVerifier
             for (var i = 0; i < batch.Count; i++)
             {
                 if (!StreamCommand.IsSlotFlush(batch[i]))
+                {
                     StreamCommand.RowOf(batch[i]);
+                }
             }
 
             return null;
@@ -215,7 +243,9 @@ internal sealed class ArchiveVerifier
     {
         await backup.HasChangedAsync(backup.Manifest, _stop);
         if (await backup.ReadAsync(manifest => backup.FindChainAsync(new PageReader(_files), manifest, chain.Id, _stop), _stop) is null)
+        {
             _problems.RemoveRange(firstProblem, _problems.Count - firstProblem);
+        }
     }
 
     private async Task TryAsync(Func<Task> check)

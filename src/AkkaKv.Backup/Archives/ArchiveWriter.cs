@@ -74,7 +74,10 @@ internal sealed class ArchiveWriter : IArchiveWriter, IDisposable
         writer.Resumable = [.. (await StoreTasks.MapAsync(backup.Manifest.Chains, chain => writer.TryResumeAsync(chain, stop))).OfType<Chain>()];
         files.Retries.RepeatsRefusals = options.IsContinuous;
         if (backup.Manifest.Run > 1)
+        {
             writer._committer.Sweep();
+        }
+
         writer._running = writer.RunAsync();
         return writer;
     }
@@ -97,7 +100,10 @@ internal sealed class ArchiveWriter : IArchiveWriter, IDisposable
     {
         _failure?.Throw();
         if (!_openLogs.TryGetValue(chainId, out var log) || log.To + commands.Length != end.Offset)
+        {
             throw new InvalidOperationException($"{commands.Length} bytes that end at {end.Offset} do not continue {chainId} at {log.To}.");
+        }
+
         _openLogs[chainId] = (log.From, end.Offset);
         var change = _batch.ChangeOf(chainId);
         change.Append(commands);
@@ -105,7 +111,9 @@ internal sealed class ArchiveWriter : IArchiveWriter, IDisposable
         change.End = end;
         _batch.Bytes += commands.Length;
         if (_batch.Bytes >= EarlyFlushBytes)
+        {
             _due.Notify();
+        }
     }
 
     public void MarkReplacement(string chainId, string formerChainId) => _batch.ChangeOf(chainId).Replaces = formerChainId;
@@ -114,13 +122,21 @@ internal sealed class ArchiveWriter : IArchiveWriter, IDisposable
     {
         _failure?.Throw();
         if (point.Shards.FirstOrDefault(shard => !_openLogs.TryGetValue(shard.ChainId, out var log) || shard.Offset < log.From || shard.Offset > log.To) is { } uncovered)
+        {
             throw new InvalidOperationException($"The log of {uncovered.ChainId} does not have offset {uncovered.Offset}.");
+        }
 
         // The newest state must stay the last point when the clock is set back.
         if (point.TimeMs <= _lastAdded?.TimeMs)
+        {
             point = point with { TimeMs = _lastAdded.TimeMs + 1 };
+        }
+
         foreach (var change in point.Shards.Select(shard => _batch.ChangeOf(shard.ChainId)))
+        {
             (change.FirstPointMs, change.LastPointMs) = (change.FirstPointMs ?? point.TimeMs, point.TimeMs);
+        }
+
         _batch.Points.Add(_lastAdded = point);
         _batch.Bytes += PointBytesPerShard * (point.Shards.Count + 1);
     }
@@ -128,7 +144,9 @@ internal sealed class ArchiveWriter : IArchiveWriter, IDisposable
     public void EndChain(string chainId)
     {
         if (_openLogs.Remove(chainId) && _options.IsContinuous)
+        {
             _batch.ChangeOf(chainId).HasEnded = true;
+        }
     }
 
     public async Task FlushAsync(CancellationToken stop)
@@ -153,7 +171,10 @@ internal sealed class ArchiveWriter : IArchiveWriter, IDisposable
         var stop = patience.Token;
         _committer.Clean(() => _running);
         if (!_options.IsContinuous && LastStored is null)
+        {
             _committer.Clean(() => SingleBackups.DeleteAsync(_files, _backup.Name, keepsFinished: true, stop));
+        }
+
         await _committer.WaitForCleaningAsync(CleaningPatienceMs, CancellationToken.None);
         patience.Cancel();
     }
@@ -184,10 +205,15 @@ internal sealed class ArchiveWriter : IArchiveWriter, IDisposable
             for (var startMs = _files.Loop.NowMs; ;)
             {
                 if (!_batch.IsAwaited && _batch.Bytes < EarlyFlushBytes)
+                {
                     await _due.WaitAsync(Math.Max(1, _options.FlushIntervalMs - (_files.Loop.NowMs - startMs)), _closed.Token);
+                }
+
                 startMs = _files.Loop.NowMs;
                 if (_batch.IsAwaited || !_batch.IsEmpty)
+                {
                     await StoreBatchAsync();
+                }
             }
         }
         catch (Exception e)

@@ -69,7 +69,10 @@ internal sealed class BackupFolder(ArchiveFiles files, string name)
             catch (BackupException e) when (e.Failure == BackupFailureKind.Damaged && e.Message != lastProblem)
             {
                 if (!await HasChangedAsync(manifest, stop))
+                {
                     throw;
+                }
+
                 lastProblem = e.Message;
             }
         }
@@ -83,7 +86,10 @@ internal sealed class BackupFolder(ArchiveFiles files, string name)
         var fresh = new BackupFolder(files, name);
         await fresh.LoadAsync(stop);
         if (fresh.Damage is null && (fresh.Manifest.Sequence > Manifest.Sequence || fresh.Manifest.Sequence == 0))
+        {
             (Manifest, Entries) = (fresh.Manifest, fresh.Entries);
+        }
+
         return Manifest.Sequence != since.Sequence;
     }
 
@@ -107,7 +113,9 @@ internal sealed class BackupFolder(ArchiveFiles files, string name)
             if (FindNewest(ArchiveNames.ManifestPrefix) is { } sequence && sequence >= (spare ?? 0))
             {
                 if ((await TryReadAsync(ArchiveNames.ManifestPrefix, sequence, stop) ?? await TryReadSuccessorAsync(sequence, stop)) is { } manifest)
+                {
                     return manifest;
+                }
             }
             else if (Entries.Files.Any(file => file is ArchiveNames.Unfinished or ArchiveNames.Deleting) || (Entries.Folders.Count == 0 && spare is null))
             {
@@ -131,7 +139,10 @@ internal sealed class BackupFolder(ArchiveFiles files, string name)
     {
         var file = ArchiveNames.Root(name, prefix, sequence);
         if (await files.TryReadAsync(file, stop) is not { } bytes)
+        {
             return null;
+        }
+
         return await files.Loop.OffloadAsync(() => ManifestJson.Read<Manifest>(
             files.PathOf(file), bytes, manifest => ListKinds.IsValid(manifest) && manifest.Sequence == sequence && manifest.Chains.All(chain => ArchiveNames.BackupOf(chain.Id) == name)));
     }

@@ -21,18 +21,25 @@ internal sealed class PageReader(ArchiveFiles files, Action<BackupException>? da
         foreach (var link in list.Pages.Where(link => link.Max >= min && link.Min <= max))
         {
             await foreach (var item in WalkAsync(folder, kind, await ReadAsync(folder, kind, link, stop), min, max, stop))
+            {
                 yield return item;
+            }
         }
 
         foreach (var item in list.Items.Where(item => kind.Keys(item) is var keys && keys.Max >= min && keys.Min <= max))
+        {
             yield return item;
+        }
     }
 
     /// <summary>The first item with a key from <paramref name="min"/> to <paramref name="max"/>.</summary>
     public async Task<T?> FindFirstAsync<T>(string folder, ListKind<T> kind, PagedList<T> list, long min, long max, CancellationToken stop)
     {
         await foreach (var item in WalkAsync(folder, kind, list, min, max, stop))
+        {
             return item;
+        }
+
         return default;
     }
 
@@ -46,7 +53,10 @@ internal sealed class PageReader(ArchiveFiles files, Action<BackupException>? da
     {
         var items = new List<T>();
         foreach (var page in await StoreTasks.MapAsync(list.Pages, link => ReadAsync(folder, kind, link, stop)))
+        {
             items.AddRange(await ReadAllAsync(folder, kind, page, stop));
+        }
+
         items.AddRange(list.Items);
         return items;
     }
@@ -59,13 +69,18 @@ internal sealed class PageReader(ArchiveFiles files, Action<BackupException>? da
     {
         names.UnionWith(list.Pages.Select(link => link.File.Name));
         foreach (var page in await StoreTasks.MapAsync(list.Pages.Where(link => link.Level > 0), link => ReadAsync(folder, kind, link, stop)))
+        {
             await CollectNamesAsync(folder, kind, page, names, stop);
+        }
     }
 
     public async Task<PagedList<T>> ReadAsync<T>(string folder, ListKind<T> kind, PageLink link, CancellationToken stop)
     {
         if (_cache.TryGetValue(link.File, out var cached) && cached is PagedList<T> known)
+        {
             return known;
+        }
+
         try
         {
             var bytes = await files.ReadAsync(folder, link.File, stop);
@@ -73,7 +88,10 @@ internal sealed class PageReader(ArchiveFiles files, Action<BackupException>? da
                 files.PathOf($"{folder}/{link.File.Name}"), bytes, list => kind.IsValid(list) && list.Pages.All(child => child.Level < link.Level)));
             ArrayPool<byte>.Shared.Return(bytes.Array!);
             if (_cache.Count == CachedPages)
+            {
                 _cache.RemoveAt(0);
+            }
+
             _cache[link.File] = page;
             return page;
         }

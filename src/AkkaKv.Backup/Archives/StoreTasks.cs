@@ -21,7 +21,10 @@ internal static class StoreTasks
     {
         var results = new List<TResult>();
         foreach (var chunk in items.Chunk(ArchiveFiles.Parallelism))
+        {
             results.AddRange(await Task.WhenAll(chunk.Select(call)));
+        }
+
         return results;
     }
 }

@@ -29,7 +29,10 @@ internal sealed class UnusedArchiveFiles
             var folder = ArchiveNames.FolderOf(chain.Id);
             used = [];
             await foreach (var segment in pages.WalkAsync(folder, ListKinds.Segments, chain.Log, stop))
+            {
                 used.Add(segment.File.Name);
+            }
+
             await pages.CollectNamesAsync(folder, ListKinds.Segments, chain.Log, used, stop);
             await pages.CollectNamesAsync(folder, ListKinds.Events, chain.Events, used, stop);
             found.Files.AddRange(Unused(folder, (await files.ListAsync(folder, stop)).Files));

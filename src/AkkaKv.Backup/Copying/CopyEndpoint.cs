@@ -67,7 +67,10 @@ internal sealed class CopyEndpoint(JobEventLoop loop, ServerAccess access, JobPr
 
         // A master may let a replica share a snapshot that is already being written.
         if (link.SnapshotOffset < offset)
+        {
             throw new BackupException(BackupFailureKind.Unreachable, $"{address} is busy with an older snapshot");
+        }
+
         try
         {
             await link.ReadSnapshotAsync(

@@ -27,7 +27,10 @@ internal sealed class CopyJob(JobEventLoop loop, ServerAccess from, ServerAccess
         using var target = await ClusterTarget.OpenAsync(loop, to, new TargetOptions { Job = Standby.Job, Description = "a promotion", PatienceMs = PromotionPatienceMs }, stop);
         var state = await target.InspectAsync(stop);
         if (state is { Mark: null, Keys: 0 } && !acceptsIncomplete)
+        {
             throw new BackupException(BackupFailureKind.InUse, $"{to.Address} has no keys and no marks of a copy. It has lost its data, or is no standby. Add --force to use it as it is.");
+        }
+
         var mark = state.Mark;
         if (mark is null)
         {
@@ -37,7 +40,10 @@ internal sealed class CopyJob(JobEventLoop loop, ServerAccess from, ServerAccess
         {
             var problem = $"The target may lack keys: its {mark.Job} from {mark.Description} is in the middle of a load.";
             if (!acceptsIncomplete)
+            {
                 throw new BackupException(BackupFailureKind.InUse, $"{problem} Let that finish, or add --force to use the target as it is.");
+            }
+
             loop.Log.Warning("{0}", problem);
         }
 
@@ -75,7 +81,9 @@ internal sealed class CopyJob(JobEventLoop loop, ServerAccess from, ServerAccess
         void BeginGrace() => grace ??= loop.Machine.Workers.RunAfter(TimeSpan.FromMilliseconds(StopGraceMs), () => loop.Post(() =>
         {
             if (!hasEnded)
+            {
                 abort.Cancel();
+            }
         }));
     }
 
@@ -85,7 +93,9 @@ internal sealed class CopyJob(JobEventLoop loop, ServerAccess from, ServerAccess
         using var pause = _pause;
         _pause = null;
         if (pause is not null)
+        {
             await pause.GuardAsync(stop);
+        }
     }
 
     private async Task<CopyReport> CopyAsync(Action beginGrace, CancellationToken stop, CancellationToken abort)
@@ -117,7 +127,10 @@ internal sealed class CopyJob(JobEventLoop loop, ServerAccess from, ServerAccess
             try
             {
                 if (suspendedAt is null)
+                {
                     await directory.DeleteArchiveAsync();
+                }
+
                 await using var work = await WorkArchive.OpenAsync(loop, directory, stop);
                 standby.Attach(work.Reader, suspendedAt is null ? null : await work.FindAsync(suspendedAt, stop));
                 work.Record(_source);
@@ -145,7 +158,10 @@ internal sealed class CopyJob(JobEventLoop loop, ServerAccess from, ServerAccess
             {
                 var hasId = source.ClusterId.Length > 0;
                 if ((hasId && source.ClusterId == target.ClusterId) || (await _source.ReadReplicationIdsAsync(stop)).Intersect(await _target.ReadReplicationIdsAsync(stop)).Any())
+                {
                     throw new BackupException(BackupFailureKind.Usage, $"{from.Address} and {to.Address} belong to the same cluster. Choose another target.");
+                }
+
                 return hasId ? $"cluster {source.ClusterId}" : $"{from.Address} {from.MasterName}".TrimEnd();
             }
             catch (BackupException e) when (e.IsTransient)

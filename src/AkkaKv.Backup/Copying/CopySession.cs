@@ -29,17 +29,28 @@ internal sealed class CopySession(JobEventLoop loop, CopyEndpoint source, CopyEn
             if (await work.WaitAsync(point => point.TimeMs != standby.Applied?.TimeMs, WatchIntervalMs, stop) is not { } next)
             {
                 if (standby.Applied is null)
+                {
                     (progress.DoneBytes, progress.TotalBytes) = (work.Progress.DoneBytes, work.Progress.TotalBytes);
+                }
+
                 await standby.WatchAsync(abort);
                 continue;
             }
 
             if (!await TryApplyAsync(next, stop, abort) || loop.Machine.Clock.UnixMs() - next.TimeMs > CaughtUpLagMs)
+            {
                 continue;
+            }
+
             if (progress.Phase != "following")
+            {
                 progress.Begin("following");
+            }
+
             if (isCutoverDue() && _repair is null && loop.NowMs >= _retryAtMs && await TryCutOverAsync(stop, abort) is { } outcome)
+            {
                 return outcome;
+            }
         }
     }
 

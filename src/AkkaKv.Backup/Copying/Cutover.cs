@@ -18,7 +18,10 @@ internal sealed class Cutover(JobEventLoop loop, WorkArchive work, Standby stand
     {
         var last = await TakePointAsync();
         foreach (var shard in last.Shards)
+        {
             await FindPathAsync(standby.Applied!, shard);
+        }
+
         await standby.AdvanceAsync(last, abort);
 
         progress.Begin("comparing");
@@ -27,11 +30,17 @@ internal sealed class Cutover(JobEventLoop loop, WorkArchive work, Standby stand
 
         var after = await TakePointAsync();
         foreach (var shard in after.Shards)
+        {
             await RequireIdleAsync(await FindPathAsync(last, shard));
+        }
+
         await standby.ProbeAsync(abort);
         await standby.AdvanceAsync(after, abort);
         if (standby.Clears != clears)
+        {
             throw Disturbed("The target has lost data during the comparison");
+        }
+
         await pause.ReadOffsetsAsync();
         return (digests[0], digests[1]);
     }
@@ -58,19 +67,26 @@ internal sealed class Cutover(JobEventLoop loop, WorkArchive work, Standby stand
     {
         const string Written = "The source has taken writes during the pause";
         if (path.Steps.Sum(step => step.To - step.From) > IdleLogBytesMax)
+        {
             throw Disturbed(Written);
+        }
+
         byte[] log = [];
         foreach (var (chainId, from, to) in path.Steps)
         {
             await foreach (var piece in work.Reader.ReadLogAsync(chainId, from, to, pause.Lost))
+            {
                 log = [.. log, .. piece.Span];
+            }
         }
 
         var reader = new ReplyReader();
         for (var at = 0; at < log.Length;)
         {
             if (reader.Read(log, ref at, out var command) != ParseStatus.Ok || command.Items is not [var name, ..] || !IsHarmless(name.Text))
+            {
                 throw Disturbed(Written);
+            }
         }
 
         // A master repeats its users, settings and scripts after each snapshot, so also after that of the comparison.

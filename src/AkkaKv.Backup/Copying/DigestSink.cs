@@ -65,7 +65,9 @@ internal sealed class DigestSink(SlotDigests digests, SlotSet slots, long expire
     public void OnElements(ReadOnlySpan<byte> listpack)
     {
         for (var elements = new PackedElements(listpack); elements.HasMore;)
+        {
             Add(_key.With(_parts).With(elements.Next()));
+        }
     }
 
     public void BeginSet(ReadOnlySpan<byte> key, long count, in RdbKeyMetadata facts) => Begin("set"u8, key, facts);
@@ -75,13 +77,17 @@ internal sealed class DigestSink(SlotDigests digests, SlotSet slots, long expire
     public void OnMembers(ReadOnlySpan<byte> listpack)
     {
         for (var elements = new PackedElements(listpack); elements.HasMore;)
+        {
             Add(_key.With(elements.Next()));
+        }
     }
 
     public void OnIntegers(ReadOnlySpan<byte> intset)
     {
         for (var index = 0; index < Intset.Count(intset); index++)
+        {
             Add(_key.With(new Element(Intset.Get(intset, index))));
+        }
     }
 
     public void BeginHash(ReadOnlySpan<byte> key, long count, in RdbKeyMetadata facts) => Begin("hash"u8, key, facts);
@@ -93,13 +99,17 @@ internal sealed class DigestSink(SlotDigests digests, SlotSet slots, long expire
     public void OnFields(ReadOnlySpan<byte> listpack)
     {
         for (var elements = new PackedElements(listpack); elements.HasMore;)
+        {
             Add(_key.With(elements.Next()).With(elements.Next()));
+        }
     }
 
     public void OnExpiringFields(ReadOnlySpan<byte> listpack)
     {
         for (var elements = new PackedElements(listpack); elements.HasMore;)
+        {
             AddField(_key.With(elements.Next()).With(elements.Next()), elements.NextInteger());
+        }
     }
 
     public void BeginSortedSet(ReadOnlySpan<byte> key, long count, in RdbKeyMetadata facts) => Begin("zset"u8, key, facts);
@@ -109,7 +119,9 @@ internal sealed class DigestSink(SlotDigests digests, SlotSet slots, long expire
     public void OnScoredMembers(ReadOnlySpan<byte> listpack)
     {
         for (var elements = new PackedElements(listpack); elements.HasMore;)
+        {
             AddScored(_key.With(elements.Next()), ScoreText.TryRead(elements.Next(), out var score) ? score : double.NaN);
+        }
     }
 
     public void BeginStream(ReadOnlySpan<byte> key, in RdbKeyMetadata facts) => Begin("stream"u8, key, facts);
@@ -129,10 +141,15 @@ internal sealed class DigestSink(SlotDigests digests, SlotSet slots, long expire
             var hasSameFields = (flags & SameFieldsFlag) != 0;
             var names = masterNames;
             for (var left = hasSameFields ? masterFields : elements.NextInteger(); left > 0; left--)
+            {
                 entry = entry.With(hasSameFields ? names.Next() : elements.Next()).With(elements.Next());
+            }
+
             elements.Skip(1);
             if ((flags & DeletedFlag) == 0)
+            {
                 Add(entry);
+            }
         }
     }
 
@@ -152,7 +169,10 @@ internal sealed class DigestSink(SlotDigests digests, SlotSet slots, long expire
     {
         Begin(type.Name, key, facts);
         if (!_counts)
+        {
             return;
+        }
+
         var database = (_scratch ??= new Store(1, hashSeed: 0))[0];
         ((IModuleValueSink)new ValueLoader(database)).OnModuleValue(type, key, fields, RdbKeyMetadata.Plain);
         var digest = default(ValueDigest);
@@ -168,7 +188,9 @@ internal sealed class DigestSink(SlotDigests digests, SlotSet slots, long expire
     public void EndValue()
     {
         if (_counts && _parts > 0)
+        {
             digests.AddKey(_slot, _sum);
+        }
     }
 
     public void OnStreamNacked(RdbStreamId id)
@@ -214,16 +236,23 @@ internal sealed class DigestSink(SlotDigests digests, SlotSet slots, long expire
     private void AddField(HashChain field, long expireAtMs)
     {
         if (expireAtMs == 0)
+        {
             Add(field);
+        }
         else if (expireAtMs > expiredAtMs)
+        {
             Add(field.With(expireAtMs));
+        }
     }
 
     private bool TryReadRegisters(ReadOnlySpan<byte> value)
     {
         Array.Clear(_registers);
         if (!HyperLogLogFormat.IsDense(value))
+        {
             return SparseRegisters.TryMergeInto(value[HyperLogLogFormat.HeaderSize..], _registers);
+        }
+
         DenseRegisters.MergeInto(value[HyperLogLogFormat.HeaderSize..], _registers);
         return true;
     }

@@ -19,11 +19,16 @@ internal sealed class EmptySourceGuard(JobEventLoop loop, IArchiveReader archive
         var strangers = standby.MayReplace ? [] : await FindNewHistoriesAsync(point, stop);
         var targetKeys = strangers.Count == 0 ? 0 : await standby.CountKeysAsync(stop);
         if (targetKeys == 0)
+        {
             return;
+        }
+
         var nowMs = loop.Machine.Clock.UnixMs();
         var offered = new SlotDigests();
         foreach (var shard in strangers)
+        {
             await ReadBaseAsync(shard.ChainId, offered, stop);
+        }
 
         SlotDigests? held = null;
         foreach (var slots in strangers.Select(shard => shard.Slots).Where(slots => offered.KeysIn(slots) * ShrinkFactorMax < targetKeys))
@@ -47,14 +52,21 @@ internal sealed class EmptySourceGuard(JobEventLoop loop, IArchiveReader archive
     private async Task<List<ShardPosition>> FindNewHistoriesAsync(RestorePoint point, CancellationToken stop)
     {
         if (standby.Applied is not { } applied)
+        {
             return [.. point.Shards];
+        }
+
         var (strangers, ended) = (new List<ShardPosition>(), SlotSet.All);
         foreach (var shard in point.Shards)
         {
             if (await LogPath.FindAsync(archive, applied, shard, stop) is { } path)
+            {
                 ended = ended.Except(path.Start.Slots);
+            }
             else
+            {
                 strangers.Add(shard);
+            }
         }
 
         return [.. strangers.Select(shard => shard with { Slots = shard.Slots.Intersect(ended) }).Where(shard => !shard.Slots.IsEmpty)];
@@ -67,7 +79,9 @@ internal sealed class EmptySourceGuard(JobEventLoop loop, IArchiveReader archive
         try
         {
             await foreach (var piece in archive.ReadBaseAsync(chainId, stop))
+            {
                 await loop.OffloadAsync(() => reader.Feed(piece.Span));
+            }
         }
         catch (RdbFormatException e)
         {

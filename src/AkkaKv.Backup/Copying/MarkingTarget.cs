@@ -29,7 +29,10 @@ internal sealed class MarkingTarget(ClusterTarget target, JobProgress progress) 
         Clears++;
         progress.CompleteUntilMs = null;
         if (progress.Phase != "loading")
+        {
             progress.Begin("loading");
+        }
+
         await target.SetCompleteAsync(false, stop);
         await target.ClearAsync(slots, database, stop);
     }

@@ -23,6 +23,8 @@ internal ref struct PackedElements(ReadOnlySpan<byte> listpack)
     public void Skip(long count)
     {
         for (; count > 0; count--)
+        {
             _at = Listpack.Next(_listpack, _at);
+        }
     }
 }

@@ -37,7 +37,10 @@ internal sealed class PausedMaster(JobEventLoop loop, ShardMaster master, Server
         await RequireAsync("CLIENT", "UNPAUSE");
         await RequireAsync("CLIENT", "PAUSE", $"{lengthMs}", "WRITE");
         if ((await connection.RequireAsync(["EXEC"], CancellationToken.None)).Items.FirstOrDefault(reply => reply.IsError) is { } error)
+        {
             throw connection.Refusal("CLIENT PAUSE", error.Text);
+        }
+
         await ConfirmAsync(long.MaxValue);
     }
 
@@ -59,15 +62,23 @@ internal sealed class PausedMaster(JobEventLoop loop, ShardMaster master, Server
     public async Task UnblockSentinelsAsync()
     {
         if (!_mayKill)
+        {
             return;
+        }
+
         try
         {
             HasSentinels = HasSentinels || (await connection.RequireAsync(["PUBSUB", "NUMSUB", RedisSentinelHello.Channel], CancellationToken.None)).Items is [_, { Integer: > 0 }];
             if (!HasSentinels)
+            {
                 return;
+            }
+
             var clients = await connection.RequireAsync(["CLIENT", "LIST", "TYPE", "normal"], CancellationToken.None);
             foreach (var client in clients.Text.Split('\n').Where(line => SentinelIdentity.ClusterIdOf(Field(line, "name=")) is not null && Field(line, "flags=").Contains('b')))
+            {
                 await RequireAsync("CLIENT", "KILL", "ID", Field(client, "id="));
+            }
         }
         catch (BackupException e) when (!e.IsTransient)
         {
@@ -86,7 +97,10 @@ internal sealed class PausedMaster(JobEventLoop loop, ShardMaster master, Server
     {
         var info = await CopyEndpoint.AskMasterAsync(connection, CancellationToken.None);
         if (loop.NowMs >= _pausedUntilMs || info["master_replid"] != (_replicationId ??= info["master_replid"]))
+        {
             throw new BackupException(BackupFailureKind.Unreachable, $"The pause of {master.Address} was interrupted");
+        }
+
         (_pausedUntilMs, Offset) = (pausedUntilMs, (long)info.Number("master_repl_offset"));
     }
 }

@@ -32,7 +32,10 @@ internal sealed class SourcePause(JobEventLoop loop, CopyEndpoint source, Func<l
         var masters = await source.FindMastersAsync(stop);
         loop.Log.Info("Pausing the source's writes for the cutover, at {0}.", string.Join(", ", masters.Select(master => master.Address)));
         foreach (var master in masters)
+        {
             _masters.Add(new PausedMaster(loop, master, await source.ConnectAsync(master.Address, stop)));
+        }
+
         await EachAsync(master => master.RenewAsync());
         _keeping = KeepAsync(stop);
     }
@@ -51,7 +54,9 @@ internal sealed class SourcePause(JobEventLoop loop, CopyEndpoint source, Func<l
         await EachAsync(master => lengthMs > 0 ? master.EndAfterAsync(lengthMs) : master.RenewAsync());
         _endMs = loop.NowMs + lengthMs;
         if (lengthMs == 0)
+        {
             await UnpauseAsync();
+        }
     }
 
     public async Task EndAsync()
@@ -64,7 +69,10 @@ internal sealed class SourcePause(JobEventLoop loop, CopyEndpoint source, Func<l
     public async Task GuardAsync(CancellationToken stop)
     {
         if (loop.NowMs >= _endMs || !_masters.Exists(master => master.HasSentinels))
+        {
             return;
+        }
+
         loop.Log.Info("Staying until the pause ends, so that the source's sentinels do not fail over. Stop this process once the clients have moved.");
         try
         {
@@ -94,11 +102,20 @@ internal sealed class SourcePause(JobEventLoop loop, CopyEndpoint source, Func<l
             while (_isKept && !await _changed.WaitAsync(RenewalIntervalMs, CancellationToken.None))
             {
                 if (!IgnoresStop)
+                {
                     stop.ThrowIfCancellationRequested();
+                }
+
                 if (activity != readActivity())
+                {
                     (activity, activeAtMs) = (readActivity(), loop.NowMs);
+                }
+
                 if (loop.NowMs - activeAtMs > StallMaxMs)
+                {
                     throw new BackupException(BackupFailureKind.Unreachable, $"There was no progress for {StallMaxMs / 1000} s");
+                }
+
                 await EachAsync(master => master.RenewAsync());
             }
         }

@@ -43,13 +43,25 @@ internal sealed class Standby(JobEventLoop loop, ClusterTarget target, string so
         var former = _state;
         _state = await target.InspectAsync(stop);
         if (_state.Mark is { Job: Job } own && own.Description == sourceName)
+        {
             return own.SuspendedAt;
+        }
+
         if (former?.Mark is not null && _state.Mark is null)
+        {
             throw TargetOwnership.MarksAreGone(Job);
+        }
+
         if (!options.Replaces && _state.Mark is { } mark)
+        {
             throw new BackupException(BackupFailureKind.InUse, $"The target belongs to a {mark.Job} from {mark.Description}, but this source is {sourceName}. Add --replace to remove the target's data.");
+        }
+
         if (!options.Replaces && _state.Keys > 0)
+        {
             throw new BackupException(BackupFailureKind.InUse, $"The target has {_state.Keys} keys. Add --replace to remove them.");
+        }
+
         return null;
     }
 
@@ -58,17 +70,25 @@ internal sealed class Standby(JobEventLoop loop, ClusterTarget target, string so
     {
         (_replayer, Applied) = (new Replayer(loop, archive, _marking, progress), applied);
         if (applied is not null)
+        {
             (_sentUsers, progress.CompleteUntilMs) = (applied.Users, applied.TimeMs);
+        }
     }
 
     public async Task AdvanceAsync(RestorePoint point, CancellationToken stop)
     {
         if (!HasBegun)
+        {
             await BeginAsync(stop);
+        }
+
         var from = Applied;
         Applied = null;
         if (from is null)
+        {
             await _marking.ClearAsync(SlotSet.All, null, stop);
+        }
+
         await _replayer!.AdvanceAsync(from, point, stop);
         await CompleteAsync(point, stop);
     }
@@ -112,7 +132,10 @@ internal sealed class Standby(JobEventLoop loop, ClusterTarget target, string so
         // Check the target again, because reading the source may have taken a long time.
         var suspendedAt = await AdmitAsync(stop);
         if (Applied is not null && suspendedAt != WorkArchive.NameOf(Applied))
+        {
             Applied = null;
+        }
+
         await target.BeginAsync(stop);
         HasBegun = true;
     }

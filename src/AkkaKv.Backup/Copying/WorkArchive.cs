@@ -62,11 +62,19 @@ internal sealed class WorkArchive : IAsyncDisposable
         {
             stop.ThrowIfCancellationRequested();
             if (_recording.IsCompleted)
+            {
                 await _recording;
+            }
+
             if (_writer.LastStored is { } point && point.TimeMs > _formerRunEndMs && isWanted(point))
+            {
                 return point;
+            }
+
             if (_loop.NowMs >= deadlineMs)
+            {
                 return null;
+            }
         }
     }
 

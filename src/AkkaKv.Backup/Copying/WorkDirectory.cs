@@ -16,10 +16,16 @@ internal sealed class WorkDirectory(JobEventLoop loop, string path, IDiskFile lo
         {
             // The lock file is durable before the archive exists, and so proves that the archive may be deleted.
             if (disk.Exists(ArchiveIn(path)) && !disk.FileExists(lockPath))
+            {
                 throw new BackupException(BackupFailureKind.InUse, $"{ArchiveIn(path)} was not made by a copy. Remove it, or choose another --work-dir.");
+            }
+
             disk.CreateDirectory(path);
             if (!disk.FileExists(lockPath))
+            {
                 disk.Open(lockPath, FileMode.OpenOrCreate, FileAccess.ReadWrite).Dispose();
+            }
+
             disk.SyncDirectory(path);
             return new WorkDirectory(loop, path, disk.Open(lockPath, FileMode.Open, FileAccess.ReadWrite, FileShare.None));
         }
@@ -39,7 +45,9 @@ internal sealed class WorkDirectory(JobEventLoop loop, string path, IDiskFile lo
         try
         {
             if (loop.Machine.Disk.DirectoryExists(ArchivePath))
+            {
                 loop.Machine.Disk.DeleteDirectory(ArchivePath, recursive: true);
+            }
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

@@ -53,7 +53,10 @@ internal static class BackupJob
             }
 
             if (stop.IsCancellationRequested)
+            {
                 await FlushBrieflyAsync(loop, writer);
+            }
+
             progress.CompleteUntilMs = writer.LastStored?.TimeMs;
             await following;
         }
@@ -70,8 +73,12 @@ internal static class BackupJob
         var first = await Task.WhenAny(flushing, loop.DelayAsync(LastFlushMaxMs, patience.Token));
         patience.Cancel();
         if (first == flushing)
+        {
             await flushing;
+        }
         else
+        {
             loop.Log.Warning("The store has not taken the last restore points within {0} s. The next run continues from the last stored one", LastFlushMaxMs / 1000);
+        }
     }
 }

@@ -29,19 +29,29 @@ internal sealed class ChainLinkSession(RecordingRun run, ChainRecorder feed, Hos
     {
         // The first PSYNC changes a master's id, so only a later checkpoint proves that the history has changed.
         if (checkpoint.Master != master || (_stream is not null && checkpoint.AskedAt > _synchronizedAt && checkpoint.ReplicationId != _stream.ReplicationId))
+        {
             Drop("the shard has a new master");
+        }
+
         if (_stream is null || _dropped.IsCancellationRequested)
+        {
             return;
+        }
 
         var now = run.Loop.NowMs;
         if (!_stream.IsBehind)
+        {
             _advancedAt = now;
+        }
+
         _stream.Commit(checkpoint);
         _changed.Notify();
 
         // Drop a stalled link, because the master buffers the unread stream in memory.
         if (now - _storingSince > StoreStallMaxMs || (IsStreaming && now - _advancedAt > StreamStallMaxMs))
+        {
             Drop(_storingSince is not null || run.Writer.IsFull ? "the store takes no data, so the link is closed to spare the master" : $"{master} sends no data");
+        }
     }
 
     /// <summary>Returns when the link has ended. It throws only for a stop, or if trying again cannot help.</summary>
@@ -58,7 +68,10 @@ internal sealed class ChainLinkSession(RecordingRun run, ChainRecorder feed, Hos
             _stream = new PendingStream(start);
             run.Watch(link.KeepAliveAsync(dropped));
             if (link.SnapshotOffset is not null)
+            {
                 await StoreBaseAsync(link, _stream, start, dropped);
+            }
+
             link.BeginStream();
             _streamingSince = _advancedAt = run.Loop.NowMs;
             run.Watch(ReceiveAsync(_connection, _stream, dropped));
@@ -102,7 +115,10 @@ internal sealed class ChainLinkSession(RecordingRun run, ChainRecorder feed, Hos
 
         // Wait for a checkpoint, because the snapshot may have writes that a failover will undo.
         while (!stream.IsBehind)
+        {
             await _changed.WaitAsync(dropped);
+        }
+
         _storingSince = run.Loop.NowMs;
         await writer.CompleteAsync(stop);
         _storingSince = null;
@@ -131,13 +147,21 @@ internal sealed class ChainLinkSession(RecordingRun run, ChainRecorder feed, Hos
                 stream.Receive(connection.Input);
                 connection.Consume(count);
                 if (stream.IsBehind)
+                {
                     _changed.Notify();
+                }
 
                 // Nothing waits for these bytes yet, and fewer, larger reads cost both sides less.
                 if (!stream.IsBehind && count < SmallInputBytes)
+                {
                     await _changed.WaitAsync(PollMs, dropped);
+                }
+
                 while (!stream.WantsInput)
+                {
                     await _changed.WaitAsync(dropped);
+                }
+
                 await connection.ReceiveAsync(dropped);
             }
         }
@@ -156,7 +180,10 @@ internal sealed class ChainLinkSession(RecordingRun run, ChainRecorder feed, Hos
         while (true)
         {
             while (!stream.CanAppend)
+            {
                 await _changed.WaitAsync(dropped);
+            }
+
             await run.WaitForHoldAsync(dropped);
             dropped.ThrowIfCancellationRequested();
             if (run.Writer.IsFull)
@@ -167,7 +194,10 @@ internal sealed class ChainLinkSession(RecordingRun run, ChainRecorder feed, Hos
 
             var before = log.End.Offset;
             if (stream.Append(log, run.Writer)?.AskedAt >= _streamingSince)
+            {
                 feed.NoteCaughtUp();
+            }
+
             run.Progress.DoneBytes += log.End.Offset - before;
             _advancedAt = run.Loop.NowMs;
             _changed.Notify();
@@ -185,7 +215,10 @@ internal sealed class ChainLinkSession(RecordingRun run, ChainRecorder feed, Hos
     private void Drop(string reason)
     {
         if (_dropped.IsCancellationRequested)
+        {
             return;
+        }
+
         run.Report(feed.Topic, reason);
         _dropped.Cancel();
         _connection?.Dispose();

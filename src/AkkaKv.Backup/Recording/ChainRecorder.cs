@@ -35,17 +35,26 @@ internal sealed class ChainRecorder(RecordingRun run, string shard, Cancellation
     public void Commit(Checkpoint checkpoint)
     {
         if (_session is not null)
+        {
             _session.Commit(checkpoint);
+        }
         else if (run.Loop.NowMs >= _retryAt && !run.Writer.IsFull)
+        {
             run.Watch(ConnectAsync(checkpoint.Master));
+        }
     }
 
     public void BeginBase(HostPort master)
     {
         if (Log is null)
+        {
             run.Loop.Log.Info("Taking a snapshot of {0} from {1}", shard, master);
+        }
         else
+        {
             run.Loop.Log.Warning("{0} cannot continue the stream of {1}, so a new base is taken. If this happens often, raise repl-backlog-size", master, shard);
+        }
+
         EndChain();
         _hasTakenSnapshot = true;
         _lastPointBeforeMs = run.LastPoint?.TimeMs ?? _lastPointBeforeMs;
@@ -56,14 +65,19 @@ internal sealed class ChainRecorder(RecordingRun run, string shard, Cancellation
         var ageMs = Math.Max(0, (run.Loop.Machine.Clock.UtcNow.ToUnixTimeMilliseconds() - chain.FirstPointMs) ?? 0);
         Log = new ChainLog(chain, run.Loop.NowMs - ageMs) { ReachedMs = _lastPointBeforeMs };
         if (_closed.IsCancellationRequested)
+        {
             EndChain();
+        }
     }
 
     /// <summary>The log has reached a checkpoint that was taken while the link was streaming.</summary>
     public void NoteCaughtUp()
     {
         if (_isRecovering)
+        {
             run.Resolve(Topic);
+        }
+
         (_retryMs, _hasTakenSnapshot, _isRecovering) = (RetryMinMs, false, false);
         run.Changed.Notify();
     }
@@ -71,7 +85,10 @@ internal sealed class ChainRecorder(RecordingRun run, string shard, Cancellation
     public void EndChain()
     {
         if (Log is not null)
+        {
             run.Writer.EndChain(Log.Id);
+        }
+
         Log = null;
     }
 
@@ -85,11 +102,16 @@ internal sealed class ChainRecorder(RecordingRun run, string shard, Cancellation
     private async Task ConnectAsync(HostPort master)
     {
         using (_session = new ChainLinkSession(run, this, master, _closed.Token))
+        {
             await _session.RunAsync();
+        }
 
         // A snapshot is expensive for the master, so back off after each one that did not catch up.
         if (_hasTakenSnapshot)
+        {
             _retryMs = Math.Min(_retryMs * 3, RetryMaxMs);
+        }
+
         _retryAt = run.Loop.NowMs + (_hasTakenSnapshot ? _retryMs : RetryMinMs);
         (_session, _hasTakenSnapshot, _isRecovering) = (null, false, true);
     }

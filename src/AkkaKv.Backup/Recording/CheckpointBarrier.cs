@@ -16,7 +16,9 @@ internal sealed class CheckpointBarrier(JobEventLoop loop, int masters, int leng
     public void CountMark()
     {
         if (!IsOver && --_unmarked == 0)
+        {
             End();
+        }
     }
 
     public void End()
@@ -28,6 +30,8 @@ internal sealed class CheckpointBarrier(JobEventLoop loop, int masters, int leng
     public async Task WaitAsync(CancellationToken stop)
     {
         if (!IsOver && !await _ended.WaitAsync(lengthMaxMs, stop))
+        {
             End();
+        }
     }
 }

@@ -32,10 +32,16 @@ internal sealed class CheckpointRound(long timeMs, long startedAt, bool seeksPoi
         foreach (var checkpoint in checkpoints)
         {
             if (checkpoint.HasSplitSlot)
+            {
                 return "a slot is being migrated key by key. If no resharding is running, close it with redis-cli --cluster fix";
+            }
+
             var joined = owned.Union(checkpoint.Slots);
             if (joined.Count != owned.Count + checkpoint.Slots.Count)
+            {
                 return "two masters claim the same slot";
+            }
+
             owned = joined;
         }
 

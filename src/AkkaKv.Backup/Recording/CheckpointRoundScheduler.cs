@@ -19,7 +19,10 @@ internal sealed class CheckpointRoundScheduler(RecordingRun run, ClusterLayoutMo
     public long DueAt(List<ShardRecorder> shards)
     {
         if (_last is null)
+        {
             return run.Loop.NowMs;
+        }
+
         var intervalMs = run.LastPoint is null ? Math.Min(run.Options.PointIntervalMs, StartIntervalMaxMs) : run.Options.PointIntervalMs;
         var stragglerWaitMs = _last.Outstanding == 0 ? 0 : shards.Select(shard => 2 * shard.LatencyMs).Append(StragglerWaitMinMs).Max();
         return _last.StartedAt + Math.Max(intervalMs, stragglerWaitMs);
@@ -38,11 +41,19 @@ internal sealed class CheckpointRoundScheduler(RecordingRun run, ClusterLayoutMo
         var timeMs = Math.Max(run.Loop.Machine.Clock.UtcNow.ToUnixTimeMilliseconds(), (_last?.TimeMs ?? run.Options.LastPointMs) + 1);
         _last = new CheckpointRound(timeMs, run.Loop.NowMs, seeksPoint);
         if (seeksPoint)
+        {
             points.Enqueue(_last, hold is not null);
+        }
+
         if (hold is not null)
+        {
             run.Watch(RateLimitHoldsAsync(hold));
+        }
+
         foreach (var shard in available)
+        {
             run.Watch(shard.TakeCheckpointAsync(_last, owners.Contains(shard) ? hold : null));
+        }
     }
 
     private string? FindObstacle(List<ShardRecorder> available, List<ShardRecorder> owners)
@@ -54,7 +65,10 @@ internal sealed class CheckpointRoundScheduler(RecordingRun run, ClusterLayoutMo
         }
 
         if (run.Writer.IsFull)
+        {
             return "the store does not keep up";
+        }
+
         return owners.Find(shard => !shard.Feed.IsStreaming) is { } waiting ? $"the base or stream of {waiting.Name} is not being stored" : null;
     }
 

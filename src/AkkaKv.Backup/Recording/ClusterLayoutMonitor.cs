@@ -42,7 +42,9 @@ internal sealed class ClusterLayoutMonitor(RecordingRun run, ClusterFinder finde
                 }
 
                 if (loop.NowMs - startedAt >= (hasAnswered ? patienceMs : WrongAddressAfterMs))
+                {
                     throw;
+                }
             }
 
             await loop.DelayAsync(RetryMs, stop);
@@ -77,9 +79,13 @@ internal sealed class ClusterLayoutMonitor(RecordingRun run, ClusterFinder finde
     public void RequireSameCluster(string clusterId)
     {
         if (_clusterId.Length == 0)
+        {
             _clusterId = clusterId;
+        }
         else if (clusterId.Length > 0 && clusterId != _clusterId)
+        {
             throw new BackupException(BackupFailureKind.InUse, $"The source is now cluster {clusterId} instead of {_clusterId}, and is not recorded. A new cluster needs a new archive or copy");
+        }
     }
 
     private void Adopt(ClusterLayout layout)

@@ -23,12 +23,16 @@ internal sealed class MasterProbe(RecordingRun run, ServerConnection connection,
             var askedMs = run.Loop.Machine.Clock.UtcNow.ToUnixTimeMilliseconds();
             var mark = await connection.CallAsync(["CHECKPOINT", "MARK", $"{hold?.LengthMaxMs ?? 0}"], stop);
             if (!mark.IsError)
+            {
                 return await CommitAsync(mark, askedMs, round, hold, stop);
+            }
 
             // During a rolling upgrade only some masters support the command.
             _lacksCheckpoints = RecordingRun.IsUnknownCommand(mark.Text);
             if (!_lacksCheckpoints)
+            {
                 throw connection.Refusal("CHECKPOINT", mark.Text);
+            }
         }
 
         hold?.End();
@@ -39,13 +43,19 @@ internal sealed class MasterProbe(RecordingRun run, ServerConnection connection,
     public async Task<IReadOnlyList<string>> ReadUsersAsync(IReadOnlyList<string> known, bool mustBeFresh, CancellationToken stop)
     {
         if (!mustBeFresh && run.Loop.NowMs < _usersDueAt)
+        {
             return known;
+        }
+
         _usersDueAt = run.Loop.NowMs + UsersIntervalMs;
         var reply = await connection.CallAsync(["ACL", "LIST"], stop);
         if (reply.IsError)
         {
             if (connection.Refusal("ACL LIST", reply.Text) is { IsTransient: true } refusal)
+            {
                 throw refusal;
+            }
+
             run.Warn("Users", "the source refuses ACL LIST, so its users are not recorded. Grant +acl|list to include them");
             return known;
         }
@@ -72,7 +82,10 @@ internal sealed class MasterProbe(RecordingRun run, ServerConnection connection,
 
         var commit = await connection.RequireAsync(["CHECKPOINT", "COMMIT"], stop);
         if (mark.Items is not [var id, var offset, var owned, var clock, _, var clusterId, ..] || !SlotSet.TryParse(owned.Text, out var slots))
+        {
             throw Unreadable("CHECKPOINT");
+        }
+
         cluster.RequireSameCluster(clusterId.Text);
         return new Checkpoint(Address, id.Text, offset.Integer, slots, round)
         {
@@ -86,28 +99,40 @@ internal sealed class MasterProbe(RecordingRun run, ServerConnection connection,
     private async Task<Checkpoint> ReadOffsetAsync(CheckpointRound round, CancellationToken stop)
     {
         if (!cluster.Layout.IsSharded)
+        {
             return Parse((await connection.RequireAsync(["INFO", "replication"], stop)).Text, SlotSet.All, hasSplitSlot: false, round);
+        }
 
         string[][] requests = [["MULTI"], ["INFO", "replication"], ["CLUSTER", "NODES"], ["EXEC"]];
         var output = new OutputBuffer();
         foreach (var request in requests)
+        {
             RequestWriter.Write(output, request);
+        }
+
         connection.Send(output);
         var reply = RespValue.Null;
         foreach (var request in requests)
         {
             reply = await connection.ReadAsync(stop);
             if (reply.IsError)
+            {
                 throw connection.Refusal(request[0], reply.Text);
+            }
         }
 
         if (reply.Items is not [var info, var nodes])
+        {
             throw Unreadable("EXEC");
+        }
 
         // The third column has the flags. The slots follow the eighth; migrating slots are in brackets.
         var own = nodes.Text.Split('\n').Select(line => line.Trim().Split(' ')).FirstOrDefault(columns => columns.Length >= 8 && columns[2].Split(',').Contains("myself"))?[8..];
         if (own is null || !SlotSet.TryParse(string.Join(',', own.Where(range => !range.StartsWith('['))), out var slots))
+        {
             throw Unreadable("CLUSTER NODES");
+        }
+
         return Parse(info.Text, slots, own.Any(range => range.StartsWith('[')), round);
     }
 
@@ -115,9 +140,15 @@ internal sealed class MasterProbe(RecordingRun run, ServerConnection connection,
     {
         RequireTimely(round);
         if (!long.TryParse(FindField(info, "master_repl_offset"), CultureInfo.InvariantCulture, out var offset))
+        {
             throw Unreadable("INFO");
+        }
+
         if (FindField(info, "role") != "master")
+        {
             throw new BackupException(BackupFailureKind.Unreachable, $"{Address} is no longer a master");
+        }
+
         return new Checkpoint(Address, FindField(info, "master_replid"), offset, slots, round) { HasSplitSlot = hasSplitSlot };
     }
 
@@ -125,7 +156,9 @@ internal sealed class MasterProbe(RecordingRun run, ServerConnection connection,
     private void RequireTimely(CheckpointRound round)
     {
         if (run.Loop.NowMs - round.StartedAt > ReadingDelayMaxMs)
+        {
             throw new BackupException(BackupFailureKind.Unreachable, $"{Address} has taken more than {ReadingDelayMaxMs / 1000} s to report its offset");
+        }
     }
 
     private BackupException Unreadable(string command) => new(BackupFailureKind.Other, $"{Address} has sent an unexpected reply to {command}");

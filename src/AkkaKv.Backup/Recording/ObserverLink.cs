@@ -36,7 +36,9 @@ internal sealed class ObserverLink(JobEventLoop loop, ServerConnection connectio
     {
         var memory = await connection.CallAsync(["INFO", "memory"], stop);
         if (long.TryParse(MasterProbe.FindField(memory.Text, "used_memory_dataset"), CultureInfo.InvariantCulture, out var bytes))
+        {
             EstimatedBytes = bytes;
+        }
 
         // Valkey needs this to send hash fields that expire. Redis answers with an error.
         _knowsVersions = !(await connection.CallAsync(["REPLCONF", "version", "9.0.0"], stop)).IsError;
@@ -82,10 +84,16 @@ internal sealed class ObserverLink(JobEventLoop loop, ServerConnection connectio
         while (!payload.IsComplete)
         {
             if (connection.Input.Count == 0)
+            {
                 await connection.ReceiveAsync(stop);
+            }
+
             var used = payload.Take(connection.Input, _pieces);
             foreach (var piece in _pieces)
+            {
                 await write(((UpstreamEffect.Load)piece).Bytes);
+            }
+
             _pieces.Clear();
             connection.Consume(used);
         }
@@ -101,9 +109,13 @@ internal sealed class ObserverLink(JobEventLoop loop, ServerConnection connectio
 
         // Valkey's CLUSTER SETSLOT waits for every replica from version 8 on. The ACK suppresses the reply, which would end the link.
         if (_knowsVersions)
+        {
             connection.Send("REPLCONF", "version", "7.2.0", "ACK", "0");
+        }
         else
+        {
             Acknowledge();
+        }
     }
 
     private void Acknowledge() => connection.Send("REPLCONF", "ACK", "0");
@@ -115,7 +127,10 @@ internal sealed class ObserverLink(JobEventLoop loop, ServerConnection connectio
         {
             var end = connection.Input.AsSpan().IndexOf((byte)'\n');
             if ((end < 0 ? connection.Input.Count : end) > LineLengthMax)
+            {
                 throw new BackupException(BackupFailureKind.Unreachable, $"{connection.Address} has sent an unexpected reply to PSYNC");
+            }
+
             if (end < 0)
             {
                 await connection.ReceiveAsync(stop);
@@ -125,7 +140,10 @@ internal sealed class ObserverLink(JobEventLoop loop, ServerConnection connectio
             var line = Encoding.Latin1.GetString(connection.Input.AsSpan(0, end)).TrimEnd('\r');
             connection.Consume(end + 1);
             if (line.Length > 0)
+            {
                 return line;
+            }
+
             Preparing?.Invoke();
         }
     }

@@ -33,13 +33,18 @@ internal sealed class PendingStream(StreamPosition start)
     public void Commit(Checkpoint checkpoint)
     {
         if (checkpoint.ReplicationId == ReplicationId && checkpoint.Offset >= _scanner.Offset)
+        {
             _checkpoints.Enqueue(checkpoint);
+        }
     }
 
     public void Receive(ReadOnlySpan<byte> bytes)
     {
         if (bytes.Length > _buffer.Length - _head - _length)
+        {
             MakeRoom((long)_length + bytes.Length);
+        }
+
         bytes.CopyTo(_buffer.AsSpan(_head + _length));
         _length += bytes.Length;
     }
@@ -52,7 +57,9 @@ internal sealed class PendingStream(StreamPosition start)
         _scanned = (int)Math.Min(Math.Min(_length, committed), (long)_scanned + StepBytes);
         var whole = _scanner.Scan(_buffer.AsSpan(_head, _scanned));
         if (_scanned == committed && _scanner.Offset != next.Offset)
+        {
             throw new InvalidDataException("the master's offset is not at the end of a command");
+        }
 
         var end = new StreamPosition(ReplicationId, _scanner.Offset, _scanner.Database);
         if (whole > 0)
@@ -64,7 +71,10 @@ internal sealed class PendingStream(StreamPosition start)
 
         log.End = end;
         if (end.Offset < next.Offset)
+        {
             return null;
+        }
+
         log.ReachedMs = next.TimeMs;
         next.ReachedBy.Add(log);
         return _checkpoints.Dequeue();
@@ -83,13 +93,18 @@ internal sealed class PendingStream(StreamPosition start)
         _scanned -= count;
         _head = _length == 0 ? 0 : _head + count;
         if (_buffer.Length > 4 * ReadAheadBytes && _length < ReadAheadBytes)
+        {
             MoveTo(new byte[2 * ReadAheadBytes]);
+        }
     }
 
     private void MakeRoom(long needed)
     {
         if (needed > Array.MaxLength)
+        {
             throw new InvalidDataException("a transaction is larger than 2 GB");
+        }
+
         MoveTo(needed * 3 / 2 <= _buffer.Length ? _buffer : GC.AllocateUninitializedArray<byte>((int)Math.Min(needed * 2, Array.MaxLength)));
     }
 

@@ -40,7 +40,10 @@ internal sealed class Recorder(JobEventLoop loop, ClusterFinder finder, ServerAc
             run.Watch(cluster.RunAsync(ended.Token));
             FollowLayout(run, cluster, ended.Token);
             if (isContinuous)
+            {
                 Resume();
+            }
+
             return await RecordAsync(run, cluster, ended.Token);
         }
         finally
@@ -60,13 +63,19 @@ internal sealed class Recorder(JobEventLoop loop, ClusterFinder finder, ServerAc
             await run.CheckTasksAsync();
             points.Advance();
             if (!run.IsContinuous && run.LastPoint is { } point)
+            {
                 return point;
+            }
+
             if (loop.NowMs >= rounds.DueAt(_shards))
             {
                 FollowLayout(run, cluster, stop);
                 WatchProgress(run, points, rounds.Obstacle);
                 if (run.LastPoint is not null && rounds.Obstacle is null)
+                {
                     RebaseOldest();
+                }
+
                 rounds.Start(_shards);
             }
 
@@ -78,7 +87,10 @@ internal sealed class Recorder(JobEventLoop loop, ClusterFinder finder, ServerAc
     private void RebaseOldest()
     {
         if (_shards.Exists(shard => shard.IsRebasing))
+        {
             return;
+        }
+
         var due = _shards.Where(shard => shard.Feed is { IsStreaming: true, Log: { } log } && (log.StartedAt <= _rebaseRequestedAt || log.IsWorthReplacing(options, loop.NowMs)));
         due.MinBy(shard => shard.Feed.Log!.StartedAt)?.BeginRebase();
     }
@@ -89,9 +101,13 @@ internal sealed class Recorder(JobEventLoop loop, ClusterFinder finder, ServerAc
         foreach (var chain in writer.Resumable.OrderByDescending(chain => chain.FirstPointMs))
         {
             if (_shards.Find(shard => shard.Name == chain.Shard) is { Feed.Log: null } owner)
+            {
                 owner.Feed.Adopt(chain);
+            }
             else
+            {
                 writer.EndChain(chain.Id);
+            }
         }
     }
 
@@ -109,7 +125,10 @@ internal sealed class Recorder(JobEventLoop loop, ClusterFinder finder, ServerAc
         {
             var shard = _shards.Find(known => known.Name == master.Shard);
             if (shard is null)
+            {
                 _shards.Add(shard = new ShardRecorder(run, cluster, master.Shard, stop));
+            }
+
             shard.Follow(master.Address);
         }
     }
@@ -117,15 +136,24 @@ internal sealed class Recorder(JobEventLoop loop, ClusterFinder finder, ServerAc
     private void WatchProgress(RecordingRun run, RestorePointQueue points, string? obstacle)
     {
         if (run.LastPoint is null)
+        {
             progress.TotalBytes = progress.DoneBytes + _shards.Sum(shard => shard.Feed.BytesLeft);
+        }
+
         if (points.AwaitsLogs && !writer.IsFull)
+        {
             run.ProgressedAt = loop.NowMs;
+        }
 
         var stalledMs = loop.NowMs - run.ProgressedAt;
         if (obstacle is null)
+        {
             run.Resolve(PointsTopic);
+        }
         else if (stalledMs > QuietGapMaxMs)
+        {
             run.Warn(PointsTopic, $"none can be taken, because {obstacle}");
+        }
 
         // Long holds are far apart, so allow time for several attempts.
         if (!run.IsContinuous && stalledMs > PatienceMs + (3L * CheckpointRoundScheduler.HoldSpacing * options.HoldMs))
@@ -139,7 +167,10 @@ internal sealed class Recorder(JobEventLoop loop, ClusterFinder finder, ServerAc
     {
         ended.Cancel();
         foreach (var shard in _shards)
+        {
             shard.Dispose();
+        }
+
         _shards.Clear();
     }
 }

@@ -44,7 +44,10 @@ internal sealed class RecordingRun(JobEventLoop loop, ServerAccess access, IArch
     public async Task CheckTasksAsync()
     {
         if (_tasks.Find(task => task.IsFaulted) is { } failed)
+        {
             await failed;
+        }
+
         _tasks.RemoveAll(task => task.IsCompleted);
     }
 
@@ -52,7 +55,9 @@ internal sealed class RecordingRun(JobEventLoop loop, ServerAccess access, IArch
     public async Task JoinAsync()
     {
         while (_tasks.Exists(task => !task.IsCompleted))
+        {
             await Changed.WaitAsync(CancellationToken.None);
+        }
     }
 
     /// <summary>A missing permission or command before the first point is a mistake in the setup. Later it may be a change that an operator will undo.</summary>
@@ -64,7 +69,9 @@ internal sealed class RecordingRun(JobEventLoop loop, ServerAccess access, IArch
     public void Warn(string topic, string message)
     {
         if (_logged.Add((topic, message)))
+        {
             loop.Log.Warning("{0}: {1}", topic, message);
+        }
     }
 
     /// <summary>Reports a problem that the recorder tries to overcome.</summary>
@@ -77,9 +84,14 @@ internal sealed class RecordingRun(JobEventLoop loop, ServerAccess access, IArch
     public void Resolve(string topic)
     {
         if (Problem?.Topic == topic)
+        {
             Problem = null;
+        }
+
         if (_logged.RemoveWhere(entry => entry.Topic == topic) > 0)
+        {
             loop.Log.Info("{0}: back to normal", topic);
+        }
     }
 
     private async Task NotifyAfterAsync(Task task)

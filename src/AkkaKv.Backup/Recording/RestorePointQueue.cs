@@ -28,12 +28,19 @@ internal sealed class RestorePointQueue(RecordingRun run, ClusterLayoutMonitor c
         {
             var owners = next.Round.ListOwners();
             if (owners.Exists(owner => owner.Shard.Feed.Awaits(owner.Checkpoint)))
+            {
                 return;
+            }
+
             _rounds.Dequeue();
             if (CheckpointRound.FindMismatch(next.Round.Answers.Select(answer => answer.Checkpoint), cluster.Assigned) is not null)
+            {
                 cluster.IsSuspect = true;
+            }
             else if (owners.TrueForAll(owner => owner.Shard.Feed.Log is { } log && owner.Checkpoint.ReachedBy.Contains(log)))
+            {
                 Add(next.Round.TimeMs, owners, next.HadHold);
+            }
         }
     }
 
@@ -41,17 +48,28 @@ internal sealed class RestorePointQueue(RecordingRun run, ClusterLayoutMonitor c
     {
         var isOrdered = owners.Count == 1 || owners.TrueForAll(owner => owner.Checkpoint.WasHeld);
         if (hadHold)
+        {
             CountHold(isOrdered);
+        }
+
         if (!isOrdered && !run.IsContinuous && run.Options.HoldMs > 0 && owners.TrueForAll(owner => owner.Checkpoint.CanHold))
+        {
             return;
+        }
 
         ShardPosition[] positions = [.. owners.Select(owner => new ShardPosition(owner.Shard.Feed.Log!.Id, owner.Checkpoint.Offset, owner.Checkpoint.Slots))];
         if (!cluster.Assigned.IsAll)
+        {
             run.Warn("Slots", "some slots are assigned to no master, so keys in them are not recorded");
+        }
+
         var point = new RestorePoint(timeMs, positions, isOrdered, owners[0].Checkpoint.Users);
         run.Writer.AddPoint(point);
         if (run.LastPoint is null && run.IsContinuous)
+        {
             run.Progress.Begin("following");
+        }
+
         (run.LastPoint, run.ProgressedAt) = (point, run.Loop.NowMs);
     }
 
@@ -59,13 +77,21 @@ internal sealed class RestorePointQueue(RecordingRun run, ClusterLayoutMonitor c
     {
         _lapsedHolds = hasLasted ? 0 : _lapsedHolds + 1;
         if (hasLasted)
+        {
             run.Resolve(OrderTopic);
+        }
+
         if (_lapsedHolds < LapsedHoldsMin || _lapsedHolds * run.Options.HoldMs < LapsedTotalMaxMs)
+        {
             return;
+        }
 
         var advice = $"the masters do not all answer within {run.Options.HoldMs} ms. Run this closer to the cluster, raise --max-pause, or give up the order across shards with --max-pause 0";
         if (!run.IsContinuous)
+        {
             throw new BackupException(BackupFailureKind.Other, $"The shards cannot be backed up as of one moment: {advice}.");
+        }
+
         run.Warn(OrderTopic, advice);
     }
 }

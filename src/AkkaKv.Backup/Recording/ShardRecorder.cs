@@ -36,9 +36,14 @@ internal sealed class ShardRecorder(RecordingRun run, ClusterLayoutMonitor clust
     public void Follow(HostPort master)
     {
         if (_probe is not null && _probe.Address != master)
+        {
             Disconnect();
+        }
+
         if (_probe is null && !_isBusy && run.Loop.NowMs >= _retryAt)
+        {
             run.Watch(ConnectAsync(master, _closed.Token));
+        }
     }
 
     /// <summary>Takes a checkpoint. The request is sent before the first await. Requires <see cref="IsAvailable"/>.</summary>
@@ -48,7 +53,10 @@ internal sealed class ShardRecorder(RecordingRun run, ClusterLayoutMonitor clust
         round.Outstanding++;
         var checkpoint = await AskAsync(_probe!, round, hold, _closed.Token);
         if (checkpoint is null)
+        {
             return;
+        }
+
         (Last, LatencyMs) = (checkpoint, run.Loop.NowMs - round.StartedAt);
         run.Resolve(_topic);
         round.Answers.Add((this, checkpoint));
@@ -100,16 +108,24 @@ internal sealed class ShardRecorder(RecordingRun run, ClusterLayoutMonitor clust
     private void FinishRebase()
     {
         if (_replacement is null)
+        {
             return;
+        }
 
         // If the old chain was lost, its own link is already taking a base.
         var unused = _replacement;
         if (Feed.Log is { } former)
         {
             if (_replacement is not { IsStreaming: true, Log: { } next } || next.ReachedMs < former.ReachedMs - ReplacementLagMaxMs)
+            {
                 return;
+            }
+
             if (former.End.ReplicationId != next.End.ReplicationId || former.End.Offset < next.BaseOffset)
+            {
                 return;
+            }
+
             run.Writer.MarkReplacement(next.Id, former.Id);
             (unused, Feed) = (Feed, _replacement);
         }

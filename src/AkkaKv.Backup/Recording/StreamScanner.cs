@@ -40,7 +40,10 @@ internal sealed class StreamScanner(long offset, int database)
             Inspect(input[_commandStart..(int)_position], Offset + whole);
             (_commandStart, _argumentsLeft) = ((int)_position, -1);
             if (_isInTransaction)
+            {
                 continue;
+            }
+
             (whole, Database) = (_commandStart, _selected);
             if (_openEvents.Count > 0)
             {
@@ -62,7 +65,10 @@ internal sealed class StreamScanner(long offset, int database)
         {
             var isFirst = _argumentsLeft < 0;
             if (_position >= input.Length || !TryReadHeader(input[(int)_position..], isFirst ? '*' : '$', out var number, out var length))
+            {
                 return false;
+            }
+
             _position += isFirst ? length : length + 2L + number;
             _argumentsLeft = isFirst ? number : _argumentsLeft - 1;
         }
@@ -107,7 +113,9 @@ internal sealed class StreamScanner(long offset, int database)
     {
         var prefix = "flush "u8;
         if (text.StartsWith(prefix) && Utf8Parser.TryParse(text[prefix.Length..], out long timeMs, out var digits))
+        {
             _flushMark = (timeMs, Encoding.UTF8.GetString(text[(prefix.Length + digits)..]).Trim());
+        }
     }
 
     /// <summary>Settings include passwords in clear text, and no restore applies them. The length stays, because offsets count bytes.</summary>
@@ -127,7 +135,10 @@ internal sealed class StreamScanner(long offset, int database)
     private static Span<byte> TakeArgument(scoped ref Span<byte> arguments)
     {
         if (arguments.IsEmpty || !TryReadHeader(arguments, '$', out var length, out var start))
+        {
             return [];
+        }
+
         var argument = arguments.Slice(start, length);
         arguments = arguments[(start + length + 2)..];
         return argument;
@@ -140,9 +151,14 @@ internal sealed class StreamScanner(long offset, int database)
         if (input[0] == kind && length <= HeaderLengthMax)
         {
             if (length > input.Length)
+            {
                 return false;
+            }
+
             if (isNumber && number >= 0 && input[digits + 1] == '\r')
+            {
                 return true;
+            }
         }
 
         throw new InvalidDataException("a command is malformed");

@@ -37,16 +37,23 @@ internal sealed class BaseReplay : RdbKeyReader
         async ValueTask TakeAsync(ReadOnlyMemory<byte> slice)
         {
             if (Feed(slice.Span) < slice.Length)
+            {
                 throw new InvalidDataException("more bytes follow the end of the RDB");
+            }
+
             progress.DoneBytes += slice.Length;
             while (_largeValues.TryDequeue(out var large))
             {
                 using (large.Store)
+                {
                     await WriteInPartsAsync(large.Database, large.Store, stop);
+                }
             }
 
             if (_writer.Target.IsFull)
+            {
                 await _writer.Target.MakeRoomAsync(stop);
+            }
         }
 
         void End()
@@ -59,7 +66,10 @@ internal sealed class BaseReplay : RdbKeyReader
     public override void Dispose()
     {
         while (_largeValues.TryDequeue(out var large))
+        {
             large.Store.Dispose();
+        }
+
         _output.Clear();
         base.Dispose();
     }
@@ -67,13 +77,18 @@ internal sealed class BaseReplay : RdbKeyReader
     protected override void OnText(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, in RdbKeyMetadata facts)
     {
         if (Admits(key, facts.ExpireAtMs))
+        {
             _writer.WriteString(DatabaseIndex, key, value, facts.ExpireAtMs);
+        }
     }
 
     protected override void OnValue(Entry entry)
     {
         if (!Admits(entry.Key, entry.ExpireAtMs))
+        {
             return;
+        }
+
         if (entry.MemoryUsage <= WholeValueBytesMax)
         {
             _commands.Write(entry);
@@ -103,7 +118,10 @@ internal sealed class BaseReplay : RdbKeyReader
         }
 
         if (_writer.Target is not VerifyingTarget check)
+        {
             return true;
+        }
+
         check.CountKey(_writer.Databases[DatabaseIndex], key);
         return false;
     }
@@ -122,7 +140,10 @@ internal sealed class BaseReplay : RdbKeyReader
                 static (ref KeyCommandWriter it, int _, in SnapshotPart part) => it.Write(part));
             PassCommands(database);
             if (_writer.Target.IsFull)
+            {
                 await _writer.Target.MakeRoomAsync(stop);
+            }
+
             await Task.Yield();
         }
 
@@ -137,7 +158,9 @@ internal sealed class BaseReplay : RdbKeyReader
         {
             var batch = _parsed.Parse(run.Span);
             for (var i = 0; i < batch.Count; i++)
+            {
                 _writer.Write(database, StreamCommand.RowOf(batch[i]), batch[i]);
+            }
         }
 
         _output.Restart();

@@ -24,7 +24,10 @@ internal sealed class CommandBuffer
         }
 
         if (_bytes.Length - _end < bytes.Length)
+        {
             Array.Resize(ref _bytes, (int)Math.Min(Array.MaxLength, Math.Max(2L * _bytes.Length, (long)_end + bytes.Length)));
+        }
+
         bytes.CopyTo(_bytes.AsSpan(_end));
         _end += bytes.Length;
         _batch.Clear();

@@ -25,7 +25,10 @@ internal sealed class DatabaseMap
     public bool TryPassSwap(int first, int second)
     {
         if (_swapsLeft == 0)
+        {
             return false;
+        }
+
         Swap(first, second);
         _swapsLeft--;
         return true;

@@ -19,23 +19,34 @@ internal sealed class KeyDependencyFinder(KeySelection selection)
     {
         var batch = _buffer.Parse(slice.Span);
         for (var i = 0; i < batch.Count; i++)
+        {
             Note(batch[i]);
+        }
+
         return ValueTask.CompletedTask;
     }
 
     private void Note(in Arguments command)
     {
         if (CommandTable.Default.FindForCall(command) is not { OnlyKeyAt: 0 } row || !StreamCommand.WritesKeys(row) || StreamCommand.ArgumentsPerKey(row) > 0)
+        {
             return;
+        }
+
         StreamCommand.FindKeys(row, command, _keys);
         foreach (var (written, spec) in _keys)
         {
             if (!StreamCommand.IsWritten(spec))
+            {
                 continue;
+            }
+
             foreach (var (other, _) in _keys)
             {
                 if (other != written)
+                {
                     Note(command[written], command[other]);
+                }
             }
         }
     }
@@ -50,7 +61,10 @@ internal sealed class KeyDependencyFinder(KeySelection selection)
 
         var lookup = _inputsOf.GetAlternateLookup<ReadOnlySpan<byte>>();
         if (!lookup.TryGetValue(key, out var inputs))
+        {
             lookup[key] = inputs = new HashSet<byte[]>(ByteKeyComparer.Instance);
+        }
+
         inputs.GetAlternateLookup<ReadOnlySpan<byte>>().Add(input);
     }
 
@@ -62,7 +76,9 @@ internal sealed class KeyDependencyFinder(KeySelection selection)
             foreach (var input in _inputsOf.GetValueOrDefault(key) ?? [])
             {
                 if (selection.AddInput(input))
+                {
                     open.Enqueue(input);
+                }
             }
         }
     }

@@ -37,7 +37,9 @@ internal sealed class KeySelection(SlotSet slots, byte[]? glob)
     public bool AddInput(ReadOnlySpan<byte> key)
     {
         if (Needs(key))
+        {
             return false;
+        }
 
         // The temporary name hashes to a selected slot, so that clearing the selection removes it, and to the key's own slot if possible, so that commands do not span shards.
         var slot = KeySlot.Of(key);

@@ -50,26 +50,41 @@ internal sealed class KeyWriter(ITarget target, KeySelection selection, Database
         foreach (var (position, spec) in _keys)
         {
             if (selection.Needs(command[position]))
+            {
                 (needed, changesNeeded) = (needed + 1, changesNeeded || _keys.Count == 1 || StreamCommand.IsWritten(spec));
+            }
             else
+            {
                 Skip(command[position], exists: row.Name is not ("del" or "unlink"));
+            }
         }
 
         if (!changesNeeded)
+        {
             return;
+        }
+
         if (StreamCommand.ArgumentsPerKey(row) > 0)
+        {
             target.Write(Use(database), NeededPart(row, command, needed));
+        }
         else if (needed == _keys.Count)
+        {
             WriteWhole(database, row, command);
+        }
         else
+        {
             LacksInput = true;
+        }
     }
 
     /// <summary>Notes a key that is not replayed, so that verification still sees the source's restore marks.</summary>
     public void Skip(ReadOnlySpan<byte> key, bool exists)
     {
         if (target is VerifyingTarget check && selection.Slots.Has(KeySlot.Of(key)))
+        {
             check.NoteMark(key, exists);
+        }
     }
 
     /// <summary>Removes the inputs whose real names lie in some slots.</summary>
@@ -80,16 +95,24 @@ internal sealed class KeyWriter(ITarget target, KeySelection selection, Database
             Begin("UNLINK"u8);
             _request.Add(selection.NameOf(input));
             foreach (var database in _databasesWithInputs)
+            {
                 target.Write(database, _request.Build());
+            }
+
             if (target.IsFull)
+            {
                 await target.MakeRoomAsync(stop);
+            }
         }
     }
 
     private void WriteWhole(int database, CommandRow row, in Arguments command)
     {
         if ((selection.HasGlob || selection.HasInputs) && StreamCommand.ReadsByPattern(row, command))
+        {
             throw new NotSupportedException($"SORT has made {IncompatibleKey.Quote(command[_keys[^1].Position])} from keys that it does not name. Restore without --match, into an empty server");
+        }
+
         var databaseAt = StreamCommand.DatabaseArgument(row, command);
         var isAsking = row.Name == "restore-asking";
         var (payloadAt, droppedAt) = (StreamCommand.PayloadWithoutChecksum(row, command), StreamCommand.ForeignJustId(row, command));
@@ -104,13 +127,21 @@ internal sealed class KeyWriter(ITarget target, KeySelection selection, Database
         for (int i = 1, key = 0; i < command.Count; i++)
         {
             if (key < _keys.Count && _keys[key].Position == i)
+            {
                 _request.Add(selection.NameOf(command[_keys[key++].Position]));
+            }
             else if (i == databaseAt)
+            {
                 Add(Use(StreamCommand.Number(command[i])));
+            }
             else if (i == payloadAt)
+            {
                 AddWithChecksum(command[i]);
+            }
             else if (i != droppedAt)
+            {
                 _request.Add(command[i]);
+            }
         }
 
         target.Write(Use(database), _request.Build());
@@ -121,22 +152,36 @@ internal sealed class KeyWriter(ITarget target, KeySelection selection, Database
         // MSETNX is propagated only if it has set its keys.
         Begin(row.Name == "msetnx" ? "MSET"u8 : command[0]);
         if (row.Name == "msetex")
+        {
             Add(needed);
+        }
+
         var width = StreamCommand.ArgumentsPerKey(row);
         var optionsAt = _keys[^1].Position + width;
         if (optionsAt > command.Count)
+        {
             throw StreamCommand.Unsupported(command);
+        }
+
         foreach (var (position, _) in _keys)
         {
             if (needed < _keys.Count && !selection.Needs(command[position]))
+            {
                 continue;
+            }
+
             _request.Add(selection.NameOf(command[position]));
             for (var i = 1; i < width; i++)
+            {
                 _request.Add(command[position + i]);
+            }
         }
 
         for (var i = optionsAt; i < command.Count; i++)
+        {
             _request.Add(command[i]);
+        }
+
         return _request.Build();
     }
 
@@ -144,7 +189,10 @@ internal sealed class KeyWriter(ITarget target, KeySelection selection, Database
     {
         var final = databases[database];
         if (selection.HasInputs)
+        {
             _databasesWithInputs.Add(final);
+        }
+
         return final;
     }
 

@@ -17,7 +17,10 @@ internal sealed record LogPath(ShardPosition Start, IReadOnlyList<(string ChainI
         {
             var chain = await archive.FindChainAsync(chainId, stop);
             if (await FindFormerAsync(archive, chain, stop) is not { } former || former.End.Offset < chain.BaseOffset)
+            {
                 return null;
+            }
+
             steps.Insert(0, (chainId, chain.BaseOffset, end));
             (chainId, end) = (former.Id, chain.BaseOffset);
         }

@@ -31,7 +31,9 @@ internal sealed class LogReplay(KeyWriter writer, StreamState start, JobProgress
     private void Complete()
     {
         if (!IsStuck && (_buffer.IsInsideCommand || _isInTransaction))
+        {
             throw new InvalidDataException("it ends inside a command or a transaction");
+        }
     }
 
     private async ValueTask TakeAsync(ReadOnlyMemory<byte> slice, CancellationToken stop)
@@ -57,14 +59,20 @@ internal sealed class LogReplay(KeyWriter writer, StreamState start, JobProgress
             if (StreamCommand.WritesKeys(row))
             {
                 if (!_trimmed.IsEmpty)
+                {
                     await ClearTrimmedAsync(stop);
+                }
+
                 writer.Write(State.Database, row, command);
             }
             else if (row.Name is "flushall" or "flushdb")
             {
                 HasFlushed = true;
                 if (row.Name == "flushall" || State.Database == 0)
+                {
                     State = State with { Indexes = IndexSet.Empty };
+                }
+
                 await ClearAsync(writer.Selection.Slots, row.Name == "flushdb" ? writer.Databases[State.Database] : null, stop);
             }
             else
@@ -73,7 +81,9 @@ internal sealed class LogReplay(KeyWriter writer, StreamState start, JobProgress
             }
 
             if (!_isInTransaction && writer.Target.IsFull)
+            {
                 await writer.Target.MakeRoomAsync(stop);
+            }
         }
     }
 
@@ -112,7 +122,10 @@ internal sealed class LogReplay(KeyWriter writer, StreamState start, JobProgress
     private async Task ClearTrimmedAsync(CancellationToken stop)
     {
         if (_trimmed.IsEmpty)
+        {
             return;
+        }
+
         await writer.RemoveInputsAsync(_trimmed, stop);
         await ClearAsync(_trimmed.Intersect(writer.Selection.Slots), null, stop);
         _trimmed = SlotSet.None;

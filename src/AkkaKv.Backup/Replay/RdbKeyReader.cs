@@ -44,7 +44,9 @@ internal abstract class RdbKeyReader : ValueLoader, IRdbSink, IDisposable
     void IRdbSink.OnAux(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value)
     {
         if (name.SequenceEqual("repl-stream-db"u8) && DecimalNumber.TryParse(value, out var index))
+        {
             StreamDatabase = (int)Math.Clamp(index, 0, int.MaxValue);
+        }
     }
 
     void IRdbSink.OnSelectDatabase(int index) => DatabaseIndex = index;

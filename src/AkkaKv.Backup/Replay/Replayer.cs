@@ -26,7 +26,10 @@ internal sealed class Replayer(JobEventLoop loop, IArchiveReader archive, ITarge
     public async Task<(LibrarySet Libraries, IndexSet Indexes)> CheckAsync(RestorePoint point, VerifyingTarget check, CancellationToken stop)
     {
         foreach (var shard in point.Shards)
+        {
             await BuildAsync(check, shard, _checked[shard] = new KeySelection(shard.Slots, Match), stop);
+        }
+
         var indexes = await FindIndexesAsync(point, stop);
         _reportedLosses.UnionWith(indexes.Losses);
         return (await FindLibrariesAsync(point, stop), indexes);
@@ -39,10 +42,15 @@ internal sealed class Replayer(JobEventLoop loop, IArchiveReader archive, ITarge
         if (from is not null)
         {
             foreach (var shard in to.Shards)
+            {
                 stale = stale.Except(await ContinueAsync(from, shard, stop));
+            }
+
             var held = stale.Intersect(SlotsOf(from));
             if (!held.IsEmpty)
+            {
                 await target.ClearAsync(held, null, stop);
+            }
         }
 
         await FillAsync(to, stale.Intersect(SlotsOf(to)), stop);
@@ -53,23 +61,34 @@ internal sealed class Replayer(JobEventLoop loop, IArchiveReader archive, ITarge
     {
         // A shard that has lost keys may have lost definitions, too.
         if (!slots.IsEmpty)
+        {
             (_sentLibraries, _sentIndexes) = (null, null);
+        }
+
         while (true)
         {
             foreach (var part in point.Shards.Select(shard => shard with { Slots = shard.Slots.Intersect(slots) }).Where(part => !part.Slots.IsEmpty))
+            {
                 await BuildAsync(target, part, _checked.GetValueOrDefault(part) ?? new KeySelection(part.Slots, Match), stop);
+            }
+
             await SendLibrariesAsync(point, stop);
             await SendIndexesAsync(point, stop);
             var lost = await target.CommitAsync(stop);
             if (lost.IsEmpty)
+            {
                 break;
+            }
+
             (slots, _sentLibraries, _sentIndexes) = (lost, null, null);
             loop.Log.Warning("The target may have lost writes. {0} slots are written again", slots.Count);
             await target.ClearAsync(slots, null, stop);
         }
 
         foreach (var passed in _states.Keys.Except(point.Shards.Select(shard => (shard.ChainId, shard.Offset))).ToList())
+        {
             _states.Remove(passed);
+        }
     }
 
     private static SlotSet SlotsOf(RestorePoint point) => new(point.Shards.SelectMany(shard => shard.Slots.Ranges));
@@ -78,14 +97,23 @@ internal sealed class Replayer(JobEventLoop loop, IArchiveReader archive, ITarge
     private async Task<SlotSet> ContinueAsync(RestorePoint from, ShardPosition to, CancellationToken stop)
     {
         if (await LogPath.FindAsync(archive, from, to, stop) is not { } path)
+        {
             return SlotSet.None;
+        }
+
         var slots = to.Slots.Intersect(path.Start.Slots);
         var writer = new KeyWriter(target, new KeySelection(slots, Match), new DatabaseMap([]));
         var log = new LogReplay(writer, await FindStateAsync(path.Start, stop), progress);
         foreach (var (chainId, start, end) in path.Steps)
+        {
             await log.RunAsync(NameOfLog(chainId), archive.ReadLogAsync(chainId, start, end, stop), stop);
+        }
+
         if (log.HasFlushed)
+        {
             _sentIndexes = null;
+        }
+
         return Conclude(to, log) ? slots : SlotSet.None;
     }
 
@@ -95,13 +123,18 @@ internal sealed class Replayer(JobEventLoop loop, IArchiveReader archive, ITarge
         var check = into as VerifyingTarget;
         var (doneBytes, counts) = (progress.DoneBytes, check?.Counts ?? default);
         if (await TryBuildAsync(into, chain, shard, selection, stop))
+        {
             return;
+        }
+
         await new KeyDependencyFinder(selection).RunAsync(NameOfLog(chain.Id), archive.ReadLogAsync(chain.Id, chain.BaseOffset, shard.Offset, stop), stop);
         await into.ClearAsync(selection.Slots, null, stop);
         progress.DoneBytes = doneBytes;
         check?.Counts = counts;
         if (!await TryBuildAsync(into, chain, shard, selection, stop))
+        {
             throw new BackupException(BackupFailureKind.Damaged, $"{NameOfLog(chain.Id)} is damaged: it has a SWAPDB that the archive does not list");
+        }
     }
 
     private async Task<bool> TryBuildAsync(ITarget into, Chain chain, ShardPosition shard, KeySelection selection, CancellationToken stop)
@@ -110,7 +143,10 @@ internal sealed class Replayer(JobEventLoop loop, IArchiveReader archive, ITarge
         using var snapshot = new BaseReplay(loop, writer);
         var log = new LogReplay(writer, await snapshot.RunAsync(archive.NameOfBase(chain.Id), archive.ReadBaseAsync(chain.Id, stop), progress, stop), progress);
         if (shard.Offset > chain.BaseOffset)
+        {
             await log.RunAsync(NameOfLog(chain.Id), archive.ReadLogAsync(chain.Id, chain.BaseOffset, shard.Offset, stop), stop);
+        }
+
         await writer.RemoveInputsAsync(SlotSet.All, stop);
         return Conclude(shard, log);
     }
@@ -119,7 +155,10 @@ internal sealed class Replayer(JobEventLoop loop, IArchiveReader archive, ITarge
     private bool Conclude(ShardPosition position, LogReplay log)
     {
         if (!log.IsStuck)
+        {
             _states[(position.ChainId, position.Offset)] = log.State;
+        }
+
         return !log.IsStuck;
     }
 
@@ -127,7 +166,10 @@ internal sealed class Replayer(JobEventLoop loop, IArchiveReader archive, ITarge
     {
         // After a restart, the selected database, functions and search indexes can only be found by reading the chain.
         if (!_states.ContainsKey((position.ChainId, position.Offset)))
+        {
             await BuildAsync(target, position, new KeySelection(SlotSet.None, null), stop);
+        }
+
         return _states[(position.ChainId, position.Offset)];
     }
 
@@ -135,17 +177,26 @@ internal sealed class Replayer(JobEventLoop loop, IArchiveReader archive, ITarge
     {
         var libraries = LibrarySet.Empty;
         foreach (var shard in point.Shards)
+        {
             libraries = libraries.Union((await FindStateAsync(shard, stop)).Libraries);
+        }
+
         return libraries;
     }
 
     private async Task SendLibrariesAsync(RestorePoint point, CancellationToken stop)
     {
         if (Match is not null)
+        {
             return;
+        }
+
         var libraries = await FindLibrariesAsync(point, stop);
         if (!libraries.IsSameAs(_sentLibraries))
+        {
             await target.BroadcastAsync(libraries.ToCommand(KeepsOtherFunctions), stop);
+        }
+
         _sentLibraries = libraries;
     }
 
@@ -154,19 +205,31 @@ internal sealed class Replayer(JobEventLoop loop, IArchiveReader archive, ITarge
     {
         var indexes = IndexSet.Empty;
         foreach (var shard in point.Shards.Where(shard => !shard.Slots.IsEmpty))
+        {
             indexes = indexes.Union((await FindStateAsync(shard, stop)).Indexes);
+        }
+
         return indexes;
     }
 
     private async Task SendIndexesAsync(RestorePoint point, CancellationToken stop)
     {
         if (Match is not null)
+        {
             return;
+        }
+
         var indexes = await FindIndexesAsync(point, stop);
         foreach (var loss in indexes.Losses.Where(_reportedLosses.Add))
+        {
             loop.Log.Warning("{0}", loss);
+        }
+
         if (_sentIndexes is null || indexes.ChangesFrom(_sentIndexes).Count > 0)
+        {
             await target.SetIndexesAsync(indexes, stop);
+        }
+
         _sentIndexes = indexes;
     }
 

@@ -30,7 +30,10 @@ internal static class SlicedReader
         }
 
         if (problem is not null)
+        {
             throw problem;
+        }
+
         try
         {
             complete();

@@ -37,9 +37,13 @@ internal static class StreamCommand
     {
         keys.Clear();
         if (row.OnlyKeyAt > 0)
+        {
             keys.Add((row.OnlyKeyAt, row.Keys[0]));
+        }
         else if (!KeyExtraction.TryFind(row, command, keys) || keys.Count == 0)
+        {
             throw Unsupported(command);
+        }
     }
 
     /// <summary>The position of the argument in which MOVE or COPY names another database; otherwise 0.</summary>
@@ -48,7 +52,9 @@ internal static class StreamCommand
         for (var i = command.Count - 2; i >= 3 && row.Name == "copy"; i--)
         {
             if (Ascii.EqualsIgnoreCase(command[i], "DB"u8))
+            {
                 return i + 1;
+            }
         }
 
         return row.Name == "move" ? 2 : 0;
@@ -66,7 +72,9 @@ internal static class StreamCommand
         for (var i = 2; i + 1 < command.Count && row.Name == "sort"; i++)
         {
             if ((Ascii.EqualsIgnoreCase(command[i], "BY"u8) || Ascii.EqualsIgnoreCase(command[i], "GET"u8)) && command[i + 1].Contains((byte)'*'))
+            {
                 return true;
+            }
         }
 
         return false;
@@ -86,7 +94,10 @@ internal static class StreamCommand
     {
         var ranges = new List<SlotRange>();
         for (var i = from; i + 1 < command.Count; i += 2)
+        {
             ranges.Add(Range(command[i], command[i + 1]));
+        }
+
         return new SlotSet(ranges);
     }
 }

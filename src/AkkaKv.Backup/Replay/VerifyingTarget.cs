@@ -29,11 +29,18 @@ internal sealed class VerifyingTarget(JobEventLoop loop, int databases) : ITarge
     public void NoteMark(ReadOnlySpan<byte> key, bool exists)
     {
         if (!ImportMarkerKeys.IsOfRestore(key))
+        {
             return;
+        }
+
         if (exists)
+        {
             RestoreMarks.Add(Encoding.Latin1.GetString(key));
+        }
         else
+        {
             RestoreMarks.Remove(Encoding.Latin1.GetString(key));
+        }
     }
 
     public void CountKey(int database, ReadOnlySpan<byte> key)
@@ -41,7 +48,9 @@ internal sealed class VerifyingTarget(JobEventLoop loop, int databases) : ITarge
         RequireDatabase(database);
         Counts = (Counts.Keys + 1, Counts.Writes);
         if (KeysBySlot is { } counts)
+        {
             counts[KeySlot.Of(key)]++;
+        }
     }
 
     public void Write(int database, in Arguments command)
@@ -50,11 +59,20 @@ internal sealed class VerifyingTarget(JobEventLoop loop, int databases) : ITarge
         Counts = (Counts.Keys, Counts.Writes + 1);
         var row = StreamCommand.RowOf(command);
         if (StreamCommand.DatabaseArgument(row, command) is > 0 and var position)
+        {
             RequireDatabase(StreamCommand.Number(command[position]));
+        }
+
         if (row.Name != "restore")
+        {
             return;
+        }
+
         if (!DumpPayload.IsIntact(command[3]) || !DumpPayload.TryLoad(command[3], _scratch[0], command[1]))
+        {
             throw new NotSupportedException($"RESTORE gives {IncompatibleKey.Quote(command[1])} a value that AkkaKv cannot read");
+        }
+
         _scratch[0].Remove(command[1]);
         _scratch.ReclaimSome(int.MaxValue);
     }
@@ -66,7 +84,10 @@ internal sealed class VerifyingTarget(JobEventLoop loop, int databases) : ITarge
     public Task ClearAsync(SlotSet slots, int? database, CancellationToken stop)
     {
         if (database is null or 0)
+        {
             RestoreMarks.RemoveWhere(key => slots.Has(KeySlot.Of(Encoding.Latin1.GetBytes(key))));
+        }
+
         return Task.CompletedTask;
     }
 
@@ -81,6 +102,8 @@ internal sealed class VerifyingTarget(JobEventLoop loop, int databases) : ITarge
     private void RequireDatabase(int database)
     {
         if (database >= databases)
+        {
             throw new NotSupportedException($"it has keys in database {database}, and the target's last database is {databases - 1}. Give the target more databases");
+        }
     }
 }

@@ -24,17 +24,29 @@ internal sealed class ArchiveSource(JobEventLoop loop, IArchiveReader archive, R
 
         var warnings = new List<string>();
         if (!missing.IsEmpty)
+        {
             warnings.Add($"No shard served the slots {missing} at that time. They stay empty.");
+        }
+
         if (!point.IsOrdered)
+        {
             warnings.Add("The shards end at slightly different moments. A write from after the restored time may be there without an earlier write to another shard.");
+        }
+
         progress.Begin("verifying", bytes);
         using var check = new VerifyingTarget(loop, databases);
         var (libraries, indexes) = await replayer.CheckAsync(point, check, stop);
         IsHalfRestored = check.RestoreMarks.Count > 0;
         if (IsHalfRestored && !acceptsHalfRestored)
+        {
             throw new BackupException(BackupFailureKind.Damaged, "At the archive's newest point the source was in the middle of a restore, so keys may be missing. Choose a time with --at");
+        }
+
         if (IsHalfRestored)
+        {
             warnings.Add("The source was itself in the middle of a restore at that time, so keys may be missing.");
+        }
+
         return new RestoreReport
         {
             TimeMs = point.TimeMs,

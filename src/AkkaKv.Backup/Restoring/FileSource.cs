@@ -44,15 +44,23 @@ internal sealed class FileSource(JobEventLoop loop, IReadOnlyList<string> paths,
             var state = await replay.RunAsync(paths[file], ReadAsync(file), progress, stop);
             _libraries = state.Libraries.Union(_libraries);
             if (check.Counts.Keys > 0)
+            {
                 _indexes = state.Indexes.Union(_indexes);
+            }
             else
+            {
                 ofEmptyFiles = state.Indexes.Union(ofEmptyFiles);
+            }
+
             (keys, expired) = (keys + check.Counts.Keys, expired + replay.ExpiredKeys);
         }
 
         // A file without keys may be that of a shard without slots, which still has indexes that were dropped.
         if (keys == 0)
+        {
             _indexes = ofEmptyFiles;
+        }
+
         var shared = PlanPasses(counts);
         var warning = $"Several files have keys of the same slots ({shared.Count} in all). If a key is in two files, the file with more keys of its slot wins, or else the later file. "
             + "If slots were moving when the files were saved, deleted keys may be back.";
@@ -80,7 +88,10 @@ internal sealed class FileSource(JobEventLoop loop, IReadOnlyList<string> paths,
         }
 
         if (options.Match is not null)
+        {
             return;
+        }
+
         await target.BroadcastAsync(_libraries.ToCommand(keepsOthers: !options.Replaces), stop);
         await target.SetIndexesAsync(_indexes, stop);
     }
@@ -97,7 +108,9 @@ internal sealed class FileSource(JobEventLoop loop, IReadOnlyList<string> paths,
             {
                 (winner, var loser) = counts[file][slot] >= counts[winner][slot] ? (file, winner) : (winner, file);
                 if (counts[loser][slot] > 0)
+                {
                     lost[loser].Add(new SlotRange(slot, slot));
+                }
             }
         }
 

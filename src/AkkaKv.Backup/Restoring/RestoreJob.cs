@@ -32,7 +32,10 @@ internal static class RestoreJob
             {
                 // A follower of the target has archived the interrupted run of this very restore. That run's mark has the time that it chose.
                 if (FindInterruptedTime(await cluster.InspectAsync(stop), options) is not { } timeMs || timeMs >= point.TimeMs || (await archive.FindPointsAsync(timeMs, stop)).Before is not { } chosen)
+                {
                     throw;
+                }
+
                 point = chosen;
                 choice.Warnings.Add("The archive's newest point is from the middle of the interrupted restore. The time of that restore is used again.");
             }
@@ -42,9 +45,15 @@ internal static class RestoreJob
     public static async Task<RestoreReport> FromFilesAsync(JobEventLoop loop, IReadOnlyList<string> paths, ServerAccess access, RestoreOptions options, JobProgress progress, CancellationToken stop)
     {
         if (paths.Count == 0)
+        {
             throw new BackupException(BackupFailureKind.Usage, "Name an archive or at least one RDB file");
+        }
+
         if (options.AtMs is not null)
+        {
             throw new BackupException(BackupFailureKind.Usage, "An RDB file holds only one moment. Leave out --at, or restore from an archive");
+        }
+
         using var cluster = await OpenAsync(loop, access, options, stop);
         using var source = new FileSource(loop, paths, Limit(cluster, options), options, progress);
         return await RunAsync(source, cluster, options, progress, stop);
@@ -75,7 +84,10 @@ internal static class RestoreJob
         var users = new UserRestore(options.Match is null ? source.Users : [], state, options.Replaces);
         var warnings = report.Warnings.ToList();
         if (options.Match is not null && state.Mark is { } mark && !IsRepeated(state, options))
+        {
             warnings.Add($"The target had an unfinished {mark.Job} ({mark.Description}). Keys that do not match may still be incomplete.");
+        }
+
         report = report with
         {
             IsDryRun = options.IsDryRun,
@@ -88,7 +100,9 @@ internal static class RestoreJob
             Warnings = warnings,
         };
         if (options.IsDryRun)
+        {
             return report;
+        }
 
         await cluster.BeginAsync(stop);
         var target = Limit(cluster, options);
@@ -97,7 +111,10 @@ internal static class RestoreJob
         {
             progress.Begin("clearing");
             if (!isEmpty)
+            {
                 await target.ClearAsync(slots, null, stop);
+            }
+
             isEmpty = false;
             progress.Begin("restoring", report.Bytes);
             await source.WriteAsync(slots, stop);
@@ -114,7 +131,10 @@ internal static class RestoreJob
     {
         var state = await cluster.InspectAsync(stop);
         if (options.Replaces || IsRepeated(state, options) || state is { Keys: 0, Mark: null })
+        {
             return state;
+        }
+
         var removed = options.Match is null ? "all its keys" : "its matching keys";
         throw new BackupException(BackupFailureKind.InUse, state.Mark is { } mark
             ? $"The target has an unfinished {mark.Job} ({mark.Description}). Run that again, or add --replace to remove {removed}"

@@ -17,7 +17,10 @@ internal sealed class RestorePointSelector(IArchiveReader archive, long? atMs)
     public async Task<RestorePoint> ChooseAsync(CancellationToken stop)
     {
         if (atMs is not { } at)
+        {
             return await FindNewestAsync(stop);
+        }
+
         var (before, after) = await archive.FindPointsAsync(at, stop);
         if (before is null)
         {
@@ -36,7 +39,9 @@ internal sealed class RestorePointSelector(IArchiveReader archive, long? atMs)
         for (var next = after; next is not null && next.TimeMs - at <= OrderedWithinMs && !await HasFlushAsync(next, stop); next = (await archive.FindPointsAsync(next.TimeMs + 1, stop)).After)
         {
             if (next.IsOrdered && await IsNearAsync(before, next, stop) && !await HidesFlushAsync(before, next, stop))
+            {
                 return next;
+            }
         }
 
         return await CutAsync(after, before, stop);
@@ -52,7 +57,10 @@ internal sealed class RestorePointSelector(IArchiveReader archive, long? atMs)
         foreach (var shard in later.Shards)
         {
             if (later.TimeMs - atMs > GapMinMs && await FindFlushAsync(shard, stop, withinMs: GapMinMs) is null)
+            {
                 return false;
+            }
+
             continues = continues || await LogPath.FindAsync(archive, before, shard, stop) is not null;
         }
 
@@ -64,12 +72,17 @@ internal sealed class RestorePointSelector(IArchiveReader archive, long? atMs)
     {
         EndsBeforeFlush = await HasFlushAsync(point, stop);
         if (!EndsBeforeFlush)
+        {
             return point;
+        }
 
         // A point's offsets are taken a little after its time, so even an earlier point may have the flush.
         var clean = before;
         while (await HasFlushAsync(clean, stop) && (await archive.FindPointsAsync(clean.TimeMs - 1, stop)).Before is { } earlier && clean.TimeMs - earlier.TimeMs <= 2 * GapMinMs)
+        {
             clean = earlier;
+        }
+
         var flushed = SlotSet.None;
         var cuts = new List<(ShardPosition Position, SlotSet FormerSlots)>();
         foreach (var shard in point.Shards)
@@ -78,16 +91,24 @@ internal sealed class RestorePointSelector(IArchiveReader archive, long? atMs)
             var formerSlots = (await LogPath.FindAsync(archive, clean, shard, stop))?.Start.Slots ?? await FindSlotsByNameAsync(clean, shard, stop);
             cuts.Add((cut ?? shard, formerSlots));
             if (cut is not null)
+            {
                 flushed = flushed.Union(shard.Slots).Union(formerSlots);
+            }
         }
 
         // It is unknown whether a slot moved before or after the flush, so either chain may have only some of its keys there.
         var doubtful = new SlotSet(cuts.SelectMany(cut => cut.Position.Slots.Except(cut.FormerSlots).Ranges)).Intersect(flushed);
         if (!doubtful.IsEmpty)
+        {
             Warnings.Add($"The slots {doubtful} were moving at the time of the flush. They are restored as of {UnixTime.Format(clean.TimeMs)}.");
+        }
+
         var shards = cuts.ConvertAll(cut => cut.Position with { Slots = cut.Position.Slots.Except(doubtful) });
         foreach (var shard in clean.Shards.Select(shard => shard with { Slots = shard.Slots.Intersect(doubtful) }).Where(shard => !shard.Slots.IsEmpty))
+        {
             shards.Add(await FindFlushAsync(shard, stop) ?? shard);
+        }
+
         return point with { TimeMs = Math.Min(point.TimeMs, atMs!.Value), Shards = shards, IsOrdered = shards.Count == 1 };
     }
 
@@ -98,7 +119,9 @@ internal sealed class RestorePointSelector(IArchiveReader archive, long? atMs)
         foreach (var shard in earlier.Shards)
         {
             if ((await archive.FindChainAsync(shard.ChainId, stop)).Shard == name)
+            {
                 return shard.Slots;
+            }
         }
 
         return SlotSet.None;
@@ -111,13 +134,17 @@ internal sealed class RestorePointSelector(IArchiveReader archive, long? atMs)
         foreach (var shard in later.Shards)
         {
             if (await LogPath.FindAsync(archive, earlier, shard, stop) is { } path)
+            {
                 ended.Remove(path.Start);
+            }
         }
 
         foreach (var shard in ended)
         {
             if ((await archive.FindChainAsync(shard.ChainId, stop)).Events.Any(it => IsUnwanted(it) && it.TimeMs <= later.TimeMs))
+            {
                 return true;
+            }
         }
 
         return false;
@@ -130,7 +157,9 @@ internal sealed class RestorePointSelector(IArchiveReader archive, long? atMs)
         foreach (var shard in point.Shards)
         {
             if (await FindFlushAsync(shard, stop) is not null)
+            {
                 return true;
+            }
         }
 
         return false;

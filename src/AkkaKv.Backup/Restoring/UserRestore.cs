@@ -17,7 +17,10 @@ internal sealed class UserRestore
         foreach (var line in lines)
         {
             if (line.Split(' ', StringSplitOptions.RemoveEmptyEntries) is not ["user", var name, .. var rules])
+            {
                 throw new BackupException(BackupFailureKind.Damaged, "The restore point has a user that cannot be read");
+            }
+
             var shownName = Encoding.UTF8.GetString(Encoding.Latin1.GetBytes(name));
             var obstacle = state.ProtectedUsers.Any(user => user == name || user == shownName) ? "the target's own login is kept"
                 : !replaces && state.Users.Any(user => user == name || user == shownName) ? "exists; --replace overwrites it"
@@ -45,9 +48,15 @@ internal sealed class UserRestore
     public async Task ApplyAsync(ITarget target, CancellationToken stop)
     {
         if (_commands.Count == 0)
+        {
             return;
+        }
+
         foreach (var command in _commands)
+        {
             await target.BroadcastAsync(command, stop);
+        }
+
         try
         {
             await target.BroadcastAsync(Encode(["ACL", "SAVE"]), stop);

@@ -53,7 +53,10 @@ internal sealed class ClusterFinder(JobEventLoop loop, ServerAccess access)
 
                 // Until a layout is found, the id may be that of a node with another cluster's directory.
                 if (_last is null)
+                {
                     _clusterId = "";
+                }
+
                 throw failure;
             }
             else if (!await round.Changed.WaitAsync(askAgainAtMs - loop.NowMs, stop))
@@ -61,7 +64,9 @@ internal sealed class ClusterFinder(JobEventLoop loop, ServerAccess access)
                 // The silent node may be a frozen master, which the others replace meanwhile.
                 askAgainAtMs = loop.NowMs + GraceMs;
                 foreach (var contact in round.Asked.Where(round.Views.ContainsKey))
+                {
                     _ = AskAsync(contact, round, stop);
+                }
             }
         }
     }
@@ -91,13 +96,21 @@ internal sealed class ClusterFinder(JobEventLoop loop, ServerAccess access)
     private bool IsOurs(NodeView node)
     {
         if (_clusterId.Length > 0 && node.ClusterId.Length > 0)
+        {
             return node.ClusterId == _clusterId;
+        }
 
         // A new AkkaKv cluster has no id until all its sentinels have met.
         if (node.IsSharded && node.Info["cluster_id"].Length > 0)
+        {
             return _clusterId.Length == 0 && _last is not { IsSharded: false } && (_last is null or { HasCheckpoints: true } || _shards.Knows(node));
+        }
+
         if (node.IsSharded)
+        {
             return _clusterId.Length == 0 && (_shards.Knows(node) || (_last is null && node.Address == access.Address));
+        }
+
         return _last is null || node.IsSentinel || _single.Knows(node);
     }
 
@@ -106,22 +119,39 @@ internal sealed class ClusterFinder(JobEventLoop loop, ServerAccess access)
         // Since the last lookup, a new AkkaKv cluster may have got its id and a master that is unknown to us.
         var awaitsId = _clusterId.Length == 0 && _last is { HasCheckpoints: true, IsSharded: false };
         if (!IsOurs(view) && (view.Address != access.Address || view.IsSharded || (view.ClusterId != _clusterId && !awaitsId)))
+        {
             return;
+        }
+
         if (_clusterId.Length == 0 && _last is null or { HasCheckpoints: true })
+        {
             _clusterId = view.ClusterId;
+        }
+
         foreach (var peer in view.Peers)
+        {
             Add(peer, isSentinel: false);
+        }
+
         foreach (var sentinel in view.Sentinels)
+        {
             Add(sentinel, isSentinel: true);
+        }
     }
 
     private void Add(HostPort address, bool isSentinel)
     {
         if (address.Port is <= 0 or > ushort.MaxValue || address.Host.Length == 0)
+        {
             return;
+        }
+
         var contact = _contacts.Find(known => known.Address == address);
         if (contact is null)
+        {
             _contacts.Add(contact = new KnownNode(address, new NodeProbe(loop, access, address) { MayBeSentinel = isSentinel }) { IsSentinel = isSentinel });
+        }
+
         contact.NamedAtMs = loop.NowMs;
     }
 
@@ -137,10 +167,16 @@ internal sealed class ClusterFinder(JobEventLoop loop, ServerAccess access)
         }
 
         if (_last is null && views.Exists(node => node.IsDataNode) && views[0] is { IsSentinel: true, Masters.Count: > 1 } sentinel)
+        {
             throw new BackupException(BackupFailureKind.Usage, $"The sentinel at {sentinel.Address} watches several masters. Name one of them: {string.Join(", ", sentinel.Masters.Select(one => one.Name))}");
+        }
+
         master = _single.Choose(views.FindAll(node => !ClusterIds.Conflict(node.ClusterId, _clusterId) && node.Masters.Count <= 1), isFinal);
         if (master is null)
+        {
             return null;
+        }
+
         var name = _last?.Masters[0].Shard ?? (master.HasCheckpoints ? master.ShardName : "master");
         return new ClusterLayout([new ShardMaster(name, master.Address, SlotSet.All)], master.HasCheckpoints, IsSharded: false, master.ClusterId);
     }
@@ -149,13 +185,19 @@ internal sealed class ClusterFinder(JobEventLoop loop, ServerAccess access)
     {
         _last = layout;
         foreach (var shard in layout.Masters)
+        {
             Add(shard.Address, isSentinel: false);
+        }
+
         if (master is not null)
         {
             _single.Remember(master, views);
             Learn(master);
             if (views[0] is { IsSentinel: true, Masters: [var watched] })
+            {
                 _masterName = watched.Name;
+            }
+
             if (!master.HoldsLease && loop.NowMs >= _listenAtMs)
             {
                 _listenAtMs = loop.NowMs + ListenIntervalMs;
@@ -170,9 +212,14 @@ internal sealed class ClusterFinder(JobEventLoop loop, ServerAccess access)
     private void OnSentinelHello(HostPort sentinel, string masterName)
     {
         if (_masterName.Length == 0)
+        {
             _masterName = masterName;
+        }
+
         if (_masterName == masterName)
+        {
             Add(sentinel, isSentinel: true);
+        }
     }
 
     private BackupException Explain(LookupRound round, List<NodeView> views)
@@ -181,11 +228,20 @@ internal sealed class ClusterFinder(JobEventLoop loop, ServerAccess access)
 
         // While our own nodes accept the login, a refusal may come from another cluster's server at a reused address.
         if (failures.Find(failure => !failure.IsTransient) is { } refusal && (_last is null || !views.Exists(node => node.IsDataNode && IsOurs(node))))
+        {
             return refusal;
+        }
+
         if (views.Count == 0 && failures.Count > 0)
+        {
             return failures[0];
+        }
+
         if (_last is null && views is [{ IsRouter: true, HasCheckpoints: false, Peers: [] }])
+        {
             return new BackupException(BackupFailureKind.Usage, $"{access.Address} is the router of an earlier release, which does not name its masters. Give the address of a data node or a sentinel");
+        }
+
         var reasons = views.Where(node => !IsOurs(node)).Select(node => $"{node.Address} is not known to belong to this cluster")
             .Concat(failures.Select(failure => failure.Message))
             .DefaultIfEmpty("no node serves as one at present");

@@ -32,9 +32,15 @@ internal sealed class NodeProbe(JobEventLoop loop, ServerAccess access, HostPort
                 var view = new NodeView(address, new InfoLines(server.Text));
                 _login = view.IsSentinel ? login : access;
                 if (view.IsSentinel)
+                {
                     return await SentinelProbe.AskAsync(connection, view, masterName, stop);
+                }
+
                 if (login != access)
+                {
                     continue;
+                }
+
                 var replication = await connection.RequireAsync(["INFO", "replication"], stop);
                 return await AskDataNodeAsync(connection, view with { Info = new InfoLines($"{server.Text}\r\n{replication.Text}") }, stop);
             }
@@ -50,7 +56,10 @@ internal sealed class NodeProbe(JobEventLoop loop, ServerAccess access, HostPort
     private static IEnumerable<HostPort> ListReplicationPeers(InfoLines info)
     {
         if (info["master_host"].Length > 0)
+        {
             yield return info.Address("master_host", "master_port");
+        }
+
         for (var index = 0; info[$"slave{index}"] is { Length: > 0 } line; index++)
         {
             var parts = InfoLines.Parts(line);
@@ -75,7 +84,10 @@ internal sealed class NodeProbe(JobEventLoop loop, ServerAccess access, HostPort
         }
 
         if (reply.Items is not [var isRouted, var shardName, var mapVersion, var masters, var nodes, ..])
+        {
             throw connection.Refusal("CHECKPOINT NODES", reply.Text);
+        }
+
         return view with
         {
             HasCheckpoints = true,
@@ -115,7 +127,10 @@ internal sealed class NodeProbe(JobEventLoop loop, ServerAccess access, HostPort
         yield return _login ?? access;
         yield return access;
         if (!MayBeSentinel)
+        {
             yield break;
+        }
+
         var (password, read) = access.SentinelPassword.Length > 0 ? (access.SentinelPassword, access.ReadSentinelPasswords) : (access.Password, access.ReadPasswords);
         yield return new ServerAccess { Address = address, Tls = access.Tls, Password = password, ReadPasswords = read };
         yield return new ServerAccess { Address = address, Tls = access.Tls, User = access.User, Password = password, ReadPasswords = read };
@@ -125,9 +140,14 @@ internal sealed class NodeProbe(JobEventLoop loop, ServerAccess access, HostPort
     private async Task<NodeView> AskDataNodeAsync(ServerConnection connection, NodeView view, CancellationToken stop)
     {
         if (view.Info["akkakv_version"].Length > 0)
+        {
             view = await AskAkkaKvAsync(connection, view, stop);
+        }
+
         if (view is { IsSharded: true, HasCheckpoints: false })
+        {
             return ReadClusterNodes(view, (await connection.RequireAsync(["CLUSTER", "NODES"], stop)).Text);
+        }
 
         // Nodes list each other with the port, plain or TLS, that they use among themselves. If all use the same two ports, this node's listeners show which one we need.
         var (plain, secure) = (ListenerPort(view.Info, "tcp"), ListenerPort(view.Info, "tls"));

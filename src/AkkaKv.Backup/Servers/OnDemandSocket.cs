@@ -19,7 +19,9 @@ internal sealed class OnDemandSocket(JobEventLoop loop, ConnectedSocket socket, 
     public void Consume(int count)
     {
         if (count > 0)
+        {
             InputStart += count;
+        }
     }
 
     /// <summary>Waits for more input. Returns why none came, or null.</summary>
@@ -29,9 +31,14 @@ internal sealed class OnDemandSocket(JobEventLoop loop, ConnectedSocket socket, 
         {
             _isReceiving = true;
             if (_hasStarted)
+            {
                 ContinueReceiving();
+            }
             else
+            {
                 StartReceiving();
+            }
+
             _hasStarted = true;
         }
 
@@ -39,7 +46,9 @@ internal sealed class OnDemandSocket(JobEventLoop loop, ConnectedSocket socket, 
         {
             var sent = _traffic.Sent;
             if (!await _changed.WaitAsync(silenceMaxMs, stop) && _isReceiving && (sent == _traffic.Sent || UnsentBytes == 0))
+            {
                 return $"no answer for {silenceMaxMs} ms";
+            }
         }
 
         return _isReceiving ? $"the connection was closed{(_traffic.Received == 0 ? " before any reply. Check whether the port needs TLS or a client certificate" : "")}" : null;

@@ -16,7 +16,10 @@ internal sealed class PasswordFile(IDisk disk, string path, string first)
     public SecretPair Read()
     {
         if (HasContent() && _file.TryRead(FileContents.Read(disk, _file.Paths), out var passwords) is null)
+        {
             _last = passwords;
+        }
+
         return _last;
     }
 

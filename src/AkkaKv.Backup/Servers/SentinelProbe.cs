@@ -15,14 +15,22 @@ internal static class SentinelProbe
         var all = (await connection.RequireAsync(["SENTINEL", "MASTERS"], stop)).Items
             .Select(master => new ListedMaster(Field(master, "name"), AddressOf(master), (long)InfoLines.NumberOf(Field(master, "config-epoch")), SlotSet.All)).ToList();
         if (all.Count == 0)
+        {
             throw new BackupException(BackupFailureKind.Unreachable, $"The sentinel at {view.Address} watches no master yet");
+        }
+
         var masters = all.FindAll(master => masterName.Length == 0 || master.Name == masterName);
         if (masters.Count == 0)
+        {
             throw new BackupException(BackupFailureKind.Usage, $"The sentinel at {view.Address} does not watch {masterName}. It watches {string.Join(", ", all.Select(master => master.Name))}");
+        }
 
         // During a failover only this command names the promoted replica, while the epoch is the new one already.
         if ((await connection.CallAsync(["SENTINEL", "GET-MASTER-ADDR-BY-NAME", masters[0].Name], stop)).Items is [var host, var port])
+        {
             masters[0] = masters[0] with { Address = NodeProbe.ReadAddress($"{host.Text}:{port.Text}") };
+        }
+
         var others = await connection.CallAsync(["SENTINEL", "SENTINELS", masters[0].Name], stop);
         return view with { Masters = masters, Peers = [.. masters.Select(master => master.Address)], Sentinels = [.. others.Items.Select(AddressOf)] };
     }
@@ -35,13 +43,18 @@ internal static class SentinelProbe
         {
             using var connection = await ServerConnection.OpenAsync(loop, access, master, stop);
             if ((await connection.CallAsync(["PUBSUB", "NUMSUB", channel], stop)).Items is not [_, { Integer: > 0 }])
+            {
                 return;
+            }
+
             await connection.RequireAsync(["SUBSCRIBE", channel], stop);
             connection.SilenceMaxMs = ListenMs;
             for (var untilMs = loop.NowMs + ListenMs; loop.NowMs < untilMs;)
             {
                 if ((await connection.ReadAsync(stop)).Items is [_, _, var greeting] && greeting.Text.Split(',') is [var host, var port, _, _, var name, _, _, _])
+                {
                     heard(NodeProbe.ReadAddress($"{host}:{port}"), name);
+                }
             }
         }
         catch (Exception e) when (e is BackupException or OperationCanceledException)

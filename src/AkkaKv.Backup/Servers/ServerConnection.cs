@@ -29,7 +29,10 @@ internal sealed class ServerConnection : IDisposable
         loop.Machine.Network.Connect(new ConnectRequest(address.Host, address.Port, access.Tls) { Timeout = ConnectTimeout }, done => loop.Post(() => connecting.SetResult(done)));
         var result = await connecting.Task;
         if (!result.IsConnected)
+        {
             throw new BackupException(result.Error is AuthenticationException ? BackupFailureKind.Denied : BackupFailureKind.Unreachable, $"Cannot connect to {address}: {result.Error.Message}");
+        }
+
         var connection = new ServerConnection(address, new OnDemandSocket(loop, result.Socket, new TrafficCounters()));
         try
         {
@@ -75,10 +78,16 @@ internal sealed class ServerConnection : IDisposable
             var used = 0;
             var status = _reader.Read(Input, ref used, out var reply);
             if (status == ParseStatus.Error)
+            {
                 throw Broken("it does not speak RESP. Check the port, and whether it needs TLS");
+            }
+
             Consume(used);
             if (status == ParseStatus.Ok)
+            {
                 return reply;
+            }
+
             await ReceiveAsync(stop);
         }
     }
@@ -87,7 +96,9 @@ internal sealed class ServerConnection : IDisposable
     public async Task ReceiveAsync(CancellationToken stop)
     {
         if (await _socket.ReceiveAsync(SilenceMaxMs, stop) is { } problem)
+        {
             throw Broken(problem);
+        }
     }
 
     public void Consume(int count) => _socket.Consume(count);
@@ -109,7 +120,10 @@ internal sealed class ServerConnection : IDisposable
     {
         var logins = credentials.ToCommands();
         if (logins.Length == 0 || (logins is [var current, _] && !(await CallAsync(current, stop)).IsError))
+        {
             return;
+        }
+
         await RequireAsync(logins[^1], stop);
     }
 

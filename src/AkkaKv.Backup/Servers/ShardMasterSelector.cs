@@ -43,11 +43,17 @@ internal sealed class ShardMasterSelector
             var known = _names.GetValueOrDefault(claim.Name);
             var isReplaced = !claim.Slots.IsEmpty || !answered.Contains(claim.Name) || masters.Exists(master => master.Shard == known);
             if (slots.IsEmpty && isReplaced)
+            {
                 continue;
+            }
+
             string[] ids = [claim.Name, .. claim.ReplicaIds];
             var name = known is not null && !masters.Exists(master => master.Shard == known) ? known : NewName(ids);
             foreach (var id in ids)
+            {
                 _names[id] = name;
+            }
+
             masters.Add(new ShardMaster(name, claim.Address, slots));
             taken = taken.Union(slots);
         }
@@ -59,7 +65,10 @@ internal sealed class ShardMasterSelector
     {
         var name = ids.Min(StringComparer.Ordinal)!;
         while (_names.ContainsValue(name))
+        {
             name += "-2";
+        }
+
         return name;
     }
 }

@@ -22,7 +22,10 @@ internal sealed class SingleMasterSelector(HostPort given)
     {
         var masters = views.Where(node => node is { IsMaster: true, IsSharded: false } && node.Info["write_lease"] != "lost").ToList();
         if (masters.Find(node => node.HoldsLease && IsOurs(node, views)) is { } leased)
+        {
             return leased;
+        }
+
         if (views.Where(node => node.IsSentinel).SelectMany(node => node.Masters).MaxBy(master => master.Epoch) is { } named)
         {
             var runId = masters.Find(node => node.Address == named.Address)?.RunId;
@@ -32,7 +35,9 @@ internal sealed class SingleMasterSelector(HostPort given)
         // A tie goes to the present master: a replica that an operator has detached has not replaced it.
         var best = masters.Where(node => IsOurs(node, views) && !IsDetached(node, views)).MaxBy(node => (SharesHistory(node), ListReplicas(node, views).Count(), node.RunId == _last?.RunId));
         if (best is not null || !isFinal || _last is not { ClusterId.Length: 0 } || views.Any(node => Knows(node) && !_detached.Contains(node.Address)))
+        {
             return best;
+        }
 
         // Servers that have all restarted cannot be recognised. Only the operator's address is trusted then. A new AkkaKv cluster may have got its id meanwhile.
         var history = views.FirstOrDefault(node => node.Address == given)?.ReplicationId;

@@ -42,7 +42,9 @@ internal sealed class DirectoryStore(JobEventLoop loop, string path, bool syncs 
             {
                 file.Write(bytes.Span, offset: 0);
                 if (_syncs)
+                {
                     file.Sync();
+                }
             }
 
             return TryPublish(temporary, target);
@@ -73,7 +75,10 @@ internal sealed class DirectoryStore(JobEventLoop loop, string path, bool syncs 
         foreach (var files in names.Select(name => Path.Combine(top, name)).Where(file => _disk.DirectoryExists(Path.GetDirectoryName(file)!)).GroupBy(Path.GetDirectoryName))
         {
             foreach (var file in files)
+            {
                 _disk.Delete(file);
+            }
+
             SyncName(files.First());
         }
 
@@ -83,9 +88,15 @@ internal sealed class DirectoryStore(JobEventLoop loop, string path, bool syncs 
     public Task DeleteFolderAsync(string folder, CancellationToken stop) => RunAsync("delete", folder, stop, directory =>
     {
         if (_disk.DirectoryExists(directory))
+        {
             _disk.DeleteDirectory(directory, recursive: true);
+        }
+
         if (_disk.DirectoryExists(Path.GetDirectoryName(directory)!))
+        {
             SyncName(directory);
+        }
+
         return true;
     });
 
@@ -96,9 +107,14 @@ internal sealed class DirectoryStore(JobEventLoop loop, string path, bool syncs 
     private IDiskFile Create(string file)
     {
         if (_syncs)
+        {
             DurableFiles.CreateDirectory(_disk, Path.GetDirectoryName(file)!);
+        }
         else
+        {
             _disk.CreateDirectory(Path.GetDirectoryName(file)!);
+        }
+
         return _disk.Open(file, FileMode.Create, FileAccess.Write, permissions: UnixFileMode.UserRead | UnixFileMode.UserWrite);
     }
 
@@ -122,7 +138,9 @@ internal sealed class DirectoryStore(JobEventLoop loop, string path, bool syncs 
     private void SyncName(string entry)
     {
         if (_syncs)
+        {
             _disk.SyncDirectory(Path.GetDirectoryName(entry)!);
+        }
     }
 
     private async Task<T> RunAsync<T>(string verb, string name, CancellationToken stop, Func<string, T> work)
@@ -165,7 +183,10 @@ internal sealed class DirectoryStore(JobEventLoop loop, string path, bool syncs 
         public Task CompleteAsync(ReadOnlyMemory<byte> lastPart, CancellationToken stop) => store.RunAsync("write", name, stop, target =>
         {
             if (!_isWhole)
+            {
                 Append(lastPart.Span, isLast: true);
+            }
+
             _isWhole = true;
             Close();
             IsLost = !store._disk.FileExists(temporary) && !store._disk.FileExists(target);
@@ -191,7 +212,10 @@ internal sealed class DirectoryStore(JobEventLoop loop, string path, bool syncs 
             _file.Write(part, _length);
             _length += part.Length;
             if (!store._syncs || (!isLast && _length % SyncEveryBytes != 0))
+            {
                 return;
+            }
+
             try
             {
                 _file.Sync();

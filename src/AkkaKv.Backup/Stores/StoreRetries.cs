@@ -26,16 +26,25 @@ internal sealed class StoreRetries(JobEventLoop loop, bool isEndless)
                 {
                     var result = await call();
                     if (hasFailed && _failingCalls == 1)
+                    {
                         loop.Log.Info("The archive is available again.");
+                    }
+
                     return result;
                 }
                 catch (BackupException e) when (e.IsTransient || (RepeatsRefusals && e.Failure == BackupFailureKind.Denied))
                 {
                     Errors++;
                     if (upload is { IsLost: true } || (!isEndless && hasFailed && loop.NowMs - startMs >= PatienceMs))
+                    {
                         throw;
+                    }
+
                     if (!hasFailed && _failingCalls++ == 0)
+                    {
                         loop.Log.Warning("{0} Trying again.", e.Message);
+                    }
+
                     hasFailed = true;
                 }
 
@@ -45,7 +54,9 @@ internal sealed class StoreRetries(JobEventLoop loop, bool isEndless)
         finally
         {
             if (hasFailed)
+            {
                 _failingCalls--;
+            }
         }
     }
 

@@ -45,12 +45,17 @@ internal sealed class BatchSender(TargetMasters masters, TargetOwnership claim)
                     Plan(batch, crossings);
                     await Task.WhenAll(masters.Shards.Select((shard, index) => SendAsync(shard, batch, _parts[index].Entries, _parts[index].Origins, stop)));
                     if (crossings.Count > 0)
+                    {
                         replacement = await ReplaceAsync(batch, crossings, stop);
+                    }
                 },
                 stop);
             await ThrowErrorsAsync(stop);
             if (replacement is null)
+            {
                 break;
+            }
+
             await ApplyAsync(replacement, stop);
             SetApplied(batch, crossings);
         }
@@ -61,20 +66,28 @@ internal sealed class BatchSender(TargetMasters masters, TargetOwnership claim)
     private static void SetApplied(CommandBatch batch, List<int> entries)
     {
         foreach (var index in entries)
+        {
             batch[index].IsApplied = true;
+        }
     }
 
     private void Plan(CommandBatch batch, List<int> crossings)
     {
         while (_parts.Count < masters.Shards.Count)
+        {
             _parts.Add(([], []));
+        }
+
         _parts.ForEach(part => part.Entries.Clear());
         _waitingSlots.SetAll(false);
         crossings.Clear();
         for (var index = 0; index < batch.Count; index++)
         {
             if (batch[index].IsApplied)
+            {
                 continue;
+            }
+
             var slots = batch.SlotsOf(index);
             var (owner, waits, crosses) = (masters.IndexOfOwner(slots[0]), false, false);
             foreach (var slot in slots)
@@ -91,9 +104,14 @@ internal sealed class BatchSender(TargetMasters masters, TargetOwnership claim)
             }
 
             foreach (var slot in slots)
+            {
                 _waitingSlots[slot] = true;
+            }
+
             if (!waits && crossings.Count < CrossingsPerRoundMax)
+            {
                 crossings.Add(index);
+            }
         }
     }
 
@@ -101,24 +119,38 @@ internal sealed class BatchSender(TargetMasters masters, TargetOwnership claim)
     private static void CheckLimits(TargetShard shard, CommandBatch batch, int index)
     {
         if (batch[index].Database >= shard.Facts.Databases)
+        {
             throw shard.Refusal(batch.Describe(index), $"it has only {shard.Facts.Databases} databases. Raise the target's akkakv.keyspace.databases and run this again.");
+        }
+
         var length = batch.BytesOf(index).Length;
         if (length >= shard.Facts.RequestBytesMax)
+        {
             throw shard.Refusal(batch.Describe(index), $"the command has {length} bytes. Raise the target's client-query-buffer-limit and run this again.");
+        }
+
         if (length <= shard.Facts.ArgumentBytesMax)
+        {
             return;
+        }
+
         var command = batch.Parse(index);
         for (var i = 0; i < command.Count; i++)
         {
             if (command[i].Length > shard.Facts.ArgumentBytesMax)
+            {
                 throw shard.Refusal(batch.Describe(index), $"a value has {command[i].Length} bytes. Raise the target's proto-max-bulk-len and run this again.");
+            }
         }
     }
 
     private Task SendAsync(TargetShard shard, CommandBatch batch, List<int> entries, List<int> origins, CancellationToken stop)
     {
         if (entries.Count == 0)
+        {
             return Task.CompletedTask;
+        }
+
         origins.Clear();
         var transaction = new ShardTransaction
         {
@@ -131,11 +163,17 @@ internal sealed class BatchSender(TargetMasters masters, TargetOwnership claim)
             var (first, end) = (batch[entries[next]], next + 1);
             var output = transaction.Next(first.Database);
             while (origins.Count < transaction.Count)
+            {
                 origins.Add(entries[next]);
+            }
+
             if (first.IsPair)
             {
                 while (end < entries.Count && end - next < PairsPerCommandMax && batch[entries[end]] is { IsPair: true } pair && pair.Database == first.Database)
+                {
                     end++;
+                }
+
                 RequestWriter.WriteHeader(output, 1 + (2 * (end - next)));
                 RequestWriter.WriteArgument(output, "MSET"u8);
             }
@@ -144,7 +182,10 @@ internal sealed class BatchSender(TargetMasters masters, TargetOwnership claim)
             for (var start = next; next < end; next++)
             {
                 if (next + 1 < end && entries[next + 1] == entries[next] + 1)
+                {
                     continue;
+                }
+
                 output.Write(batch.BytesOf(entries[start], entries[next]));
                 start = next + 1;
             }
@@ -161,7 +202,10 @@ internal sealed class BatchSender(TargetMasters masters, TargetOwnership claim)
         commands.ForEach(command => command.SendReads());
         var replacement = new CommandBatch();
         foreach (var (command, index) in commands.Zip(crossings))
+        {
             await command.ReplaceAsync(replacement, (shard, error) => NoteError(shard, batch, index, error), stop);
+        }
+
         return replacement;
     }
 
@@ -171,17 +215,24 @@ internal sealed class BatchSender(TargetMasters masters, TargetOwnership claim)
             ? "Use a target without shards, or start from a snapshot that was taken after this command."
             : "Check that the target runs this release, that no client writes to it and that its limits are those of the source, and run this again.";
         if (!Lost.Has(batch.SlotsOf(index)[0]))
+        {
             _errors.Add((batch.SlotsOf(index)[0], new BackupException(BackupFailureKind.Other, $"{shard.Connection.Address} has refused {batch.Describe(index)}: {error.TrimEnd('.')}. {advice}")));
+        }
     }
 
     /// <summary>Throws the first error, except in lost slots: there it may result from the loss, and those slots are rewritten anyway.</summary>
     private async Task ThrowErrorsAsync(CancellationToken stop)
     {
         if (_errors.Count == 0)
+        {
             return;
+        }
+
         await claim.CheckAsync(stop);
         _errors.RemoveAll(error => Lost.Has(error.Slot));
         if (_errors.Count > 0)
+        {
             throw _errors[0].Error;
+        }
     }
 }

@@ -69,7 +69,10 @@ internal sealed class ClusterTarget : ITarget, IDisposable
     {
         await _sending.WaitAsync(stop);
         if (_filling.Count == 0)
+        {
             return;
+        }
+
         stop.ThrowIfCancellationRequested();
         (_filling, _sent, _nextCheckMs) = (_sent, _filling, long.MinValue);
         _sending = _sender.ApplyAsync(_sent, _disposed.Token);
@@ -108,7 +111,9 @@ internal sealed class ClusterTarget : ITarget, IDisposable
                 OnError = (_, error) =>
                 {
                     if (name != "FUNCTION DELETE" || error != "ERR Library not found")
+                    {
                         throw shard.Refusal(name, error);
+                    }
                 },
             };
             RequestWriter.Write(transaction.Next(0), command.View);
@@ -120,7 +125,9 @@ internal sealed class ClusterTarget : ITarget, IDisposable
     public async Task SetIndexesAsync(IndexSet indexes, CancellationToken stop)
     {
         if (indexes.Count > 0 || (!_options.KeepsOtherIndexes && await HasIndexesAsync(stop)))
+        {
             await BroadcastAsync(indexes.ToCommand(_options.KeepsOtherIndexes), stop);
+        }
     }
 
     public async Task<SlotSet> CommitAsync(CancellationToken stop)
@@ -172,7 +179,9 @@ internal sealed class ClusterTarget : ITarget, IDisposable
         void RefuseLoss()
         {
             if (hasBegun && !_claim.Lost.IsEmpty)
+            {
                 throw new BackupException(BackupFailureKind.Unreachable, $"The target has lost data just before the end of the {_options.Job}, and stays marked as incomplete. Run this again.");
+            }
         }
     }
 
@@ -213,7 +222,9 @@ internal sealed class ClusterTarget : ITarget, IDisposable
         async Task AskAsync(TargetShard shard)
         {
             if (await shard.Connection.CallAsync(["FT._LIST"], stop) is { IsError: false, Items.Count: > 0 })
+            {
                 hasAny = true;
+            }
         }
     }
 

@@ -46,11 +46,17 @@ internal sealed class CommandBatch
     public void AddString(int database, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
         if (ImportMarkerKeys.IsKey(key))
+        {
             return;
+        }
+
         var bytes = (long)key.Length + value.Length;
         var (start, isPair) = (Reserve(bytes, 3), bytes <= PairBytesMax);
         if (!isPair)
+        {
             _bytes.Write(SetHeader);
+        }
+
         RequestWriter.WriteArgument(_bytes, key);
         RequestWriter.WriteArgument(_bytes, value);
         _slots.Add(KeySlot.Of(key));
@@ -64,9 +70,14 @@ internal sealed class CommandBatch
     {
         _keys.Clear();
         if (CommandTable.Default.FindForCall(command) is not { } row || !row.AcceptsCount(command.Count) || !TryFindKeys(row, command))
+        {
             throw new BackupException(BackupFailureKind.Other, $"The source has the command {Show(command[0])}, which AkkaKv cannot apply to a key. It may belong to a module or a newer server.");
+        }
+
         if (_keys.Count == 1 || !TrySplit(database, row, command))
+        {
             AddWhole(database, command);
+        }
     }
 
     public void AddRemoval(int database, ReadOnlySpan<byte> key) => AddPart(database, BeginPart("UNLINK"u8, key));
@@ -95,7 +106,10 @@ internal sealed class CommandBatch
         _slots.Clear();
         _part.Clear();
         if (_bytes.Capacity > 8 * FullBytes)
+        {
             _bytes = new();
+        }
+
         _bytes.ResetWrittenCount();
     }
 
@@ -105,7 +119,10 @@ internal sealed class CommandBatch
     private bool TryFindKeys(CommandRow row, in Arguments command)
     {
         if (row.OnlyKeyAt == 0)
+        {
             return KeyExtraction.TryFind(row, command, _keys) && _keys.Count > 0;
+        }
+
         _keys.Add((row.OnlyKeyAt, row.Keys[0]));
         return true;
     }
@@ -117,7 +134,10 @@ internal sealed class CommandBatch
         {
             case "del" or "unlink":
                 for (var i = 1; i < command.Count; i++)
+                {
                     AddRemoval(database, command[i]);
+                }
+
                 return true;
             case "mset" or "msetnx" or "msetex" when _keys[^1].Position + 1 < command.Count:
                 foreach (var (position, _) in _keys)
@@ -126,7 +146,9 @@ internal sealed class CommandBatch
                     for (var i = _keys[^1].Position + 2; i < command.Count; i++)
                     {
                         if (!Ascii.EqualsIgnoreCase(command[i], "NX"u8) && !Ascii.EqualsIgnoreCase(command[i], "XX"u8))
+                        {
                             _part.Add(command[i]);
+                        }
                     }
 
                     AddPart(database, _part);
@@ -152,13 +174,19 @@ internal sealed class CommandBatch
     {
         var keys = new List<(int Slot, int Position)>(_keys.Count);
         foreach (var (position, _) in _keys)
+        {
             keys.Add((KeySlot.Of(command[position]), position));
+        }
+
         foreach (var group in keys.GroupBy(key => key.Slot, key => key.Position))
         {
             _part.Clear();
             _part.Add(command[0]);
             foreach (var position in group.SelectMany(first => Enumerable.Range(first, width)))
+            {
                 _part.Add(command[position]);
+            }
+
             AddPart(database, _part);
         }
     }
@@ -175,7 +203,10 @@ internal sealed class CommandBatch
     {
         var command = part.Build();
         if (ImportMarkerKeys.IsKey(command[1]))
+        {
             return;
+        }
+
         _slots.Add(KeySlot.Of(command[1]));
         Encode(database, command, _slots.Count - 1);
     }
@@ -183,13 +214,18 @@ internal sealed class CommandBatch
     private void AddWhole(int database, in Arguments command)
     {
         if (ImportMarkerKeys.IsKey(command[_keys[0].Position]))
+        {
             return;
+        }
+
         var firstSlot = _slots.Count;
         foreach (var (position, _) in _keys)
         {
             var slot = KeySlot.Of(command[position]);
             if (_slots.Count == firstSlot || _slots[^1] != slot)
+            {
                 _slots.Add(slot);
+            }
         }
 
         Encode(database, command, firstSlot);
@@ -207,7 +243,10 @@ internal sealed class CommandBatch
     {
         var bytes = argumentBytes + ((argumentCount + 1L) * FramingBytesMax);
         if (_bytes.WrittenCount + bytes > Array.MaxLength)
+        {
             throw new BackupException(BackupFailureKind.Other, "The source has a command or transaction of more than 2 GB, which cannot be applied. Start from a snapshot that was taken after it.");
+        }
+
         _bytes.GetSpan((int)bytes);
         return _bytes.WrittenCount;
     }

@@ -75,7 +75,10 @@ internal sealed class CrossShardCommand
         if (MovesElement)
         {
             if (await ReadAsync(_words[1], onError, stop) is not ({ } element, _))
+            {
                 return;
+            }
+
             replacement.Add(_database, Word(PopsLeft ? "LPOP" : "RPOP"), _words[1]);
             replacement.Add(_database, Word(PushesLeft ? "LPUSH" : "RPUSH"), _words[2], element);
             return;
@@ -86,14 +89,21 @@ internal sealed class CrossShardCommand
         {
             local[position] = Word(string.Create(CultureInfo.InvariantCulture, $"akkakv:temporary:{{{SlotTags.Of(_destinationSlot)}}}:{position}"));
             if (await ReadAsync(_words[position], onError, stop) is ({ } payload, var expireAtMs))
+            {
                 replacement.Add(_database, Word("RESTORE"), local[position], Word(Math.Max(0, expireAtMs)), payload, Word("ABSTTL"));
+            }
         }
 
         replacement.Add(_database, local);
         foreach (var position in _sources)
+        {
             replacement.AddRemoval(_database, local[position]);
+        }
+
         if (Renames)
+        {
             replacement.AddRemoval(_database, _words[1]);
+        }
     }
 
     private static byte[] Word(string text) => Encoding.ASCII.GetBytes(text);
@@ -109,7 +119,10 @@ internal sealed class CrossShardCommand
         var value = await shard.Connection.ReadAsync(stop);
         shard.Connection.SilenceMaxMs = usualSilenceMs;
         if (value.IsError)
+        {
             onError(shard, value.Text.StartsWith("WRONGTYPE", StringComparison.Ordinal) ? value.Text : throw shard.Refusal(MovesElement ? "LINDEX" : "DUMP", value.Text));
+        }
+
         var expiry = await shard.ReadAsync("PEXPIRETIME", stop);
         await shard.ReadAsync("SELECT", stop);
         return (value.IsNull || value.IsError ? null : value.Bytes, expiry.Integer);

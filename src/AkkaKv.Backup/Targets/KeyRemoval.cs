@@ -11,7 +11,9 @@ internal sealed class KeyRemoval(TargetMasters masters, TargetOwnership claim, B
     public async Task RunAsync(SlotSet slots, int? database, byte[]? glob, bool mayFlush, CancellationToken stop)
     {
         if (mayFlush)
+        {
             await FlushAsync(database, stop);
+        }
 
         // After a flush, this scan finds only keys that escaped it through a slot move.
         while (!slots.IsEmpty)
@@ -19,10 +21,15 @@ internal sealed class KeyRemoval(TargetMasters masters, TargetOwnership claim, B
             TargetShard? shard = null;
             await claim.RetryAsync(() => (shard = masters.OwnerOf(slots.Ranges[0].First)).RefreshFactsAsync(stop), stop);
             foreach (var used in shard!.Facts.UsedDatabases.Where(used => database is null || used == database))
+            {
                 await SweepAsync(shard, used, slots, glob, stop);
+            }
+
             await claim.CheckAsync(stop);
             if (masters.Shards.Contains(shard))
+            {
                 slots = slots.Except(shard.Slots);
+            }
         }
     }
 
@@ -40,10 +47,16 @@ internal sealed class KeyRemoval(TargetMasters masters, TargetOwnership claim, B
             RespValue? page = null;
             await claim.RetryAsync(async () => page = masters.Shards.Contains(shard) ? await ScanAsync(shard, database, cursor, glob, stop) : null, stop);
             if (page is null)
+            {
                 return;
+            }
+
             cursor = page[0].Text;
             foreach (var key in page[1].Items.Where(key => slots.Has(KeySlot.Of(key.Bytes))))
+            {
                 batch.AddRemoval(database, key.Bytes);
+            }
+
             await sender.ApplyAsync(batch, stop);
         }
         while (cursor != "0");

@@ -18,7 +18,10 @@ internal sealed class MarkKeyState(string key)
     public void Settle(string value)
     {
         if (Pending is { } pending && pending.Value == value)
+        {
             pending.OnApplied?.Invoke();
+        }
+
         (Confirmed, Pending) = (value, null);
     }
 }

@@ -30,7 +30,10 @@ internal sealed record MarkValue(string Job, string Description, string Run)
     public static MarkValue Parse(string text)
     {
         if (text.Split(Separator, 3) is not [_, var fields, var description])
+        {
             return new MarkValue("restore", "", "");
+        }
+
         var values = fields.Split(' ').Select(field => field.Split('=', 2)).ToLookup(pair => pair[0], pair => pair[^1]);
         return new MarkValue(Text("job") ?? "restore", description, Text("run") ?? "")
         {
@@ -50,7 +53,10 @@ internal sealed record MarkValue(string Job, string Description, string Run)
     {
         var marks = texts.Select(Parse).ToList();
         if (marks is not [var first, ..])
+        {
             return null;
+        }
+
         var areAllThere = marks.Count >= marks.Max(mark => mark.Marks);
         var isUnchanged = areAllThere && shards.All(shard => shard.Facts.Imports) && first.Suspension?.Keys == shards.Sum(shard => shard.Facts.Keys) - marks.Count
             && marks.All(mark => mark.Run == first.Run && mark.Suspension == first.Suspension);

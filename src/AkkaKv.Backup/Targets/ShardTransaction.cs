@@ -62,7 +62,10 @@ internal sealed class ShardTransaction
         var connection = shard.Connection;
         int end;
         while ((end = connection.Input.AsSpan().IndexOf((byte)'\n')) < 0)
+        {
             await connection.ReceiveAsync(stop);
+        }
+
         if (connection.Input[0] != '*' || connection.Input[1] == '-')
         {
             await shard.ReadAsync("a transaction", stop);
@@ -81,7 +84,10 @@ internal sealed class ShardTransaction
             {
                 var error = (await shard.Connection.ReadAsync(stop)).Text;
                 if (onError is null)
+                {
                     throw shard.Refusal(Describe(index), error);
+                }
+
                 onError(index++, error);
             }
             else if (index < Count)
@@ -100,9 +106,14 @@ internal sealed class ShardTransaction
             isError = !_scanner.InReply && input[position] == '-';
             var status = isError ? ParseStatus.NeedMore : _scanner.Scan(input, ref position);
             if (status == ParseStatus.Error)
+            {
                 throw shard.Changed("a reply is not valid RESP");
+            }
+
             if (status != ParseStatus.Ok)
+            {
                 break;
+            }
         }
 
         shard.Connection.Consume(position);

@@ -35,7 +35,10 @@ internal sealed class TargetMasters(JobEventLoop loop, ServerAccess access, long
             try
             {
                 if (Shards.Count == 0)
+                {
                     await ConnectAsync(stop);
+                }
+
                 await step();
                 return;
             }
@@ -44,7 +47,10 @@ internal sealed class TargetMasters(JobEventLoop loop, ServerAccess access, long
                 Dispose();
                 var failingMs = loop.NowMs - (firstFailureMs ??= loop.NowMs);
                 if (e is not BackupException { IsTransient: true } || failingMs >= patienceMs)
+                {
                     throw;
+                }
+
                 if (failingMs >= warningAfterMs)
                 {
                     loop.Log.Warning("Waiting for the target: {0}", e.Message);
@@ -66,7 +72,9 @@ internal sealed class TargetMasters(JobEventLoop loop, ServerAccess access, long
         await EachAsync(async shard =>
         {
             foreach (var (key, value) in await shard.FindMarksAsync(stop))
+            {
                 marks[key] = value;
+            }
         });
         await EachAsync(shard => shard.RefreshFactsAsync(stop));
         return marks;
@@ -96,7 +104,10 @@ internal sealed class TargetMasters(JobEventLoop loop, ServerAccess access, long
     public void Dispose()
     {
         foreach (var shard in Shards)
+        {
             shard.Dispose();
+        }
+
         Shards = [];
     }
 
@@ -104,16 +115,24 @@ internal sealed class TargetMasters(JobEventLoop loop, ServerAccess access, long
     {
         var layout = await _finder.FindAsync(stop);
         if (!layout.HasCheckpoints)
+        {
             throw new BackupException(BackupFailureKind.Usage, $"{access.Address} cannot be a target: it is Redis, Valkey or an earlier release of AkkaKv. Use a target that runs this release.");
+        }
+
         var shards = new List<TargetShard>();
         Shards = shards;
         await Task.WhenAll(layout.Masters.Where(master => !master.Slots.IsEmpty).Select(async master => shards.Add(await TargetShard.OpenAsync(loop, access, master, stop))));
         if (shards.Any(shard => shard.Slots.IsEmpty) || shards.Sum(shard => shard.Slots.Count) != KeySlot.Count || !new SlotSet(shards.SelectMany(shard => shard.Slots.Ranges)).IsAll)
+        {
             throw new BackupException(BackupFailureKind.Unreachable, "Not every slot of the target has exactly one master.");
+        }
+
         for (var index = 0; index < shards.Count; index++)
         {
             foreach (var range in shards[index].Slots.Ranges)
+            {
                 _owners.AsSpan(range.First, range.Count).Fill(index);
+            }
         }
     }
 }

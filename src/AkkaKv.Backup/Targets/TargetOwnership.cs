@@ -43,7 +43,10 @@ internal sealed class TargetOwnership(JobEventLoop loop, TargetMasters masters, 
         async () =>
         {
             if (_known != masters.Shards)
+            {
                 await RecoverAsync(stop);
+            }
+
             await step();
         },
         stop);
@@ -80,23 +83,35 @@ internal sealed class TargetOwnership(JobEventLoop loop, TargetMasters masters, 
     {
         var found = await masters.SurveyAsync(stop);
         if (_formerRuns is null)
+        {
             TakeOver(found);
+        }
+
         RefuseNewerRun(found);
         RefuseFinishedTarget(found);
         _markOf.Clear();
         foreach (var shard in masters.Shards)
         {
             if (FindLossWithoutTrace(shard) is { } reason)
+            {
                 Lose(shard.Slots, shard, reason);
+            }
+
             var mark = _marks.Find(mark => masters.OwnerOf(mark.Key) == shard);
             if (mark is null)
+            {
                 _marks.Add(mark = new MarkKeyState(MarkValue.KeyOf(options.Job, shard.Slots.Ranges[0].First)));
+            }
+
             mark.Slots = mark.Slots.Union(shard.Slots);
             _markOf[shard] = mark;
         }
 
         foreach (var mark in _marks)
+        {
             Compare(mark, found.GetValueOrDefault(mark.Key));
+        }
+
         await masters.EachAsync(shard => FenceAsync(shard, found, stop));
 
         // These writes follow the keys that slot moves have imported, so each mark tracks its whole shard from here on.
@@ -104,9 +119,15 @@ internal sealed class TargetOwnership(JobEventLoop loop, TargetMasters masters, 
         _marks.RemoveAll(mark => !_markOf.ContainsValue(mark));
         await RemoveMarksExceptAsync(_marks, stop);
         foreach (var shard in masters.Shards)
+        {
             _markOf[shard].Slots = shard.Slots;
+        }
+
         if (_known is null)
+        {
             _knownSinceMs = loop.NowMs;
+        }
+
         _known = masters.Shards;
     }
 
@@ -116,35 +137,53 @@ internal sealed class TargetOwnership(JobEventLoop loop, TargetMasters masters, 
         var former = MarkValue.Summarize(found.Values, masters.Shards);
         IsComplete = former is { IsComplete: true } && former.Job == options.Job;
         if (Inherited is null)
+        {
             return;
+        }
+
         _marks.AddRange(Inherited.Select(pair => new MarkKeyState(pair.Key) { Confirmed = pair.Value, Slots = SlotSet.All }));
         if (former?.SuspendedAt is null)
+        {
             Lose(SlotSet.All, masters.Shards[0], "it has changed since it was inspected");
+        }
     }
 
     private void RefuseNewerRun(SortedDictionary<string, string> found)
     {
         if (found.Values.Select(MarkValue.Parse).FirstOrDefault(mark => mark.Run != _identity.Run && _formerRuns?.Contains(mark.Run) != true) is { } newer)
+        {
             throw new BackupException(BackupFailureKind.InUse, $"Another {newer.Job} has taken over the target, so this {options.Job} has stopped. The other is: {newer.Description}");
+        }
     }
 
     /// <summary>A promoted standby must not be mistaken for one that has lost its data, which would be overwritten.</summary>
     private void RefuseFinishedTarget(SortedDictionary<string, string> found)
     {
         if (_known is { } known && found.Count == 0 && masters.Shards.Any(shard => !shard.Facts.Imports && (shard.Facts.Keys > 0 || known.Any(old => old.Facts.RunId == shard.Facts.RunId))))
+        {
             throw MarksAreGone(options.Job);
+        }
     }
 
     /// <summary>Why a shard may have lost data even if all marks are right.</summary>
     private string? FindLossWithoutTrace(TargetShard shard)
     {
         if (_known is null || !KeepsImportMode)
+        {
             return null;
+        }
+
         var (facts, old) = (shard.Facts, _known.FirstOrDefault(old => old.Name == shard.Name));
         if (!facts.Imports)
+        {
             return "import-mode was off, so keys may have expired";
+        }
+
         if (facts.RunId != old?.Facts.RunId && facts.UptimeMs <= loop.NowMs - _knownSinceMs && facts.HasDroppedData)
+        {
             return "keys have expired after a restart";
+        }
+
         var hasFailedOver = old is null ? facts.WasPromoted : old.ReplicationId != shard.ReplicationId;
         return hasFailedOver && !facts.HasQuorum && !shard.Slots.Equals(old?.Slots) ? "it has failed over without a quorum while slots moved" : null;
     }
@@ -152,11 +191,16 @@ internal sealed class TargetOwnership(JobEventLoop loop, TargetMasters masters, 
     private void Compare(MarkKeyState mark, string? value)
     {
         if (mark.Confirmed is null || value == mark.Confirmed || (value is not null && value == mark.Pending?.Value))
+        {
             return;
+        }
 
         // Before the first recovery has ended, nothing was written that could be lost.
         if (_known is not null || Inherited is not null)
+        {
             Lose(mark.Slots, masters.OwnerOf(mark.Key), value is null ? "its mark is gone" : "its mark has an older value");
+        }
+
         mark.Confirmed = null;
     }
 
@@ -167,7 +211,10 @@ internal sealed class TargetOwnership(JobEventLoop loop, TargetMasters masters, 
         {
             var value = found.GetValueOrDefault(mark.Key);
             if (mark.Confirmed is null && value is not null && MarkValue.Parse(value).Run != _identity.Run)
+            {
                 value = await InterruptAsync(shard, mark.Key, stop);
+            }
+
             await shard.WatchAsync(mark.Key, value, needsImportMode: false, stop);
             await new ShardTransaction().RunAsync(shard, mark, mark.Confirmed is null ? NextValue() : value!, needsImportMode: false, stop);
         }
@@ -190,7 +237,10 @@ internal sealed class TargetOwnership(JobEventLoop loop, TargetMasters masters, 
             RefuseNewerRun(found);
             var surplus = found.Where(pair => !kept.Exists(mark => mark.Key == pair.Key)).ToList();
             if (surplus.Count == 0)
+            {
                 return;
+            }
+
             foreach (var (key, value) in surplus)
             {
                 // The condition makes a late duplicate harmless, but a former run may be changing its value all the time.
@@ -202,7 +252,10 @@ internal sealed class TargetOwnership(JobEventLoop loop, TargetMasters masters, 
     private void Lose(SlotSet slots, TargetShard shard, string reason)
     {
         if (!slots.Except(Lost).IsEmpty)
+        {
             loop.Log.Warning("The target {0} may have lost data: {1}. {2} slots must be written again.", shard.Connection.Address, reason, slots.Count);
+        }
+
         (Lost, IsComplete) = (Lost.Union(slots), false);
     }
 

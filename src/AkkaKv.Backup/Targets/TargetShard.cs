@@ -62,7 +62,9 @@ internal sealed class TargetShard(string name, ServerConnection connection, Slot
     {
         var now = await ReadRoleAsync(connection, stop);
         if (now.ReplicationId != replicationId || !now.Slots.Equals(slots))
+        {
             throw Changed("its slots or its role have changed");
+        }
     }
 
     /// <summary>The marks of all runs. In a large database it is cheaper to ask for every possible name than to search.</summary>
@@ -96,9 +98,14 @@ internal sealed class TargetShard(string name, ServerConnection connection, Slot
         await ReadAsync("WATCH", stop);
         var value = (await ReadAsync("MGET", stop))[0];
         if ((value.IsNull ? null : value.Text) != expected)
+        {
             throw Changed("its mark has changed");
+        }
+
         if (await connection.ReadAsync(stop) is { IsError: true, Text: var error } && needsImportMode)
+        {
             throw error.StartsWith("ERR", StringComparison.Ordinal) ? Changed("import-mode is off") : connection.Refusal("CLIENT IMPORT-SOURCE", error);
+        }
     }
 
     public async Task WatchAsync(string key, string? expected, bool needsImportMode, CancellationToken stop)
@@ -122,7 +129,10 @@ internal sealed class TargetShard(string name, ServerConnection connection, Slot
     {
         error = error.Replace("EXECABORT Transaction discarded because of: ", "", StringComparison.Ordinal);
         if (!error.StartsWith("OOM", StringComparison.Ordinal))
+        {
             return connection.Refusal(command, error);
+        }
+
         return connection.Refusal(command, $"{error.TrimEnd('.')}. The target evicts nothing during an import. Raise its maxmemory, add shards or remove keys, and run this again.");
     }
 

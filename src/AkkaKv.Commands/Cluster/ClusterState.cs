@@ -71,7 +71,10 @@ public sealed class ClusterState(string shardName, ShardNode self, long leaseMax
     public string DescribeNodes()
     {
         if (Bootstrap is not null)
+        {
             return Bootstrap.ToGossip();
+        }
+
         int BusPortOf(ShardNode node) => Bootstrapped?.Voters.FirstOrDefault(voter => voter.Node.Id == node.Id)?.BusPort ?? 0;
         var version = View.Map?.Version ?? 1;
         return string.Join('\n', View.Shards.SelectMany(shard => shard.Nodes.Select(node => node == shard.Master
@@ -89,7 +92,10 @@ public sealed class ClusterState(string shardName, ShardNode self, long leaseMax
         OwnsAll = view.Map?.RangesOf(ShardName).Sum(range => range.Count) == KeySlot.Count;
         HasUncoveredSlots = IsKnown && view.Shards.Any(shard => shard.Master.IsDown && view.Map!.RangesOf(shard.Name).Count > 0);
         if (view.Map is { } map)
+        {
             _rights.Learn(map, nowMs);
+        }
+
         UpdateHolds();
     }
 

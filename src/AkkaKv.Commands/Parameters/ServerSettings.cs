@@ -246,8 +246,12 @@ public sealed class ServerSettings : ISettingValues
         where T : notnull
     {
         if (setting.Property is { } property)
+        {
             property.Set(this, value);
+        }
         else
+        {
             _others = _others.With(setting, value);
+        }
     }
 }

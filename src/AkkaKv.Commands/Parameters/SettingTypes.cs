@@ -31,7 +31,10 @@ internal static class SettingTypes
         {
             string name = source.Text(path);
             if (name.Any(char.IsControl))
+            {
                 source.Report(path, "expected a name without line ends or other control characters");
+            }
+
             return name;
         },
     };
@@ -46,7 +49,10 @@ internal static class SettingTypes
     {
         string text = source.Text(path);
         if (FilePermissions.Parse(text, out int mode) is not null)
+        {
             source.Report(path, $"expected octal permissions such as 770, found '{text}'");
+        }
+
         return mode;
     });
 
@@ -56,7 +62,10 @@ internal static class SettingTypes
         {
             string text = source.Text(path);
             if (SavePoints.Check(text) is not null)
+            {
                 source.Report(path, $"expected pairs of seconds and changes, e.g. \"3600 1 300 100\", found '{text}'");
+            }
+
             return text;
         },
     };
@@ -113,7 +122,10 @@ internal static class SettingTypes
             {
                 string name = source.RequiredText(path, "the name of a file");
                 if (name.Length > 0 && !FileNames.IsPlain(name))
+                {
                     source.Report(path, $"expected the name of a file, without a path, found '{name}'");
+                }
+
                 return name;
             },
         };
@@ -164,7 +176,10 @@ internal static class SettingTypes
         {
             string? wrong = DecimalNumber.TryParse(Encoding.UTF8.GetBytes(text), out long number) ? Outside(number, min, max) : "argument couldn't be parsed into an integer";
             if (wrong is null)
+            {
                 value = fromNumber(number);
+            }
+
             return wrong;
         },
         value => toNumber(value).ToString(CultureInfo.InvariantCulture),
@@ -182,9 +197,15 @@ internal static class SettingTypes
         foreach (string word in text.Split(' ', StringSplitOptions.RemoveEmptyEntries))
         {
             if (!double.TryParse(word, NumberStyles.Float, CultureInfo.InvariantCulture, out double percent) || double.IsNaN(percent))
+            {
                 return "Invalid latency-tracking-info-percentiles parameters";
+            }
+
             if (percent is not (>= 0 and <= 100))
+            {
                 return "latency-tracking-info-percentiles parameters should sit between [0.0,100.0]";
+            }
+
             percentiles.Add(percent);
         }
 

@@ -22,7 +22,10 @@ public struct OutputLimitGuard
     public bool MustDisconnect(in ClientOutputLimit limit, long unsentBytes, long nowMs)
     {
         if (IsBeyondHardLimit(limit, unsentBytes))
+        {
             return true;
+        }
+
         if (!IsBeyondSoftLimit(limit, unsentBytes))
         {
             _overSoftSinceMs = null;

@@ -16,7 +16,10 @@ public static class RouterProof
     {
         var isValid = false;
         foreach (var accepted in secret.Accepted)
+        {
             isValid |= CryptographicOperations.FixedTimeEquals(proof, Encoding.ASCII.GetBytes(Of(accepted, challenge)));
+        }
+
         return isValid;
     }
 }

@@ -11,9 +11,15 @@ internal static class DirectoryOwner
     {
         string? found = Path.GetFullPath(directory);
         while (found is not null && !disk.DirectoryExists(found))
+        {
             found = Path.GetDirectoryName(found);
+        }
+
         if (!OperatingSystem.IsLinux() || found is null || Find(found) is not var (user, group) || user == GetUser())
+        {
             return "access is denied";
+        }
+
         string remedy = Environment.GetEnvironmentVariable("DOTNET_RUNNING_IN_CONTAINER") == "true" ? $"; the service in the compose file needs user: \"{user}:{group}\"" : "";
         return $"{(found == Path.GetFullPath(directory) ? "it" : found)} belongs to {user}:{group}{remedy}";
     }

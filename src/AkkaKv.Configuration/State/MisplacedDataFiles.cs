@@ -17,12 +17,18 @@ internal static class MisplacedDataFiles
     public static void AdoptOrReport(IDisk disk, NodeSettings settings, ILogger log)
     {
         if (!settings.Has(RoleSet.Data))
+        {
             return;
+        }
+
         // The directory comes from CONFIG SET dir and CONFIG REWRITE. An unmounted disk must not look like a node without data.
         if (settings.Parameters.FirstOrDefault(parameter => parameter.Name == "dir").Value is { } elsewhere)
         {
             if (!disk.DirectoryExists(elsewhere))
+            {
                 throw new NodeStartException($"akkakv.parameters.dir: there is no directory {elsewhere}");
+            }
+
             return;
         }
 
@@ -48,9 +54,14 @@ internal static class MisplacedDataFiles
         }
 
         if (own.Count == 0 && others.Length > 0)
+        {
             NodeLog.DataOfOthers(log, directory, settings.DataDir, string.Join(", ", others));
+        }
+
         if (!settings.Get(Setting.AppendOnly) && own.Any(name => name != settings.Get(Setting.DbFileName)))
+        {
             NodeLog.AppendOnlyNotLoaded(log, directory);
+        }
     }
 
     /// <summary>Copies rather than moves, because the operator may need the originals. A copy gets its final name only when it is complete.</summary>
@@ -70,13 +81,22 @@ internal static class MisplacedDataFiles
                 }
 
                 if (disk.DirectoryExists(target + Unfinished))
+                {
                     disk.DeleteDirectory(target + Unfinished, recursive: true);
+                }
+
                 disk.CreateDirectory(target + Unfinished);
                 foreach (string file in disk.ListFiles(source))
+                {
                     DurableFiles.Copy(disk, file, Path.Combine(target + Unfinished, Path.GetFileName(file)));
+                }
+
                 disk.SyncDirectory(target + Unfinished);
                 if (disk.DirectoryExists(target))
+                {
                     disk.DeleteDirectory(target);
+                }
+
                 disk.MoveDirectory(target + Unfinished, target);
                 disk.SyncDirectory(to);
             }

@@ -39,7 +39,9 @@ internal sealed partial record NodeDirectoryInfo(string Folder, string? Address)
     public static void RecordAddress(IDisk disk, string directory, string address)
     {
         if (Of(disk, directory).Address != address)
+        {
             DurableFiles.Write(disk, Path.Combine(directory, FileName), JsonSerializer.SerializeToUtf8Bytes(new Dictionary<string, string> { ["format"] = "1", ["address"] = address }));
+        }
     }
 
     /// <summary>Reads which process a directory belongs to. Without an address file, the directory's name is the process's name, or its address if it looks like one.</summary>

@@ -17,12 +17,18 @@ internal static class ShardReassignment
         }
 
         if (outcome.AssignmentChange is not { } change)
+        {
             return null;
+        }
+
         new ShardAssignmentFile(disk, settings.StateDirectory).Change(change.Shard, settings.Values);
 
         // As after CLUSTER RESET in Redis, which redis-cli sends to a node that it has removed. A voter stays, because the cluster needs its sentinels.
         if (change is { Shard: null, IsByOperator: true } && settings.Membership is { IsVoter: false } left)
+        {
             disk.Delete(left.Path);
+        }
+
         return (settings.Name, change.Shard?.Name ?? "no shard");
     }
 
@@ -30,7 +36,10 @@ internal static class ShardReassignment
     public static bool TakeFirstShard(IDisk disk, NodeSettings settings)
     {
         if (settings.Membership is not { InitialShard: { } place } member)
+        {
             return false;
+        }
+
         new ShardAssignmentFile(disk, settings.StateDirectory).Change(new DeclaredShard(place.Name, [.. place.Nodes.Select(node => node.Address)]), settings.Values);
         (member with { InitialShard = null }).Write(disk, member.Path);
         return true;

@@ -41,9 +41,15 @@ internal sealed class StateDirectory : IDisposable
     public static StateDirectory? Open(Machine machine, NodeSettings settings)
     {
         if (OpenAlone(machine, settings) is not { } opened)
+        {
             return null;
+        }
+
         if ((settings.Membership?.Path ?? settings.AwaitedCluster?.File) is not { } clusterFile)
+        {
             return opened;
+        }
+
         try
         {
             opened._clusterFileLock = Lock(machine, $"{clusterFile}.lock", LockWaitMax);
@@ -65,14 +71,26 @@ internal sealed class StateDirectory : IDisposable
         {
             DurableFiles.CreateDirectory(machine.Disk, settings.DataDir);
             if (settings.OwnsDataDir)
+            {
                 return Synced(machine.Disk, settings, TakeUnlessShared(machine, settings));
+            }
+
             if (settings.IsNamed)
+            {
                 return Synced(machine.Disk, settings, Take(machine, settings.StateDirectory));
+            }
+
             if (StateDirectoryChoice.Of(machine.Disk, settings).HasOtherPort(settings))
+            {
                 Pause(machine, OwnerTimeMax);
+            }
+
             using IDiskFile choosing = Lock(machine, Path.Combine(settings.DataDir, ChoosingName), ChoosingTimeMax);
             if (StateDirectoryChoice.Of(machine.Disk, settings).Folder != settings.StateFolder)
+            {
                 return null;
+            }
+
             IDiskFile held = Take(machine, settings.StateDirectory);
             NodeDirectoryInfo.RecordAddress(machine.Disk, settings.StateDirectory, settings.Name);
             return Synced(machine.Disk, settings, held);

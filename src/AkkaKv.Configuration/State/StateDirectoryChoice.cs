@@ -16,15 +16,27 @@ internal sealed record StateDirectoryChoice(string Folder, string? Before = null
     public static StateDirectoryChoice Of(IDisk disk, NodeSettings settings)
     {
         if (settings.OwnsDataDir)
+        {
             return new StateDirectoryChoice("");
+        }
+
         if (settings.IsNamed)
+        {
             return new StateDirectoryChoice(settings.Name);
+        }
+
         var homes = NodeDirectoryInfo.All(disk, settings.DataDir, directory => StateFiles.HasAny(disk, directory, settings));
         if (homes.FirstOrDefault(home => home.Address == settings.Name) is { } own)
+        {
             return new StateDirectoryChoice(own.Folder);
+        }
+
         var unnamed = homes.Where(home => home.Address is not null).ToList();
         if (unnamed is [var only] && MayTake(only, settings) && !StateDirectory.IsInUse(disk, Path.Combine(settings.DataDir, only.Folder)))
+        {
             return new StateDirectoryChoice(only.Folder, only.Address);
+        }
+
         return new StateDirectoryChoice(FreeFolder(settings, homes));
     }
 
@@ -37,7 +49,10 @@ internal sealed record StateDirectoryChoice(string Folder, string? Before = null
     {
         var folder = settings.Name;
         for (var number = 2; homes.Any(home => home.Folder == folder); number++)
+        {
             folder = $"{settings.Name}-{number}";
+        }
+
         return folder;
     }
 }

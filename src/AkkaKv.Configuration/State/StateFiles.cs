@@ -12,14 +12,22 @@ internal static class StateFiles
     {
         var found = new List<string>();
         if (disk.FileExists(Path.Combine(directory, settings.Get(Setting.DbFileName))))
+        {
             found.Add(settings.Get(Setting.DbFileName));
+        }
+
         var appendOnly = Path.Combine(directory, settings.Get(Setting.AppendDirName));
         if (disk.DirectoryExists(appendOnly) && disk.ListFiles(appendOnly).Any(path => path.EndsWith(".manifest", StringComparison.Ordinal)))
+        {
             found.Add(settings.Get(Setting.AppendDirName));
+        }
 
         // A Redis before 7 has its append-only file here.
         if (disk.FileExists(Path.Combine(directory, settings.Get(Setting.AppendFileName))))
+        {
             found.Add(settings.Get(Setting.AppendFileName));
+        }
+
         return found;
     }
 

@@ -39,9 +39,13 @@ internal sealed unsafe class ExpiringHashes : IDisposable
     {
         var element = _hashes.Find(key);
         if (element.IsNull)
+        {
             _hashes.Add(key, nextExpiryMs);
+        }
         else
+        {
             _hashes.ChangeScore(element, nextExpiryMs);
+        }
     }
 
     /// <summary>Moves a hash to the end of the order until <see cref="Set"/> is called for it.</summary>

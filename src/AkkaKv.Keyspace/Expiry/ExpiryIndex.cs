@@ -40,7 +40,10 @@ internal sealed unsafe class ExpiryIndex(NativeHeap heap) : IDisposable
     {
         Debug.Assert(expireAtMs != Database.NoExpiry && entry.ExpireAtMs == Database.NoExpiry);
         if (Count == uint.MaxValue)
+        {
             throw new InvalidOperationException("A database cannot have more than 4294967295 keys with an expiry.");
+        }
+
         EnsureRoom();
         entry.ExpireAtMs = expireAtMs;
         var position = (uint)Count++;
@@ -66,7 +69,10 @@ internal sealed unsafe class ExpiryIndex(NativeHeap heap) : IDisposable
         entry.ExpireAtMs = Database.NoExpiry;
         var last = (uint)--Count;
         if (position != last)
+        {
             Sift(position, *At(last));
+        }
+
         GiveBackRoom();
     }
 
@@ -75,7 +81,10 @@ internal sealed unsafe class ExpiryIndex(NativeHeap heap) : IDisposable
     {
         AssertHas(entry);
         if (At(entry.ExpiryPosition)->ExpireAtMs == long.MaxValue)
+        {
             return;
+        }
+
         _deferredCount++;
         SiftDown(entry.ExpiryPosition, new Node { ExpireAtMs = long.MaxValue, Entry = entry });
     }
@@ -84,14 +93,22 @@ internal sealed unsafe class ExpiryIndex(NativeHeap heap) : IDisposable
     public bool ResumeSome(int positions)
     {
         if (_deferredCount == 0)
+        {
             return false;
+        }
+
         for (var i = 0; i < positions && _deferredCount > 0; i++)
         {
             if (_resumeAt >= Count)
+            {
                 _resumeAt = 0;
+            }
+
             var node = *At(_resumeAt++);
             if (node.ExpireAtMs == long.MaxValue)
+            {
                 Change(node.Entry, node.Entry.ExpireAtMs);
+            }
         }
 
         return true;
@@ -120,7 +137,10 @@ internal sealed unsafe class ExpiryIndex(NativeHeap heap) : IDisposable
         // No descendant of an unexpired node has expired. The output serves as the queue of a breadth-first walk.
         var found = 0;
         if (Count > 0 && expired.Length > 0 && nowMs > At(0)->ExpireAtMs)
+        {
             expired[found++] = At(0)->Entry;
+        }
+
         for (var visited = 0; visited < found; visited++)
         {
             var child = ((ulong)expired[visited].ExpiryPosition * Children) + 1;
@@ -128,7 +148,9 @@ internal sealed unsafe class ExpiryIndex(NativeHeap heap) : IDisposable
             {
                 var node = At((uint)child);
                 if (nowMs > node->ExpireAtMs)
+                {
                     expired[found++] = node->Entry;
+                }
             }
         }
 
@@ -144,7 +166,10 @@ internal sealed unsafe class ExpiryIndex(NativeHeap heap) : IDisposable
         Count = 0;
         _deferredCount = 0;
         while (_pages.Count > 1)
+        {
             RemoveLastPage();
+        }
+
         FreeFirstPage();
     }
 
@@ -157,15 +182,21 @@ internal sealed unsafe class ExpiryIndex(NativeHeap heap) : IDisposable
     private void EndDeferral(EntryBlock entry)
     {
         if (_deferredCount > 0 && At(entry.ExpiryPosition)->ExpireAtMs != entry.ExpireAtMs)
+        {
             _deferredCount--;
+        }
     }
 
     private void Sift(uint position, Node node)
     {
         if (position > 0 && node.ExpireAtMs < At((position - 1) / Children)->ExpireAtMs)
+        {
             SiftUp(position, node);
+        }
         else
+        {
             SiftDown(position, node);
+        }
     }
 
     private void SiftUp(uint position, Node node)
@@ -174,7 +205,10 @@ internal sealed unsafe class ExpiryIndex(NativeHeap heap) : IDisposable
         {
             var parent = (position - 1) / Children;
             if (At(parent)->ExpireAtMs <= node.ExpireAtMs)
+            {
                 break;
+            }
+
             Put(position, *At(parent));
             position = parent;
         }
@@ -188,17 +222,25 @@ internal sealed unsafe class ExpiryIndex(NativeHeap heap) : IDisposable
         {
             var child = ((ulong)position * Children) + 1;
             if (child >= (ulong)Count)
+            {
                 break;
+            }
+
             var end = Math.Min(child + Children, (ulong)Count);
             var earliest = (uint)child;
             for (child++; child < end; child++)
             {
                 if (At((uint)child)->ExpireAtMs < At(earliest)->ExpireAtMs)
+                {
                     earliest = (uint)child;
+                }
             }
 
             if (At(earliest)->ExpireAtMs >= node.ExpireAtMs)
+            {
                 break;
+            }
+
             Put(position, *At(earliest));
             position = earliest;
         }
@@ -218,15 +260,23 @@ internal sealed unsafe class ExpiryIndex(NativeHeap heap) : IDisposable
     public void EnsureRoom()
     {
         if (Count < _firstPageCapacity)
+        {
             return;
+        }
+
         if (_firstPageCapacity < EntriesPerPage)
         {
             var capacity = Math.Max(FirstCapacity, _firstPageCapacity * 2);
             var size = (long)capacity * BytesPerEntry;
             if (_pages.Count == 0)
+            {
                 _pages.Add((nint)heap.AllocateLarge(size));
+            }
             else
+            {
                 _pages[0] = (nint)heap.ResizeLarge((byte*)_pages[0], size);
+            }
+
             _firstPageCapacity = capacity;
         }
         else if (Count == (long)_pages.Count << PageShift)
@@ -239,9 +289,14 @@ internal sealed unsafe class ExpiryIndex(NativeHeap heap) : IDisposable
     {
         // Half a page of slack avoids repeated allocation and freeing when the count hovers around a page boundary.
         if (_pages.Count > 1 && Count < ((long)(_pages.Count - 1) << PageShift) - (EntriesPerPage / 2))
+        {
             RemoveLastPage();
+        }
+
         if (Count == 0)
+        {
             Dispose();
+        }
     }
 
     private void RemoveLastPage()
@@ -253,7 +308,10 @@ internal sealed unsafe class ExpiryIndex(NativeHeap heap) : IDisposable
     private void FreeFirstPage()
     {
         if (_pages.Count == 0)
+        {
             return;
+        }
+
         heap.FreeLarge((byte*)_pages[0]);
         _pages.Clear();
         _firstPageCapacity = 0;

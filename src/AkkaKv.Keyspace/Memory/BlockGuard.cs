@@ -16,9 +16,15 @@ internal sealed unsafe class BlockGuard
         var content = new Span<byte>(block, size);
         // The first eight bytes of a free block are the free list's link.
         if (wasUsedBefore && content[sizeof(long)..].ContainsAnyExcept(Poison))
+        {
             throw new InvalidOperationException("A freed block was written to.");
+        }
+
         if (!_inUse.TryAdd((nint)block, size))
+        {
             throw new InvalidOperationException("A block was given out twice.");
+        }
+
         content.Fill(Poison);
     }
 
@@ -26,7 +32,10 @@ internal sealed unsafe class BlockGuard
     public void Freed(byte* block, int size)
     {
         if (!_inUse.Remove((nint)block, out var taken) || taken != size)
+        {
             throw new InvalidOperationException("A block was freed that was not in use, or with another size.");
+        }
+
         new Span<byte>(block, size).Fill(Poison);
     }
 }

@@ -28,9 +28,13 @@ internal sealed class HeapContext(MemorySource source, MemoryReserve? reserve = 
     public unsafe void UnmapChunk(byte* chunk)
     {
         if (FreesElsewhere is { } free)
+        {
             free(new DetachedMemory(chunk, PagePool.ChunkSize, source));
+        }
         else
+        {
             source.Unmap(chunk, PagePool.ChunkSize);
+        }
     }
 
     /// <summary>Maps a chunk of pages.</summary>

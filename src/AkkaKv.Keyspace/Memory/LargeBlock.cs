@@ -50,7 +50,10 @@ internal unsafe struct LargeBlock
         var block = source.BlockCache is { } stock ? (LargeBlock*)stock.Take(size) : null;
         isFresh = block == null;
         if (isFresh)
+        {
             block = (LargeBlock*)source.Allocate(size);
+        }
+
         *block = new LargeBlock { Capacity = capacity };
         return block;
     }
@@ -65,12 +68,19 @@ internal unsafe struct LargeBlock
     public static void Free(LargeBlock* block, MemorySource source)
     {
         if (IsShared(block) && Interlocked.Decrement(ref block->_others) >= 0)
+        {
             return;
+        }
+
         var size = SizeOf(block->Capacity, source);
         if (source.BlockCache is not { } stock)
+        {
             source.Free((byte*)block);
+        }
         else if (!stock.TryPut((byte*)block, size))
+        {
             stock.Discard((byte*)block, size);
+        }
     }
 
     /// <summary>Changes the capacity of an unlinked block, keeping the content that fits. Returns the new address.</summary>
@@ -79,7 +89,10 @@ internal unsafe struct LargeBlock
     {
         var size = SizeOf(capacity, source);
         if (size != SizeOf(block->Capacity, source))
+        {
             block = (LargeBlock*)source.Resize((byte*)block, size);
+        }
+
         block->Capacity = capacity;
         return block;
     }

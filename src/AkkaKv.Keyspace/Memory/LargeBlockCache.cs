@@ -28,7 +28,10 @@ internal sealed unsafe class LargeBlockCache(MemorySource source)
     public static nuint RoundUp(nuint size)
     {
         if (size < SizeMin)
+        {
             return size;
+        }
+
         var step = (nuint)1 << (BitOperations.Log2(size) - BitOperations.Log2(StepsPerPower));
         return (size + step - 1) & ~(step - 1);
     }
@@ -37,11 +40,17 @@ internal sealed unsafe class LargeBlockCache(MemorySource source)
     public byte* Take(nuint size)
     {
         if (size is < SizeMin or > SizeMax || _bytes == 0)
+        {
             return null;
+        }
+
         lock (_gate)
         {
             if (!_blocks.TryGetValue(size, out var stack) || !stack.TryPop(out var block))
+            {
                 return null;
+            }
+
             _bytes -= size;
             _leastBytes = Math.Min(_leastBytes, _bytes);
             return (byte*)block;
@@ -52,13 +61,22 @@ internal sealed unsafe class LargeBlockCache(MemorySource source)
     public bool TryPut(byte* block, nuint size)
     {
         if (size is < SizeMin or > SizeMax)
+        {
             return false;
+        }
+
         lock (_gate)
         {
             if (_bytes + size > BytesMax)
+            {
                 return false;
+            }
+
             if (!_blocks.TryGetValue(size, out var stack))
+            {
                 _blocks.Add(size, stack = new Stack<nint>());
+            }
+
             stack.Push((nint)block);
             _bytes += size;
             return true;
@@ -73,7 +91,9 @@ internal sealed unsafe class LargeBlockCache(MemorySource source)
             var mask = (nuint)Environment.SystemPageSize - 1;
             var (first, end) = (((nuint)block + mask) & ~mask, ((nuint)block + size) & ~mask);
             if (first < end)
+            {
                 source.Release((byte*)first, end - first);
+            }
         }
 
         source.Free(block);
@@ -83,7 +103,10 @@ internal sealed unsafe class LargeBlockCache(MemorySource source)
     public void ReleaseSome()
     {
         if (_bytes == 0)
+        {
             return;
+        }
+
         lock (_gate)
         {
             Release((_leastBytes + 7) / 8);
@@ -95,7 +118,9 @@ internal sealed unsafe class LargeBlockCache(MemorySource source)
     public void ReleaseAll()
     {
         lock (_gate)
+        {
             Release(_bytes);
+        }
     }
 
     private void Release(nuint bytes)
@@ -112,12 +137,17 @@ internal sealed unsafe class LargeBlockCache(MemorySource source)
         }
 
         if (released is null)
+        {
             return;
+        }
+
         ThreadPool.UnsafeQueueUserWorkItem(
             blocks =>
             {
                 foreach (var (block, size) in blocks)
+                {
                     Discard((byte*)block, size);
+                }
             },
             released, preferLocal: false);
     }

@@ -30,7 +30,10 @@ internal sealed unsafe class MemoryCompaction(Database database)
     public bool Continue(ref int budget)
     {
         if (database.Contents != _contents || (_cursor == 0 && _largeValues.Count == 0))
+        {
             Begin();
+        }
+
         while (budget > 0)
         {
             if (_largeValues.TryPeek(out var key))
@@ -46,7 +49,9 @@ internal sealed unsafe class MemoryCompaction(Database database)
             }
 
             if (_cursor == 0 && _largeValues.Count == 0)
+            {
                 return true;
+            }
         }
 
         return false;
@@ -77,7 +82,10 @@ internal sealed unsafe class MemoryCompaction(Database database)
 
         var table = MovableElements(block);
         if (table == null)
+        {
             return;
+        }
+
         if (table->Count >= MovedAtOnce)
         {
             _largeValues.Enqueue(block.Key.ToArray());
@@ -87,7 +95,9 @@ internal sealed unsafe class MemoryCompaction(Database database)
         _expiries = ExpiriesOf(block);
         var cursor = 0ul;
         do
+        {
             cursor = ConsiderElements(table, cursor);
+        }
         while (cursor != 0);
     }
 
@@ -104,7 +114,10 @@ internal sealed unsafe class MemoryCompaction(Database database)
         }
 
         if (table != null && _elementCursor != 0)
+        {
             return;
+        }
+
         _elementCursor = 0;
         _largeValues.Dequeue();
     }
@@ -128,10 +141,16 @@ internal sealed unsafe class MemoryCompaction(Database database)
 
         var expiry = _expiries == null ? Database.NoExpiry : element.ExpireAtMs;
         if (expiry != Database.NoExpiry)
+        {
             new CountedTree(_expiries, heap).Remove(expiry, element);
+        }
+
         slot.Bucket->SetAddress(slot.Index, heap.Move(element.Address, element.SizeClass));
         if (expiry != Database.NoExpiry)
+        {
             new CountedTree(_expiries, heap).Insert(expiry, slot.Entry);
+        }
+
         Moved++;
     }
 

@@ -14,7 +14,10 @@ internal sealed unsafe class MemoryReserve(MemorySource source) : IDisposable
         get
         {
             if (_isStarted && _chunks.Count < Chunks)
+            {
                 Fill();
+            }
+
             return _isStarted && _chunks.Count < Chunks;
         }
     }
@@ -43,7 +46,10 @@ internal sealed unsafe class MemoryReserve(MemorySource source) : IDisposable
     public void Dispose()
     {
         while (_chunks.TryPop(out var chunk))
+        {
             source.Unmap((byte*)chunk, PagePool.ChunkSize);
+        }
+
         _isStarted = false;
     }
 
@@ -52,7 +58,9 @@ internal sealed unsafe class MemoryReserve(MemorySource source) : IDisposable
         try
         {
             while (_chunks.Count < Chunks)
+            {
                 _chunks.Push((nint)source.Map(PagePool.ChunkSize));
+            }
         }
         catch (OutOfMemoryException)
         {

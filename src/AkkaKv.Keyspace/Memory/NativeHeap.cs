@@ -99,7 +99,10 @@ internal sealed unsafe class NativeHeap : IDisposable
         {
             var page = (SlabPage*)_currentPages[sizeClass];
             if (page == null)
+            {
                 continue;
+            }
+
             _currentPages[sizeClass] = 0;
             _partialPages.Add(page, (byte)sizeClass);
         }
@@ -109,12 +112,21 @@ internal sealed unsafe class NativeHeap : IDisposable
     public bool ShouldMove(byte* block, byte sizeClass)
     {
         if (sizeClass == SizeClasses.Large)
+        {
             return false;
+        }
+
         var page = SlabPage.Of(block);
         if (page->IsFull || (nint)page == _currentPages[sizeClass] || !IsSparse(page, sizeClass))
+        {
             return false;
+        }
+
         if ((_pageCounts[sizeClass] * page->Capacity) - _usedBlocks[sizeClass] < page->Capacity)
+        {
             return false;
+        }
+
         return _currentPages[sizeClass] != 0 || _partialPages.Fullest(sizeClass) != page;
     }
 
@@ -159,9 +171,13 @@ internal sealed unsafe class NativeHeap : IDisposable
     public void Free(byte* block, byte sizeClass)
     {
         if (sizeClass == SizeClasses.Large)
+        {
             FreeLarge(block);
+        }
         else
+        {
             FreeSlab(block, sizeClass);
+        }
     }
 
     /// <summary>Bytes that a block can hold.</summary>
@@ -202,9 +218,13 @@ internal sealed unsafe class NativeHeap : IDisposable
         var block = LargeBlock.Of(content);
         Unlink(block);
         if (block->Capacity >= FreedElsewhereFrom && _context.FreesElsewhere is { } free)
+        {
             free(new DetachedMemory(block, _context.Source, keys: 0));
+        }
         else
+        {
             LargeBlock.Free(block, _context.Source);
+        }
     }
 
     /// <summary>Changes a large block's capacity, keeping the content that fits. Returns the new address.</summary>
@@ -243,7 +263,10 @@ internal sealed unsafe class NativeHeap : IDisposable
     public void Dispose()
     {
         if (_disposed)
+        {
             return;
+        }
+
         _disposed = true;
         while (_largeBlocks != null)
         {
@@ -273,10 +296,16 @@ internal sealed unsafe class NativeHeap : IDisposable
     {
         var page = (SlabPage*)_currentPages[sizeClass];
         if (page == null)
+        {
             page = ChoosePage(sizeClass);
+        }
+
         var block = page->Take(out var wasUsedBefore);
         if (page->IsFull)
+        {
             _currentPages[sizeClass] = 0;
+        }
+
         var size = SizeClasses.SizeOf(sizeClass);
         _usedBlocks[sizeClass]++;
         Count(size);
@@ -307,9 +336,13 @@ internal sealed unsafe class NativeHeap : IDisposable
         if (wasFull)
         {
             if (page->IsEmpty)
+            {
                 RemoveSlabPage(page, sizeClass);
+            }
             else
+            {
                 _partialPages.Add(page, sizeClass);
+            }
         }
         else if (page->IsEmpty)
         {
@@ -365,7 +398,10 @@ internal sealed unsafe class NativeHeap : IDisposable
         block->Previous = null;
         block->Next = _largeBlocks;
         if (_largeBlocks != null)
+        {
             _largeBlocks->Previous = block;
+        }
+
         _largeBlocks = block;
     }
 
@@ -375,10 +411,17 @@ internal sealed unsafe class NativeHeap : IDisposable
         Count(-cost);
         _largeBytes -= cost;
         if (block->Previous != null)
+        {
             block->Previous->Next = block->Next;
+        }
         else
+        {
             _largeBlocks = block->Next;
+        }
+
         if (block->Next != null)
+        {
             block->Next->Previous = block->Previous;
+        }
     }
 }

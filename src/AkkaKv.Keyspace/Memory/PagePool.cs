@@ -37,7 +37,10 @@ internal sealed unsafe class PagePool(HeapContext context) : IDisposable
     {
         var chunk = _available ?? AddChunk();
         if (chunk.FreePages == uint.MaxValue)
+        {
             _emptyChunks--;
+        }
+
         var idle = chunk.FreePages & chunk.BackedPages;
         var index = BitOperations.TrailingZeroCount(idle != 0 ? idle : chunk.FreePages);
         var bit = 1u << index;
@@ -45,12 +48,20 @@ internal sealed unsafe class PagePool(HeapContext context) : IDisposable
         chunk.BackedPages |= bit;
         var page = chunk.Start + ((nuint)index * PageSize);
         if (idle != 0)
+        {
             IdlePages--;
+        }
         else
+        {
             Context.Source.Populate(page, PageSize);
+        }
+
         _rentedPages++;
         if (chunk.FreePages == 0)
+        {
             Unlink(chunk);
+        }
+
         return page;
     }
 
@@ -62,12 +73,17 @@ internal sealed unsafe class PagePool(HeapContext context) : IDisposable
         var bit = 1u << (int)((page - chunk.Start) / PageSize);
         Debug.Assert((chunk.FreePages & bit) == 0, "The page was given back twice.");
         if (chunk.FreePages == 0)
+        {
             Link(chunk);
+        }
+
         chunk.FreePages |= bit;
         IdlePages++;
         _rentedPages--;
         if (chunk.FreePages != uint.MaxValue)
+        {
             return;
+        }
 
         if (++_emptyChunks > 1)
         {
@@ -106,7 +122,10 @@ internal sealed unsafe class PagePool(HeapContext context) : IDisposable
     public void Dispose()
     {
         foreach (var chunk in _chunks.Values)
+        {
             Context.Source.Unmap(chunk.Start, ChunkSize);
+        }
+
         _chunks.Clear();
         _available = null;
         _emptyChunks = 0;
@@ -128,18 +147,29 @@ internal sealed unsafe class PagePool(HeapContext context) : IDisposable
         chunk.Previous = null;
         chunk.Next = _available;
         if (_available != null)
+        {
             _available.Previous = chunk;
+        }
+
         _available = chunk;
     }
 
     private void Unlink(Chunk chunk)
     {
         if (chunk.Previous != null)
+        {
             chunk.Previous.Next = chunk.Next;
+        }
         else
+        {
             _available = chunk.Next;
+        }
+
         if (chunk.Next != null)
+        {
             chunk.Next.Previous = chunk.Previous;
+        }
+
         chunk.Previous = chunk.Next = null;
     }
 

@@ -18,7 +18,10 @@ internal sealed unsafe class PartiallyFilledPages
         page->Previous = null;
         page->Next = (SlabPage*)head;
         if (head != 0)
+        {
             ((SlabPage*)head)->Previous = page;
+        }
+
         head = (nint)page;
     }
 
@@ -26,11 +29,18 @@ internal sealed unsafe class PartiallyFilledPages
     public void Remove(SlabPage* page, int sizeClass)
     {
         if (page->Previous != null)
+        {
             page->Previous->Next = page->Next;
+        }
         else
+        {
             _heads[(sizeClass * Bands) + page->Band] = (nint)page->Next;
+        }
+
         if (page->Next != null)
+        {
             page->Next->Previous = page->Previous;
+        }
     }
 
     /// <summary>A page of the fullest band, without removing it; null if there is none.</summary>
@@ -40,7 +50,9 @@ internal sealed unsafe class PartiallyFilledPages
         {
             var head = _heads[(sizeClass * Bands) + band];
             if (head != 0)
+            {
                 return (SlabPage*)head;
+            }
         }
 
         return null;

@@ -32,16 +32,27 @@ internal static class SizeClasses
     {
         var sizes = new List<int>();
         for (var size = 16; size < 128; size += Step)
+        {
             sizes.Add(size);
+        }
+
         for (var size = 128; size <= 256; size += 8)
+        {
             sizes.Add(size);
+        }
+
         for (var size = 272; size <= 512; size += 16)
+        {
             sizes.Add(size);
+        }
+
         for (var blocks = SlabPage.PayloadSize / 512; blocks >= 8; blocks--)
         {
             var size = SlabPage.PayloadSize / blocks & ~7;
             if (size >= sizes[^1] * 1.08 || blocks <= FewBlocks)
+            {
                 sizes.Add(size);
+            }
         }
 
         return sizes.ConvertAll(size => (ushort)size).ToArray();
@@ -54,7 +65,10 @@ internal static class SizeClasses
         for (var words = 0; words < classes.Length; words++)
         {
             if (words * Step > Sizes[current])
+            {
                 current++;
+            }
+
             classes[words] = current;
         }
 

@@ -25,7 +25,10 @@ internal sealed unsafe partial class SystemMemory : MemorySource
     {
         BlockCache = new LargeBlockCache(this);
         if (!OperatingSystem.IsLinux())
+        {
             return;
+        }
+
         try
         {
             _ = SetMallocOption(MallocMapThreshold, LargeBlock.MappedFrom);
@@ -50,14 +53,19 @@ internal sealed unsafe partial class SystemMemory : MemorySource
         // Mappings are usually placed next to each other, so once one is aligned the following ones are too.
         var first = MapOrThrow(size);
         if (((nuint)first & (size - 1)) == 0)
+        {
             return first;
+        }
 
         Check(UnmapMemory(first, size));
         var wide = MapOrThrow(size * 2);
         var aligned = (byte*)(((nuint)wide + size - 1) & ~(size - 1));
         var before = (nuint)(aligned - wide);
         if (before != 0)
+        {
             Check(UnmapMemory(wide, before));
+        }
+
         Check(UnmapMemory(aligned + size, size - before));
         return aligned;
     }
@@ -66,23 +74,31 @@ internal sealed unsafe partial class SystemMemory : MemorySource
     public override void Unmap(byte* block, nuint size)
     {
         if (OperatingSystem.IsLinux())
+        {
             Check(UnmapMemory(block, size));
+        }
         else
+        {
             NativeMemory.AlignedFree(block);
+        }
     }
 
     /// <summary>Does nothing except on Linux; the memory then stays resident until it is unmapped.</summary>
     public override void Release(byte* block, nuint size)
     {
         if (OperatingSystem.IsLinux())
+        {
             _ = AdviseMemory(block, size, AdviseDontNeed);
+        }
     }
 
     /// <summary>Linux before 5.14 lacks this call. There each system page faults separately, which in a virtual machine can cost ten times as much.</summary>
     public override void Populate(byte* block, nuint size)
     {
         if (OperatingSystem.IsLinux())
+        {
             _ = AdviseMemory(block, size, AdvisePopulateWrite);
+        }
     }
 
     /// <inheritdoc/>
@@ -102,7 +118,10 @@ internal sealed unsafe partial class SystemMemory : MemorySource
     {
         BlockCache.ReleaseAll();
         if (!OperatingSystem.IsLinux())
+        {
             return;
+        }
+
         try
         {
             _ = TrimHeap(0);
@@ -117,14 +136,19 @@ internal sealed unsafe partial class SystemMemory : MemorySource
     {
         var block = MapMemory(null, size, ProtectReadWrite, MapPrivateAnonymous, -1, 0);
         if ((nint)block == -1)
+        {
             throw new OutOfMemoryException($"The system refused {size} bytes of memory (errno {Marshal.GetLastPInvokeError()}).");
+        }
+
         return block;
     }
 
     private static void Check(int result)
     {
         if (result != 0)
+        {
             throw new InvalidOperationException($"munmap failed (errno {Marshal.GetLastPInvokeError()}): the heap is corrupt.");
+        }
     }
 
     [LibraryImport("libc", EntryPoint = "mmap", SetLastError = true)]

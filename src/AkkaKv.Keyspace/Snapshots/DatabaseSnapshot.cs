@@ -69,7 +69,10 @@ internal sealed class DatabaseSnapshot : IDisposable
         }
 
         if (!_isAbandoned)
+        {
             _kept.Push(entry, hasher);
+        }
+
         MarkElements(entry);
     }
 
@@ -78,7 +81,9 @@ internal sealed class DatabaseSnapshot : IDisposable
     {
         _isAbandoned = true;
         while (_kept.Count > 0)
+        {
             _kept.Pop();
+        }
     }
 
     /// <summary>Visits one saved copy or one part of a large value. Requires <see cref="HasKept"/>.</summary>
@@ -95,7 +100,9 @@ internal sealed class DatabaseSnapshot : IDisposable
         {
             _walk = _walks.Dequeue();
             if (!_isAbandoned)
+            {
                 visitPart!(ref state, Index, _walk.Part(SnapshotPartKind.Start));
+            }
         }
 
         StepWalk(_walk, ref state, visitPart);
@@ -136,15 +143,23 @@ internal sealed class DatabaseSnapshot : IDisposable
     private void MarkElements(EntryBlock entry)
     {
         if (entry.IsStructured && ValueTypes.HasParts(entry.Type))
+        {
             ValueTypes.PartsOf(entry.Type).MarkAll(entry, _bit, Contents.Heap.EntryMarks);
+        }
     }
 
     private void StepWalk<TState>(ValueWalk walk, ref TState state, SnapshotPartVisitor<TState>? visitPart)
     {
         if (!walk.Step(Index, ref state, _isAbandoned ? null : visitPart))
+        {
             return;
+        }
+
         if (!_isAbandoned)
+        {
             visitPart!(ref state, Index, walk.End());
+        }
+
         _walk = null;
         walk.Free();
         Contents.Heap.Walks.End(walk, Contents.Reclaimer);
@@ -155,7 +170,10 @@ internal sealed class DatabaseSnapshot : IDisposable
     private void EndIfDone()
     {
         if (IsDone || !_isTableWalked || _walk != null || _walks.Count > 0)
+        {
             return;
+        }
+
         IsDone = true;
         Contents.Marks.Remove(_bit);
     }
@@ -170,7 +188,10 @@ internal sealed class DatabaseSnapshot : IDisposable
         {
             var block = entry.Block;
             if (((block.SnapshotMarks ^ Part.Contents.Heap.EntryMarks) & Part._bit) == 0)
+            {
                 return;
+            }
+
             block.SnapshotMarks ^= Part._bit;
             if (Part.IsWalkedInParts(block))
             {
@@ -179,7 +200,10 @@ internal sealed class DatabaseSnapshot : IDisposable
             }
 
             if (!Part._isAbandoned)
+            {
                 Visit(ref State, Part.Index, entry);
+            }
+
             Part.MarkElements(block);
         }
     }

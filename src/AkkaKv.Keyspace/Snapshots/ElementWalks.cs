@@ -41,7 +41,10 @@ internal sealed class ElementWalks<TWalk>(NativeHeap heap, byte bit, Func<EntryB
     private unsafe void BeginIfUnseen(EntryBlock element)
     {
         if (((element.SnapshotMarks ^ heap.EntryMarks) & bit) == 0)
+        {
             return;
+        }
+
         var walk = begin(element);
         _begun.Add((nint)element.Address, walk);
         _waiting.Enqueue(walk);

@@ -17,7 +17,10 @@ internal sealed unsafe class ListWalk : ValueWalk
         _nodes = new nint[root->NodeCount];
         var node = root->First;
         for (var i = 0; i < _nodes.Length; i++, node = node.Next)
+        {
             _nodes[i] = (nint)node.Address;
+        }
+
         Count = _nodes.Length;
     }
 
@@ -25,7 +28,10 @@ internal sealed unsafe class ListWalk : ValueWalk
     public void BeforeChange(ListNode node)
     {
         if (!IsUnseen(node.SnapshotMarks))
+        {
             return;
+        }
+
         var copy = ListNode.Create(Heap, node.Length);
         copy.Append(node.Entries, node.Count);
         _changed.Add((nint)node.Address, copy);
@@ -37,18 +43,28 @@ internal sealed unsafe class ListWalk : ValueWalk
     public override bool Step<TState>(int database, ref TState state, SnapshotPartVisitor<TState>? visit)
     {
         if (_next == _nodes.Length)
+        {
             return true;
+        }
 
         // If there is a copy, this address may have been freed or reused for another node.
         var address = _nodes[_next++];
         var isCopy = _changed.Remove(address, out var node);
         if (!isCopy)
+        {
             node = ListNode.At((byte*)address);
+        }
+
         visit?.Invoke(ref state, database, Part(SnapshotPartKind.Element) with { Entries = node.Entries, EntryCount = node.Count });
         if (isCopy)
+        {
             node.Free(Heap);
+        }
         else
+        {
             node.SnapshotMarks ^= Bit;
+        }
+
         return _next == _nodes.Length;
     }
 }

@@ -46,12 +46,18 @@ internal unsafe class PendingEntriesWalk
     public void BeforeChange(StreamId id)
     {
         if (IsDone || id < _next || id > _last)
+        {
             return;
+        }
+
         fixed (IdTreeRoot* root = &_changed)
         {
             var changed = new IdTree(root, _heap);
             if (changed.Find(id).Exists)
+            {
                 return;
+            }
+
             var position = new IdTree(_pending, null).Find(id);
             PendingState* copy = null;
             if (position.Exists)
@@ -87,11 +93,20 @@ internal unsafe class PendingEntriesWalk
                 var id = isChanged ? changed.Id : pending.Exists ? pending.Id : _last;
                 var state = (PendingState*)(isChanged ? changed.Value : pending.Exists && id <= _last ? pending.Value : null);
                 if (state != null)
+                {
                     found[count++] = new StreamDelivery(state->Id, state->DeliveredAtMs, state->Deliveries);
+                }
+
                 if (pending.Exists && pending.Id == id)
+                {
                     pending = pending.Next;
+                }
+
                 if (isChanged)
+                {
                     changed = changed.Next;
+                }
+
                 IsDone = id >= _last || !id.TryNext(out _next);
             }
 
@@ -106,7 +121,10 @@ internal unsafe class PendingEntriesWalk
         for (var first = changes.First; first.Exists && (IsDone || first.Id < _next); first = changes.First)
         {
             if (first.Value != null)
+            {
                 PendingState.Free((PendingState*)first.Value, _heap);
+            }
+
             changes.Remove(first.Id);
         }
     }

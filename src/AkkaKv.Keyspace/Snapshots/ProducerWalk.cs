@@ -19,7 +19,10 @@ internal sealed unsafe class ProducerWalk(DatabaseContents contents, byte bit, N
     public void CopyIfUnseen(EntryBlock producer)
     {
         if (((producer.SnapshotMarks ^ contents.Heap.EntryMarks) & bit) == 0)
+        {
             return;
+        }
+
         _copies.Enqueue(ProducerState.Copy(producer, heap, contents.Hasher));
         producer.SnapshotMarks ^= bit;
     }

@@ -40,13 +40,19 @@ internal sealed unsafe class SavedEntryCopies(NativeHeap heap)
             var copy = CopyOf(entry, entry.ValueLength, heap);
             entry.Value.CopyTo(copy.Value);
             if (entry.IsStructured)
+            {
                 ValueTypes.StructureOf(entry).Copy(entry, copy, heap, hasher);
+            }
+
             _block[_used] = (nint)copy.Address;
         }
         catch (OutOfMemoryException)
         {
             if (_used == 1)
+            {
                 FreeBlock();
+            }
+
             throw;
         }
 
@@ -68,11 +74,16 @@ internal sealed unsafe class SavedEntryCopies(NativeHeap heap)
         var last = Last;
         var unlimited = int.MaxValue;
         if (last.IsStructured)
+        {
             ValueTypes.StructureOf(last).FreeSome(last, heap, ref unlimited);
+        }
+
         last.FreeBlocks(heap);
         Count--;
         if (--_used == 1)
+        {
             FreeBlock();
+        }
     }
 
     private void FreeBlock()
@@ -88,7 +99,10 @@ internal sealed unsafe class SavedEntryCopies(NativeHeap heap)
         var copy = EntryBlock.Create(heap, entry.Key, valueLength, valueLength, entry.HasExpiry);
         copy.CopyMetadataFrom(entry);
         if (entry.HasExpiry)
+        {
             copy.ExpireAtMs = entry.ExpireAtMs;
+        }
+
         return copy;
     }
 }

@@ -21,7 +21,10 @@ internal sealed class SnapshotMarks(NativeHeap heap, KeyHasher hasher)
     public byte Add(DatabaseSnapshot snapshot)
     {
         if (!HasFree)
+        {
             throw new InvalidOperationException($"There can be no more than {Max} snapshots at once.");
+        }
+
         var number = BitOperations.TrailingZeroCount(~(uint)_used);
         var bit = (byte)(1 << number);
         _walking[number] = snapshot;
@@ -42,7 +45,9 @@ internal sealed class SnapshotMarks(NativeHeap heap, KeyHasher hasher)
     public void BeforeChange(EntryBlock entry)
     {
         if (entry.SnapshotMarks != heap.EntryMarks)
+        {
             HandOver(entry);
+        }
     }
 
     [MethodImpl(MethodImplOptions.NoInlining)]

@@ -20,7 +20,9 @@ public sealed class StoreSnapshot : IDisposable
         foreach (var (index, contents) in databases)
         {
             if (contents.Table.Count > 0)
+            {
                 _parts.Add(new DatabaseSnapshot(index, contents, inParts));
+            }
         }
 
         FinishIfDone();
@@ -49,7 +51,10 @@ public sealed class StoreSnapshot : IDisposable
     {
         var used = 0L;
         foreach (var part in _parts)
+        {
             used += part.KeptBytes + (isInUse(part.Contents) ? 0 : part.Contents.UsedBytes);
+        }
+
         return used;
     }
 
@@ -64,13 +69,20 @@ public sealed class StoreSnapshot : IDisposable
     public bool Continue<TState>(int steps, ref TState state, SnapshotVisitor<TState> visit, SnapshotPartVisitor<TState>? visitPart = null)
     {
         if (IsInParts && visitPart is null)
+        {
             throw new ArgumentNullException(nameof(visitPart), "The snapshot visits large values in parts.");
+        }
+
         for (; steps > 0 && !FinishIfDone(); steps--)
         {
             if (NextWithKept() is { } part)
+            {
                 part.VisitKept(ref state, visit, visitPart);
+            }
             else
+            {
                 _parts[_walking].Walk(ref state, visit);
+            }
         }
 
         return FinishIfDone();
@@ -80,7 +92,10 @@ public sealed class StoreSnapshot : IDisposable
     public void Abandon()
     {
         foreach (var part in _parts)
+        {
             part.Abandon();
+        }
+
         FinishIfDone();
     }
 
@@ -88,7 +103,10 @@ public sealed class StoreSnapshot : IDisposable
     public void Dispose()
     {
         if (_isDisposed)
+        {
             return;
+        }
+
         if (!IsFinished)
         {
             Abandon();
@@ -107,7 +125,10 @@ public sealed class StoreSnapshot : IDisposable
     {
         _isDisposed = IsFinished = true;
         foreach (var part in _parts)
+        {
             part.Dispose();
+        }
+
         _parts.Clear();
     }
 
@@ -120,9 +141,14 @@ public sealed class StoreSnapshot : IDisposable
         foreach (var part in _parts)
         {
             if (part.IsInsideValue)
+            {
                 return part;
+            }
+
             if (part.HasKept)
+            {
                 waiting ??= part;
+            }
         }
 
         return waiting;
@@ -131,9 +157,15 @@ public sealed class StoreSnapshot : IDisposable
     private bool FinishIfDone()
     {
         while (_walking < _parts.Count && _parts[_walking] is { IsDone: true, HasKept: false })
+        {
             _walking++;
+        }
+
         if (IsFinished || _walking < _parts.Count || _parts.Exists(static part => part.HasKept))
+        {
             return IsFinished;
+        }
+
         IsFinished = true;
         _store.Forget(this);
         return true;

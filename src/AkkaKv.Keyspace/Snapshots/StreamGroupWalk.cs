@@ -37,18 +37,26 @@ internal sealed unsafe class StreamGroupWalk : PendingEntriesWalk
     {
         var walk = consumer.IsNull ? null : _consumers.Find(consumer);
         if (delivery is not { } id)
+        {
             return;
+        }
+
         BeforeChange(id);
         walk?.BeforeChange(id);
         if (consumer.IsNull && new PendingEntry(new IdTree(&_state->Pending, null).Find(id)) is { Exists: true, IsNacked: true } nacked)
+        {
             _nacked.BeforeChange(nacked.State->TimeKey);
+        }
     }
 
     /// <summary>Call before a consumer is freed, after all its deliveries have been recorded.</summary>
     public void BeforeRemoval(EntryBlock consumer)
     {
         if (_consumers.Find(consumer) is not { } walk)
+        {
             return;
+        }
+
         _consumers.Forget(walk);
         walk.BeforeRemoval();
     }
@@ -83,12 +91,18 @@ internal sealed unsafe class StreamGroupWalk : PendingEntriesWalk
         {
             _isAtNacked = !TryNextOfConsumers(buffer, out part);
             if (_isAtNacked)
+            {
                 part = new StreamGroupPart(StreamGroupPartKind.NackedCount) { Count = _nacked.PendingCount };
+            }
+
             return true;
         }
 
         if (_nacked.IsDone)
+        {
             return false;
+        }
+
         part = new StreamGroupPart(StreamGroupPartKind.Nacked) { Deliveries = buffer[.._nacked.Next(buffer)] };
         return true;
     }
@@ -103,11 +117,20 @@ internal sealed unsafe class StreamGroupWalk : PendingEntriesWalk
         }
 
         if (_consumer != null)
+        {
             _consumers.Forget(_consumer);
+        }
+
         if (!_consumers.TryNext(new HashTable(&_state->Consumers, _owner, hasher: null), out _consumer))
+        {
             return false;
+        }
+
         if (_consumer != null)
+        {
             part = new StreamGroupPart(StreamGroupPartKind.Consumer) { Name = _consumer.Name, Count = _consumer.PendingCount, SeenAtMs = _consumer.SeenAtMs, ActiveAtMs = _consumer.ActiveAtMs };
+        }
+
         return true;
     }
 }

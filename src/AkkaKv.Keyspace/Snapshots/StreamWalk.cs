@@ -30,7 +30,10 @@ internal sealed unsafe class StreamWalk : ValueWalk
         _nodes = new (StreamId, nint)[root->Nodes.Count];
         var position = new IdTree(&root->Nodes, null).First;
         for (var i = 0; i < _nodes.Length; i++, position = position.Next)
+        {
             _nodes[i] = (position.Id, (nint)position.Value);
+        }
+
         (Count, StreamBytes) = (_nodes.Length, root->Bytes);
         var view = new StreamView(entry, contents.Hasher);
         (StreamRdbType, _idempotency) = (view.RdbType, view.Idempotency);
@@ -49,7 +52,10 @@ internal sealed unsafe class StreamWalk : ValueWalk
     public void BeforeChange(StreamBlock node)
     {
         if (!IsUnseen(node.SnapshotMarks))
+        {
             return;
+        }
+
         _changed.Add((nint)node.Address, StreamBlock.Create(Heap, node.Pack));
         node.SnapshotMarks ^= Bit;
     }
@@ -58,7 +64,9 @@ internal sealed unsafe class StreamWalk : ValueWalk
     public void BeforeChange(EntryBlock group, EntryBlock consumer, StreamId? delivery)
     {
         if (_groups.Find(group) is { } walk)
+        {
             walk.BeforeChange(consumer, delivery);
+        }
     }
 
     /// <summary>Call before a consumer is freed, after all its deliveries have been recorded.</summary>
@@ -85,20 +93,35 @@ internal sealed unsafe class StreamWalk : ValueWalk
         }
 
         if (_isAtProducers)
+        {
             return StepProducers(database, ref state, visit);
+        }
+
         if (_group != null && _group.TryNext(_deliveries, out var part))
         {
             if (part.Kind != StreamGroupPartKind.None)
+            {
                 visit?.Invoke(ref state, database, Part(SnapshotPartKind.Group) with { Group = part });
+            }
+
             return false;
         }
 
         if (_group != null)
+        {
             _groups.Forget(_group);
+        }
+
         if (_groups.TryNext(new HashTable(&((StreamRoot*)Block.ValueAddress)->Groups, Contents.Heap, Contents.Hasher), out _group))
+        {
             return false;
+        }
+
         if (StreamRdbType < RdbValueType.StreamListpacks4)
+        {
             return true;
+        }
+
         _isAtProducers = true;
         visit?.Invoke(ref state, database, Part(SnapshotPartKind.Idempotency) with { Idempotency = _idempotency });
         return _idempotency.ProducerCount == 0;
@@ -117,9 +140,15 @@ internal sealed unsafe class StreamWalk : ValueWalk
     private bool StepProducers<TState>(int database, ref TState state, SnapshotPartVisitor<TState>? visit)
     {
         if (!_producers.TryNext(((StreamRoot*)Block.ValueAddress)->Producers, out var producer))
+        {
             return true;
+        }
+
         if (!producer.IsNull)
+        {
             visit?.Invoke(ref state, database, Part(SnapshotPartKind.Producer) with { Producer = new StreamProducer(producer) });
+        }
+
         return false;
     }
 
@@ -129,11 +158,18 @@ internal sealed unsafe class StreamWalk : ValueWalk
         var (id, address) = _nodes[_next++];
         var isCopy = _changed.Remove(address, out var node);
         if (!isCopy)
+        {
             node = new StreamBlock((byte*)address);
+        }
+
         visit?.Invoke(ref state, database, Part(SnapshotPartKind.Element) with { StreamNodeId = id, Entries = node.Pack });
         if (isCopy)
+        {
             node.Free(Heap);
+        }
         else
+        {
             node.SnapshotMarks ^= Bit;
+        }
     }
 }

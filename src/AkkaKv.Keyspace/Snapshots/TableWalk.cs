@@ -18,14 +18,19 @@ internal sealed unsafe class TableWalk : ValueWalk
         _changed = new SavedEntryCopies(heap);
         Count = ValueTypes.StructureOf(entry).TableOf(entry)->Count;
         if (entry.HasExpiringFields)
+        {
             NextFieldExpiryMs = new HashView(entry, contents.Hasher).NextFieldExpiryMs;
+        }
     }
 
     /// <summary>Copies an element that is about to change, if the walk has not seen it.</summary>
     public void BeforeChange(EntryBlock element)
     {
         if (!IsUnseen(element.SnapshotMarks))
+        {
             return;
+        }
+
         _changed.Push(element, Contents.Hasher);
         element.SnapshotMarks ^= Bit;
     }
@@ -61,7 +66,10 @@ internal sealed unsafe class TableWalk : ValueWalk
         {
             var block = element.Block;
             if (!Walk.IsUnseen(block.SnapshotMarks))
+            {
                 return;
+            }
+
             Visit?.Invoke(ref State, Database, Walk.Part(SnapshotPartKind.Element) with { Element = element });
             block.SnapshotMarks ^= Walk.Bit;
         }

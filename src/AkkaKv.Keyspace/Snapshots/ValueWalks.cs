@@ -29,42 +29,54 @@ internal sealed unsafe class ValueWalks
     public void BeforeChange(uint link, EntryBlock element)
     {
         foreach (var walk in _walked[link].Walks)
+        {
             ((TableWalk)walk).BeforeChange(element);
+        }
     }
 
     /// <summary>Call before a node of a list with that link is changed or freed.</summary>
     public void BeforeChange(uint link, ListNode node)
     {
         foreach (var walk in _walked[link].Walks)
+        {
             ((ListWalk)walk).BeforeChange(node);
+        }
     }
 
     /// <summary>Call before a node of a stream with that link is changed or freed.</summary>
     public void BeforeChange(uint link, StreamBlock node)
     {
         foreach (var walk in _walked[link].Walks)
+        {
             ((StreamWalk)walk).BeforeChange(node);
+        }
     }
 
     /// <summary>Call before a group of a stream with that link is changed.</summary>
     public void BeforeChange(uint link, EntryBlock group, EntryBlock consumer, StreamId? delivery)
     {
         foreach (var walk in _walked[link].Walks)
+        {
             ((StreamWalk)walk).BeforeChange(group, consumer, delivery);
+        }
     }
 
     /// <summary>Call before a producer of a stream with that link is changed or freed.</summary>
     public void BeforeProducerChange(uint link, EntryBlock producer)
     {
         foreach (var walk in _walked[link].Walks)
+        {
             ((StreamWalk)walk).BeforeProducerChange(producer);
+        }
     }
 
     /// <summary>Call before a consumer is freed, after the change of each of its deliveries has been reported.</summary>
     public void BeforeRemoval(uint link, EntryBlock group, EntryBlock consumer)
     {
         foreach (var walk in _walked[link].Walks)
+        {
             ((StreamWalk)walk).BeforeRemoval(group, consumer);
+        }
     }
 
     /// <summary>Keeps a group that was removed from the stream with that link, wrapped in a keyless stream, until the walks are done.</summary>
@@ -74,16 +86,24 @@ internal sealed unsafe class ValueWalks
     public void Moved(EntryBlock successor)
     {
         if (!TryFind(successor, out var walked))
+        {
             return;
+        }
+
         foreach (var walk in walked.Walks)
+        {
             walk.Block = successor;
+        }
     }
 
     /// <summary>Call when a value's key is removed. Returns true if the value is being walked and must stay; <see cref="End"/> then frees it.</summary>
     public bool Keep(EntryBlock entry)
     {
         if (!TryFind(entry, out var walked))
+        {
             return false;
+        }
+
         walked.HasNoKey = true;
         return true;
     }
@@ -95,13 +115,21 @@ internal sealed unsafe class ValueWalks
         var walked = _walked[*link];
         walked.Walks.Remove(walk);
         if (walked.Walks.Count > 0)
+        {
             return;
+        }
+
         _walked.Remove(*link);
         *link = 0;
         foreach (var group in walked.Groups)
+        {
             reclaimer.Free(group);
+        }
+
         if (walked.HasNoKey)
+        {
             reclaimer.Free(walk.Block);
+        }
     }
 
     private static uint* LinkOf(EntryBlock entry) => ValueTypes.PartsOf(entry.Type).SnapshotLinkOf(entry);
@@ -110,7 +138,10 @@ internal sealed unsafe class ValueWalks
     {
         walked = null;
         if (!ValueTypes.HasParts(entry.Type))
+        {
             return false;
+        }
+
         var link = LinkOf(entry);
         return *link != 0 && _walked.TryGetValue(*link, out walked);
     }
@@ -118,7 +149,9 @@ internal sealed unsafe class ValueWalks
     private uint NextLink()
     {
         do
+        {
             _lastLink++;
+        }
         while (_lastLink == 0 || _walked.ContainsKey(_lastLink));
         return _lastLink;
     }

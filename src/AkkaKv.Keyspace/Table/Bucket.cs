@@ -123,9 +123,14 @@ internal unsafe struct Bucket
     public void PrefetchEntries()
     {
         if (!Sse.IsSupported)
+        {
             return;
+        }
+
         for (var occupied = Occupied; occupied != 0; occupied &= occupied - 1)
+        {
             Sse.Prefetch0(AddressAt(BitOperations.TrailingZeroCount(occupied)));
+        }
     }
 
     private void SetTag(int slot, byte tag) => Start[TagsAt + slot] = tag;

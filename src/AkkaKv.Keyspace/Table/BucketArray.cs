@@ -38,11 +38,17 @@ internal unsafe struct BucketArray
         get
         {
             if (IsNull)
+            {
                 return 0;
+            }
+
             var size = BlockSize;
             var bytes = size > SizeClasses.MaxSize ? LargeBlock.CostOf(size) : SizeClasses.SizeOf(SizeClasses.ClassOf((int)size));
             for (var i = 0L; !IsSmall && i < SegmentCount; i++)
+            {
                 bytes += Segments[i] == null ? 0 : PagePool.PageSize;
+            }
+
             return bytes;
         }
     }
@@ -77,7 +83,10 @@ internal unsafe struct BucketArray
     {
         Debug.Assert(index <= Mask);
         if (IsSmall)
+        {
             return FirstBucket + index;
+        }
+
         var segment = Segments[index >> SegmentShift];
         return segment == null ? null : segment + (index & (BucketsPerSegment - 1));
     }
@@ -87,10 +96,16 @@ internal unsafe struct BucketArray
     {
         Debug.Assert(index <= Mask);
         if (IsSmall)
+        {
             return FirstBucket + index;
+        }
+
         ref var segment = ref Segments[index >> SegmentShift];
         if (segment == null)
+        {
             segment = (Bucket*)heap.AllocatePage();
+        }
+
         return segment + (index & (BucketsPerSegment - 1));
     }
 
@@ -98,10 +113,16 @@ internal unsafe struct BucketArray
     public readonly void ReleaseSegmentEndingAt(ulong index, NativeHeap heap)
     {
         if (IsSmall || (index & (BucketsPerSegment - 1)) != BucketsPerSegment - 1)
+        {
             return;
+        }
+
         ref var segment = ref Segments[index >> SegmentShift];
         if (segment == null)
+        {
             return;
+        }
+
         heap.FreePage((byte*)segment);
         segment = null;
     }
@@ -113,13 +134,18 @@ internal unsafe struct BucketArray
     public void Free(NativeHeap heap)
     {
         if (IsNull)
+        {
             return;
+        }
+
         if (!IsSmall)
         {
             for (var i = 0L; i < SegmentCount; i++)
             {
                 if (Segments[i] != null)
+                {
                     heap.FreePage((byte*)Segments[i]);
+                }
             }
         }
 

@@ -19,7 +19,9 @@ internal static unsafe class BucketChain
             {
                 var slot = BitOperations.TrailingZeroCount(matches);
                 if (new EntryBlock(bucket->AddressAt(slot)).Key.SequenceEqual(key))
+                {
                     return new Slot(bucket, slot);
+                }
             }
         }
 
@@ -35,7 +37,9 @@ internal static unsafe class BucketChain
             {
                 var slot = BitOperations.TrailingZeroCount(matches);
                 if (bucket->AddressAt(slot) == entry.Address)
+                {
                     return new Slot(bucket, slot);
+                }
             }
         }
 
@@ -63,17 +67,26 @@ internal static unsafe class BucketChain
     {
         slot.Bucket->Clear(slot.Index);
         if (first->Next == null)
+        {
             return;
+        }
 
         Bucket* beforeLast = null;
         var last = first;
         for (; last->Next != null; last = last->Next)
+        {
             beforeLast = last;
+        }
 
         if (slot.Bucket != last)
+        {
             MoveLastEntry(last, slot.Bucket, slot.Index);
+        }
+
         if (last->Count > 1)
+        {
             return;
+        }
 
         Debug.Assert(last->Count == 1);
         var remaining = BitOperations.TrailingZeroCount(last->Occupied);
@@ -86,7 +99,10 @@ internal static unsafe class BucketChain
     {
         var count = 0;
         for (; bucket != null; bucket = bucket->Next)
+        {
             count += bucket->Count;
+        }
+
         return count;
     }
 
@@ -98,7 +114,9 @@ internal static unsafe class BucketChain
             for (var occupied = bucket->Occupied; occupied != 0; occupied &= occupied - 1)
             {
                 if (number-- == 0)
+                {
                     return new Slot(bucket, BitOperations.TrailingZeroCount(occupied));
+                }
             }
         }
 
@@ -109,7 +127,10 @@ internal static unsafe class BucketChain
     public static void Reset(Bucket* first, NativeHeap heap)
     {
         if (first == null)
+        {
             return;
+        }
+
         var bucket = first->Next;
         *first = default;
         while (bucket != null)
@@ -124,14 +145,18 @@ internal static unsafe class BucketChain
     public static void PrefetchEntries(Bucket* bucket)
     {
         for (; Sse.IsSupported && bucket != null; bucket = bucket->Next)
+        {
             bucket->PrefetchEntries();
+        }
     }
 
     /// <summary>Prefetches the second bucket of a chain, if there is one.</summary>
     public static void PrefetchSecondBucket(Bucket* first)
     {
         if (Sse.IsSupported && first != null && first->Next != null)
+        {
             Sse.Prefetch0(first->Next);
+        }
     }
 
     private static void Extend(Bucket* bucket, NativeHeap heap)

@@ -31,7 +31,10 @@ internal readonly unsafe struct ElementTable(TableRoot* root, NativeHeap? heap, 
         var slot = table.Find(element, hash);
         var old = slot.Entry;
         if (slot.Exists)
+        {
             table.BeforeChange(old);
+        }
+
         if (slot.Exists && ValueLocation.IsWorthKeeping(old, value.Length))
         {
             value.CopyTo(old.ValueRoom(value.Length));
@@ -60,7 +63,10 @@ internal readonly unsafe struct ElementTable(TableRoot* root, NativeHeap? heap, 
         table.Step();
         var slot = table.Find(element, hash);
         if (!slot.Exists)
+        {
             return false;
+        }
+
         var entry = slot.Entry;
         table.BeforeChange(entry);
         table.Remove(hash, slot);
@@ -89,7 +95,10 @@ internal readonly unsafe struct ElementTable(TableRoot* root, NativeHeap? heap, 
             var copy = EntryBlock.Create(heap!, element.Key, element.ValueLength, element.ValueLength, element.HasExpiry);
             element.Value.CopyTo(copy.Value);
             if (element.HasExpiry)
+            {
                 copy.ExpireAtMs = element.ExpireAtMs;
+            }
+
             table.Insert(table.Hash(copy.Key), copy);
         }
     }

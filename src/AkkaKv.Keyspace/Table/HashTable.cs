@@ -47,7 +47,9 @@ internal readonly unsafe struct HashTable(TableRoot* root, NativeHeap heap, KeyH
     public void PrefetchBucket(ulong hash)
     {
         if (Sse.IsSupported)
+        {
             Sse.Prefetch0(FirstBucket(hash));
+        }
     }
 
     /// <summary>Prefetches header, key and the beginning of the value of the entries with these hashes, whose buckets were prefetched. Overwrites the hashes.</summary>
@@ -60,7 +62,10 @@ internal readonly unsafe struct HashTable(TableRoot* root, NativeHeap heap, KeyH
     public static void PrefetchElement(EntryBlock element)
     {
         if (!Sse.IsSupported)
+        {
             return;
+        }
+
         Sse.Prefetch0(element.Address);
         Sse.Prefetch0(element.Address + ElementEnd);
     }
@@ -73,7 +78,9 @@ internal readonly unsafe struct HashTable(TableRoot* root, NativeHeap heap, KeyH
     public void BeforeChange(EntryBlock element)
     {
         if (root->SnapshotLink != 0)
+        {
             heap.Walks.BeforeChange(root->SnapshotLink, element);
+        }
     }
 
     /// <summary>Adds an entry whose key is not in the table, and returns where it is.</summary>
@@ -81,7 +88,10 @@ internal readonly unsafe struct HashTable(TableRoot* root, NativeHeap heap, KeyH
     {
         Debug.Assert(!Find(entry.Key, hash).Exists);
         if (root->Main.IsNull)
+        {
             root->Main = BucketArray.Create(heap, 1);
+        }
+
         var slot = BucketChain.Add(BucketOf(hash), Bucket.TagOf(hash), entry.Address, heap);
         root->Count++;
         return Resize.AfterInsert() ? Find(entry, hash) : slot;
@@ -105,7 +115,10 @@ internal readonly unsafe struct HashTable(TableRoot* root, NativeHeap heap, KeyH
     public bool Step()
     {
         if (!IsResizing)
+        {
             return false;
+        }
+
         Resize.Step();
         return IsResizing;
     }
@@ -114,7 +127,9 @@ internal readonly unsafe struct HashTable(TableRoot* root, NativeHeap heap, KeyH
     public void Reserve(long count)
     {
         if (root->Main.IsNull && count > 0)
+        {
             Resize.Reserve(count);
+        }
     }
 
     /// <summary>Frees the table, but neither the entries nor the chains.</summary>
@@ -136,7 +151,10 @@ internal readonly unsafe struct HashTable(TableRoot* root, NativeHeap heap, KeyH
         while (budget > 0)
         {
             if (root->Main.IsNull)
+            {
                 return true;
+            }
+
             FreeNextBuckets(free, ref budget);
         }
 
@@ -158,19 +176,27 @@ internal readonly unsafe struct HashTable(TableRoot* root, NativeHeap heap, KeyH
     private void Prefetch(Span<ulong> hashes, int lastByte)
     {
         if (!Sse.IsSupported)
+        {
             return;
+        }
+
         var chained = 0;
         foreach (var hash in hashes)
         {
             var bucket = FirstBucket(hash);
             if (bucket == null || TryPrefetchMatch(bucket, hash, lastByte) || bucket->Next == null)
+            {
                 continue;
+            }
+
             Sse.Prefetch0(bucket->Next);
             hashes[chained++] = hash;
         }
 
         foreach (var hash in hashes[..chained])
+        {
             TryPrefetchMatch(FirstBucket(hash)->Next, hash, lastByte);
+        }
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
@@ -178,7 +204,10 @@ internal readonly unsafe struct HashTable(TableRoot* root, NativeHeap heap, KeyH
     {
         var matches = bucket->MatchTag(Bucket.TagOf(hash));
         if (matches == 0)
+        {
             return false;
+        }
+
         var entry = bucket->AddressAt(BitOperations.TrailingZeroCount(matches));
         Sse.Prefetch0(entry);
         Sse.Prefetch0(entry + (lastByte >> 1));

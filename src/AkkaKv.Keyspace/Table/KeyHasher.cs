@@ -55,7 +55,10 @@ internal sealed class KeyHasher
         {
             nuint position = 0;
             for (; position + 16 < length; position += 16)
+            {
                 running = Fold(Read64(ref bytes, position) ^ _secret0, Read64(ref bytes, position + 8) ^ running);
+            }
+
             first = Read64(ref bytes, length - 16);
             second = Read64(ref bytes, length - 8);
         }

@@ -29,7 +29,9 @@ internal unsafe struct TableEnumerator
         while (_left == 0)
         {
             if (!MoveToNextBucket())
+            {
                 return false;
+            }
         }
 
         Current = new EntryBlock(_bucket->AddressAt(BitOperations.TrailingZeroCount(_left)));
@@ -43,7 +45,10 @@ internal unsafe struct TableEnumerator
         while (_bucket == null)
         {
             if (_array.IsNull)
+            {
                 return false;
+            }
+
             if (_index <= _array.Mask)
             {
                 _bucket = _array.Find(_index++);

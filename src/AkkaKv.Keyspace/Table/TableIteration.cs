@@ -28,7 +28,9 @@ internal static unsafe class TableIteration
     {
         var main = table.Root->Main;
         if (main.IsNull)
+        {
             return 0;
+        }
 
         var target = table.Root->Target;
         if (target.IsNull)
@@ -42,7 +44,10 @@ internal static unsafe class TableIteration
         var (small, large) = main.BucketCount < target.BucketCount ? (main, target) : (target, main);
         var (smallMoved, largeMoved) = main.BucketCount < target.BucketCount ? (table.Root->MovedBuckets, 0ul) : (0ul, table.Root->MovedBuckets);
         if (table.Root->IsGrowing)
+        {
             PrefetchWhileGrowing(table, Next(cursor, main.Mask));
+        }
+
         Visit(small, smallMoved, cursor & small.Mask, ref state, visit);
         do
         {
@@ -68,7 +73,9 @@ internal static unsafe class TableIteration
                 buckets[i] = RandomBucket(table, random = Mix(random), out _);
                 numbers[i] = Mix(random);
                 if (Sse.IsSupported)
+                {
                     Sse.Prefetch0(buckets[i]);
+                }
             }
 
             for (var i = 0; i < DrawnTogether; i++)
@@ -76,7 +83,9 @@ internal static unsafe class TableIteration
                 var count = BucketChain.Count(buckets[i]);
                 var number = (int)Math.BigMul(numbers[i], (ulong)Math.Max(count, chainLimit), out _);
                 if (number < count)
+                {
                     return BucketChain.ElementAt(buckets[i], number);
+                }
             }
         }
 
@@ -89,7 +98,10 @@ internal static unsafe class TableIteration
             var hash = index & main.Mask;
             var bucket = main.Find(hash);
             if (hash < table.Root->MovedBuckets)
+            {
                 bucket = null;
+            }
+
             var count = BucketChain.Count(bucket);
             if (count == 0 && !target.IsNull)
             {
@@ -98,7 +110,9 @@ internal static unsafe class TableIteration
             }
 
             if (count > 0)
+            {
                 return BucketChain.ElementAt(bucket, (int)(random % (uint)count));
+            }
         }
     }
 
@@ -106,7 +120,9 @@ internal static unsafe class TableIteration
     public static void PrefetchRandom(HashTable table, ulong random)
     {
         for (var i = 0; i < DrawnTogether && Sse.IsSupported; i++)
+        {
             Sse.Prefetch0(RandomBucket(table, random = Mix(random), out _));
+        }
     }
 
     private static Bucket* RandomBucket(HashTable table, ulong random, out ulong index)
@@ -137,23 +153,37 @@ internal static unsafe class TableIteration
     {
         var bucket = array.Find(cursor & array.Mask);
         if (bucket != null)
+        {
             bucket->PrefetchEntries();
+        }
+
         if (Sse.IsSupported)
+        {
             Sse.Prefetch0(array.Find(Next(cursor, array.Mask) & array.Mask));
+        }
     }
 
     /// <summary>As <see cref="Prefetch"/>, for both halves of a bucket that may have been split.</summary>
     private static void PrefetchWhileGrowing(HashTable table, ulong cursor)
     {
         if (!Sse.IsSupported)
+        {
             return;
+        }
+
         var mask = table.Root->Main.Mask;
         var low = table.FirstBucket(cursor);
         var high = table.FirstBucket(cursor + mask + 1);
         if (low != null)
+        {
             low->PrefetchEntries();
+        }
+
         if (high != null && high != low)
+        {
             high->PrefetchEntries();
+        }
+
         BucketChain.PrefetchSecondBucket(low);
         cursor = Next(cursor, mask);
         table.PrefetchBucket(cursor);
@@ -166,7 +196,10 @@ internal static unsafe class TableIteration
     {
         // Moved buckets are empty, and their segment may be gone.
         if (index < movedBuckets)
+        {
             return;
+        }
+
         VisitBucket(array.Find(index), ref state, visit);
     }
 
@@ -176,7 +209,9 @@ internal static unsafe class TableIteration
         for (; bucket != null; bucket = bucket->Next)
         {
             for (var occupied = bucket->Occupied; occupied != 0; occupied &= occupied - 1)
+            {
                 visit(ref state, new Entry(new Slot(bucket, BitOperations.TrailingZeroCount(occupied))));
+            }
         }
     }
 

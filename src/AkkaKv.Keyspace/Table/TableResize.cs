@@ -36,9 +36,15 @@ internal readonly unsafe struct TableResize(TableRoot* root, NativeHeap heap, Ke
     public bool AfterInsert()
     {
         if (Surplus(root->Count, root->Main.BucketCount) <= (long)root->MovedBuckets * EntriesPerSplit)
+        {
             return false;
+        }
+
         if (root->Target.IsNull)
+        {
             return Start(root->Main.BucketCount * 2);
+        }
+
         root->IsMoveDue = true;
         return false;
     }
@@ -49,9 +55,13 @@ internal readonly unsafe struct TableResize(TableRoot* root, NativeHeap heap, Ke
     {
         var buckets = root->Main.BucketCount;
         if (root->Target.IsNull && root->Count < buckets && buckets >= ShrinkFactor)
+        {
             Start(buckets / ShrinkFactor);
+        }
         else if (IsGradual && root->Count < buckets * MergeAtEntriesPerBucket)
+        {
             UndoLastSplit();
+        }
     }
 
     /// <summary>Moves a few buckets; some must be due.</summary>
@@ -59,7 +69,9 @@ internal readonly unsafe struct TableResize(TableRoot* root, NativeHeap heap, Ke
     {
         MoveBuckets(BucketsPerStep, EmptyBucketsPerStep);
         if (IsGradual)
+        {
             root->IsMoveDue = false;
+        }
     }
 
     /// <summary>Allocates the buckets of an empty table at the size it would have after growing to <paramref name="count"/> entries.</summary>
@@ -72,7 +84,10 @@ internal readonly unsafe struct TableResize(TableRoot* root, NativeHeap heap, Ke
         var isGradual = half >= GradualFromBuckets && splits < half;
         root->Main = BucketArray.Create(heap, isGradual ? half : buckets);
         if (!isGradual)
+        {
             return;
+        }
+
         root->Target = BucketArray.Create(heap, buckets);
         root->MovedBuckets = (ulong)splits;
     }
@@ -105,7 +120,10 @@ internal readonly unsafe struct TableResize(TableRoot* root, NativeHeap heap, Ke
 
         root->IsMoveDue = true;
         if (root->Main.BucketCount > MoveAtOnceBuckets)
+        {
             return false;
+        }
+
         MoveBuckets((int)MoveAtOnceBuckets, (int)MoveAtOnceBuckets);
         return true;
     }
@@ -119,7 +137,10 @@ internal readonly unsafe struct TableResize(TableRoot* root, NativeHeap heap, Ke
             if (bucket != null && (bucket->Occupied != 0 || bucket->Next != null))
             {
                 if (!TryMoveEntries(bucket))
+                {
                     return;
+                }
+
                 filled--;
             }
             else
@@ -137,7 +158,9 @@ internal readonly unsafe struct TableResize(TableRoot* root, NativeHeap heap, Ke
         }
 
         if (root->IsGrowing)
+        {
             PrefetchNextStep();
+        }
     }
 
     /// <summary>Prefetches the entries whose keys the next step will hash.</summary>

@@ -28,7 +28,10 @@ internal static class CanonicalInteger
     {
         // Most texts are told apart by their length or first character.
         if ((uint)(text.Length - 1) < MaxLength && MayStart(MemoryMarshal.GetReference(text)))
+        {
             return TryParseDigits(text, out value);
+        }
+
         value = 0;
         return false;
     }
@@ -58,7 +61,9 @@ internal static class CanonicalInteger
         var negative = text[0] == '-';
         var digits = negative ? text[1..] : text;
         if (digits.IsEmpty || digits[0] == '0')
+        {
             return text.Length == 1 && !negative;
+        }
 
         var magnitude = 0UL;
         var safe = digits.Length <= SafeDigits;
@@ -66,7 +71,10 @@ internal static class CanonicalInteger
         {
             var digit = (uint)(character - '0');
             if (digit > 9 || (!safe && magnitude > (ulong.MaxValue - digit) / 10))
+            {
                 return false;
+            }
+
             magnitude = (magnitude * 10) + digit;
         }
 

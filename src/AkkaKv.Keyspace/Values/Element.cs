@@ -69,7 +69,10 @@ public readonly ref struct Element
     public bool Equals(Element other)
     {
         if (_isInteger && other._isInteger)
+        {
             return _integer == other._integer;
+        }
+
         return other._isInteger ? other.Equals(_text) : Equals(other._text);
     }
 
@@ -77,7 +80,10 @@ public readonly ref struct Element
     public int CopyTo(Span<byte> target)
     {
         if (_isInteger)
+        {
             return CanonicalInteger.Write(_integer, target);
+        }
+
         _text.CopyTo(target);
         return _text.Length;
     }
@@ -86,7 +92,10 @@ public readonly ref struct Element
     public bool TryGetInteger(out long integer)
     {
         if (!_isInteger)
+        {
             return CanonicalInteger.TryParse(_text, out integer);
+        }
+
         integer = _integer;
         return true;
     }

@@ -18,7 +18,10 @@ public static class MurmurHash
         }
 
         if (!data.IsEmpty)
+        {
             hash = (hash ^ Tail(data)) * multiplier;
+        }
+
         hash = (hash ^ (hash >> shift)) * multiplier;
         return hash ^ (hash >> shift);
     }
@@ -35,7 +38,10 @@ public static class MurmurHash
         }
 
         if (!data.IsEmpty)
+        {
             hash = (hash ^ (uint)Tail(data)) * multiplier;
+        }
+
         hash = (hash ^ (hash >> 13)) * multiplier;
         return hash ^ (hash >> 15);
     }
@@ -45,7 +51,10 @@ public static class MurmurHash
     {
         var length = data.Length;
         if (length >= sizeof(uint))
+        {
             return BinaryPrimitives.ReadUInt32LittleEndian(data) | ((ulong)BinaryPrimitives.ReadUInt32LittleEndian(data[^sizeof(uint)..]) << (8 * (length - sizeof(uint))));
+        }
+
         return data[0] | ((ulong)data[length / 2] << (8 * (length / 2))) | ((ulong)data[length - 1] << (8 * (length - 1)));
     }
 }

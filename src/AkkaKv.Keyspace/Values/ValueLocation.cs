@@ -106,14 +106,20 @@ internal readonly unsafe struct ValueLocation(DatabaseContents contents, Slot sl
         if (old.HasExpiry)
         {
             if (successor.HasExpirySpace)
+            {
                 contents.Expiry.Replace(old, successor);
+            }
             else
+            {
                 contents.Expiry.Remove(old);
+            }
         }
 
         slot.Bucket->SetAddress(slot.Index, successor.Address);
         if (successor.IsStructured)
+        {
             Heap.Walks.Moved(successor);
+        }
     }
 
     /// <summary>Moves the key's block, unchanged, to a fuller page of the heap.</summary>
@@ -133,7 +139,9 @@ internal readonly unsafe struct ValueLocation(DatabaseContents contents, Slot sl
         }
 
         if (Block.IsStructured)
+        {
             Heap.Walks.Moved(Block);
+        }
     }
 
     /// <summary>Whether a shorter value may stay where the longer one was.</summary>
@@ -146,7 +154,10 @@ internal readonly unsafe struct ValueLocation(DatabaseContents contents, Slot sl
     private static long Headroom(EntryBlock entry, int length)
     {
         if (entry.Type == DataType.String)
+        {
             return Math.Min(length, MaxHeadroom);
+        }
+
         return length <= SizeClasses.MaxSize ? 0 : length / PackedHeadroomShare;
     }
 }

@@ -23,7 +23,10 @@ internal sealed unsafe class ValueReclaimer(NativeHeap heap)
         if (entry.IsStructured)
         {
             if (heap.Walks.Keep(entry))
+            {
                 return;
+            }
+
             var budget = AtOnce;
             if (!ValueTypes.StructureOf(entry).FreeSome(entry, heap, ref budget))
             {
@@ -56,7 +59,10 @@ internal sealed unsafe class ValueReclaimer(NativeHeap heap)
         }
 
         if (_waiting.Count == 0)
+        {
             WaitingBytes = 0;
+        }
+
         return _waiting.Count == 0;
     }
 }

@@ -67,7 +67,10 @@ internal static unsafe class Distances
 
         var sum = Vector256.Sum(sums);
         for (; index < length; index++)
+        {
             sum += left[index] * right[index];
+        }
+
         return sum;
     }
 
@@ -95,12 +98,18 @@ internal static unsafe class Distances
             var x = Vector256.Load(left) * Vector256.Load(right);
             sum = x[0] + x[1] + x[2] + x[3];
             for (index = lanes; index < length; index++)
+            {
                 sum += left[index] * right[index];
+            }
+
             return sum + (x[4] + x[5] + x[6] + x[7]);
         }
 
         for (; index < length; index++)
+        {
             sum += left[index] * right[index];
+        }
+
         return sum;
     }
 
@@ -109,7 +118,10 @@ internal static unsafe class Distances
     {
         var count = 0;
         for (nint index = 0; index < words; index++)
+        {
             count += BitOperations.PopCount(left[index] ^ right[index]);
+        }
+
         return count;
     }
 }

@@ -85,7 +85,10 @@ internal static unsafe class FloatDistances
             }
 
             for (; index + lanes <= length; index += lanes)
+            {
                 first = Add(first, TComponents.From(left, index), TComponents.From(right, index), squares);
+            }
+
             var all = first + second + (third + fourth);
             var half = all.GetLower() + all.GetUpper();
             sum = typeof(T) == typeof(double) ? half[0] + half[1] : half[0] + half[1] + (half[2] + half[3]);
@@ -104,7 +107,10 @@ internal static unsafe class FloatDistances
     private static Vector256<T> Add<T>(Vector256<T> sums, Vector256<T> x, Vector256<T> y, bool squares)
     {
         if (squares)
+        {
             x = y = x - y;
+        }
+
         return typeof(T) == typeof(double)
             ? Vector256.FusedMultiplyAdd(x.AsDouble(), y.AsDouble(), sums.AsDouble()).As<double, T>()
             : Vector256.FusedMultiplyAdd(x.AsSingle(), y.AsSingle(), sums.AsSingle()).As<float, T>();

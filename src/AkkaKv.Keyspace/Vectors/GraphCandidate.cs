@@ -31,11 +31,17 @@ internal sealed class CandidateHeap
     public void Push(long item)
     {
         if (Count == _items.Length)
+        {
             Array.Resize(ref _items, 2 * Count);
+        }
+
         var items = _items;
         var index = Count++;
         for (; index > 0 && items[(index - 1) >> 1] > item; index = (index - 1) >> 1)
+        {
             items[index] = items[(index - 1) >> 1];
+        }
+
         items[index] = item;
     }
 
@@ -54,9 +60,15 @@ internal sealed class CandidateHeap
         for (var child = 1; child < count; child = (2 * index) + 1)
         {
             if (child + 1 < count)
+            {
                 child += items[child + 1] < items[child] ? 1 : 0;
+            }
+
             if (items[child] >= item)
+            {
                 break;
+            }
+
             items[index] = items[child];
             index = child;
         }

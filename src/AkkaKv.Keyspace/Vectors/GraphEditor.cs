@@ -35,9 +35,13 @@ internal readonly unsafe struct GraphEditor(GraphRoot* graph, NativeHeap heap)
     public void MakeRoom()
     {
         if (graph->Count == graph->Room)
+        {
             Resize(Math.Max(FirstRoom, checked(2 * graph->Room)));
+        }
         else if (graph->Room > FirstRoom && graph->Count < graph->Room / 4)
+        {
             Resize(graph->Room / 2);
+        }
     }
 
     /// <summary>Frees a node that is not part of the graph.</summary>
@@ -61,7 +65,9 @@ internal readonly unsafe struct GraphEditor(GraphRoot* graph, NativeHeap heap)
     public void OfferAsEntry(GraphNode* node)
     {
         if (graph->Entry == null || node->Level > graph->Entry->Level)
+        {
             graph->Entry = node;
+        }
     }
 
     /// <summary>Makes a node from <see cref="Allocate"/> part of the graph, and links it to some of the <paramref name="ef"/> nearest (the paper's algorithm 1).</summary>
@@ -86,7 +92,10 @@ internal readonly unsafe struct GraphEditor(GraphRoot* graph, NativeHeap heap)
 
         // Top layer first, so that a repair's search never descends through this node.
         for (int layer = node->Level; layer >= 0; layer--)
+        {
             new LayerLinker(graph, layer).Unlink(node);
+        }
+
         RemoveUnlinked(node);
     }
 
@@ -94,7 +103,9 @@ internal readonly unsafe struct GraphEditor(GraphRoot* graph, NativeHeap heap)
     public void WithdrawAsEntry(GraphNode* node)
     {
         if (graph->Entry == node)
+        {
             graph->Entry = SuccessorOf(node);
+        }
     }
 
     /// <summary>Frees a node that has no links and is not the entry. The last node gets its id.</summary>
@@ -102,7 +113,10 @@ internal readonly unsafe struct GraphEditor(GraphRoot* graph, NativeHeap heap)
     {
         var last = graph->Nodes[--graph->Count];
         if (last != node)
+        {
             Renumber(last, node->Id);
+        }
+
         Free(node);
     }
 
@@ -126,11 +140,20 @@ internal readonly unsafe struct GraphEditor(GraphRoot* graph, NativeHeap heap)
     public bool FreeSome(ref int budget)
     {
         for (; graph->Count > 0 && budget > 0; budget--)
+        {
             Free(graph->Nodes[--graph->Count]);
+        }
+
         if (graph->Count > 0)
+        {
             return false;
+        }
+
         if (graph->Nodes != null)
+        {
             heap.Free((byte*)graph->Nodes, graph->NodesSizeClass);
+        }
+
         graph->Nodes = null;
         return true;
     }
@@ -141,7 +164,9 @@ internal readonly unsafe struct GraphEditor(GraphRoot* graph, NativeHeap heap)
         for (int layer = entry->Level; layer >= 0; layer--)
         {
             if (entry->Links(layer).Count > 0)
+            {
                 return graph->Nodes[entry->Links(layer).Ids[0]];
+            }
         }
 
         return graph->Count == 1 ? null : graph->Nodes[entry->Id == 0 ? 1 : 0];

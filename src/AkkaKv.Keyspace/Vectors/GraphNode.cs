@@ -69,7 +69,10 @@ internal readonly unsafe struct LinkList(int* start, int room)
     public void Add(int id, float distance)
     {
         if (Free == 0)
+        {
             throw Corrupt();
+        }
+
         var ids = start + 1;
         var distances = (float*)(ids + room);
         var index = (*start)++;
@@ -88,7 +91,10 @@ internal readonly unsafe struct LinkList(int* start, int room)
     {
         var index = Ids.IndexOf(id);
         if (index < 0)
+        {
             throw Corrupt();
+        }
+
         var distance = Distances[index];
         Ids[(index + 1)..].CopyTo(new Span<int>(start + 1 + index, room - index));
         Distances[(index + 1)..].CopyTo(new Span<float>(start + 1 + room + index, room - index));

@@ -52,7 +52,9 @@ internal unsafe struct GraphRoot
     public readonly void ConnectIfRoom(GraphNode* left, GraphNode* right, int layer)
     {
         if (left->Links(layer).Free > 0 && right->Links(layer).Free > 0)
+        {
             Connect(left, right, layer, Distance(left, right));
+        }
     }
 
     /// <summary>Links two nodes that both have room and are not linked in the layer.</summary>

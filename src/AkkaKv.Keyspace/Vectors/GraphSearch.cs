@@ -43,7 +43,10 @@ internal sealed unsafe class GraphSearch
     public GraphNode* QueryOf(VectorFormat format, ReadOnlySpan<float> vector)
     {
         if (_query.Length < sizeof(GraphNode) + format.Bytes)
+        {
             _query = GC.AllocateUninitializedArray<byte>(2 * (sizeof(GraphNode) + format.Bytes), pinned: true);
+        }
+
         var query = (GraphNode*)Unsafe.AsPointer(ref _query[0]);
         query->Scale = format.Encode(vector, new Span<byte>(query->Vector, format.Bytes));
         return query;
@@ -65,7 +68,9 @@ internal sealed unsafe class GraphSearch
         {
             var candidate = GraphCandidate.Of(graph->Distance(query, graph->Nodes[id]), id);
             if (IsNearEnough(candidate, count) && filter.Accepts(graph->Nodes[id]))
+            {
                 Keep(candidate, count);
+            }
         }
 
         return SortFound();
@@ -76,7 +81,10 @@ internal sealed unsafe class GraphSearch
     {
         var node = graph->Entry;
         for (int above = node->Level; above > layer; above--)
+        {
             node = graph->Nodes[GraphCandidate.IdOf(InLayer(graph, query, node, above, 1, default(AnyNode), long.MaxValue)[0])];
+        }
+
         return node;
     }
 
@@ -95,19 +103,30 @@ internal sealed unsafe class GraphSearch
         for (var freshCount = 1; ; effort--)
         {
             for (var index = 0; index < freshCount; index++)
+            {
                 NodePrefetch.Start(nodes[fresh[index]], vectorBytes);
+            }
+
             for (var index = 0; index < freshCount; index++)
             {
                 var node = nodes[fresh[index]];
                 if (index + 1 < freshCount)
+                {
                     NodePrefetch.Rest(nodes[fresh[index + 1]], vectorBytes);
+                }
+
                 var candidate = GraphCandidate.Of(graph->Distance(query, node), fresh[index]);
                 if (!IsNearEnough(candidate, ef))
+                {
                     continue;
+                }
+
                 NodePrefetch.Links(node);
                 open.Push(candidate);
                 if (filter.Accepts(node))
+                {
                     Keep(candidate, ef);
+                }
             }
 
             if (open.Count == 0 || effort <= 0 || !IsNearEnough(open.Least, ef))
@@ -131,9 +150,15 @@ internal sealed unsafe class GraphSearch
     {
         _open.Count = _found.Count = 0;
         if (_stamps.Length < nodeCount)
+        {
             _stamps = new ushort[Math.Clamp(2L * nodeCount, 4096, Array.MaxLength)];
+        }
+
         if (++_stamp != 0)
+        {
             return;
+        }
+
         Array.Clear(_stamps);
         _stamp = 1;
     }
@@ -145,16 +170,23 @@ internal sealed unsafe class GraphSearch
     private void Keep(long candidate, int count)
     {
         if (_found.Count < count)
+        {
             _found.Push(~candidate);
+        }
         else
+        {
             _found.ReplaceLeast(~candidate);
+        }
     }
 
     private Span<long> SortFound()
     {
         var found = _found.Items;
         foreach (ref var item in found)
+        {
             item = ~item;
+        }
+
         found.Sort();
         return found;
     }

@@ -71,13 +71,19 @@ internal sealed unsafe class GraphWalk
         where TLabels : INodeLabels
     {
         if (graph->Entry == null)
+        {
             return true;
+        }
+
         var fresh = stackalloc int[GraphRoot.LinksMax + 1];
         var freshCount = 0;
         if (_isDescending)
         {
             if (!Descend(graph, query, ref budget))
+            {
                 return false;
+            }
+
             _isDescending = false;
             _visited.Add(fresh[freshCount++] = GraphCandidate.IdOf(_nearest));
         }
@@ -87,35 +93,53 @@ internal sealed unsafe class GraphWalk
         while (true)
         {
             for (var index = 0; index < freshCount; index++)
+            {
                 NodePrefetch.Start(nodes[fresh[index]], vectorBytes);
+            }
+
             for (var index = 0; index < freshCount; index++)
             {
                 var node = nodes[fresh[index]];
                 if (index + 1 < freshCount)
+                {
                     NodePrefetch.Rest(nodes[fresh[index + 1]], vectorBytes);
+                }
+
                 var distance = graph->Distance(query, node);
                 var candidate = GraphCandidate.Of(distance, fresh[index]);
                 if (!IsNearEnough(candidate))
+                {
                     continue;
+                }
+
                 NodePrefetch.Links(node);
                 open.Push(candidate);
                 if (labels.LabelOf(graph, node, distance) is >= 0 and var label && candidate > _radius)
+                {
                     Keep(GraphCandidate.Of(distance, label));
+                }
             }
 
             Comparisons += freshCount;
             budget -= freshCount;
             if (open.Count == 0 || _effort <= 0 || !IsNearEnough(open.Least))
+            {
                 return true;
+            }
+
             if (budget <= 0)
+            {
                 return false;
+            }
 
             freshCount = 0;
             budget--;
             _effort--;
             var next = GraphCandidate.IdOf(open.Pop());
             if (next >= graph->Count)
+            {
                 continue;
+            }
 
             // Without a branch, because whether a neighbour was visited is unpredictable.
             foreach (var id in nodes[next]->Links(_layer).Ids)
@@ -136,14 +160,25 @@ internal sealed unsafe class GraphWalk
         {
             var ids = node->Links(_upperLayer).Ids;
             foreach (var id in ids)
+            {
                 NodePrefetch.Start(graph->Nodes[id], graph->Format.Bytes);
+            }
+
             foreach (var id in ids)
+            {
                 _nearest = Math.Min(_nearest, GraphCandidate.Of(graph->Distance(query, graph->Nodes[id]), id));
+            }
+
             if (GraphCandidate.IdOf(_nearest) == node->Id)
+            {
                 _upperLayer--;
+            }
+
             node = graph->Nodes[GraphCandidate.IdOf(_nearest)];
             if ((budget -= ids.Length) <= 0)
+            {
                 return false;
+            }
         }
 
         return true;
@@ -157,8 +192,12 @@ internal sealed unsafe class GraphWalk
     private void Keep(long candidate)
     {
         if (_found.Count < _ef)
+        {
             _found.Push(~candidate);
+        }
         else
+        {
             _found.ReplaceLeast(~candidate);
+        }
     }
 }

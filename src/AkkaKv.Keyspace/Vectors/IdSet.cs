@@ -14,7 +14,10 @@ internal sealed class IdSet
     public bool Add(int id)
     {
         if (id >> 6 >= _words.Length)
+        {
             Array.Resize(ref _words, Math.Max(64, id >> 5));
+        }
+
         ref var word = ref _words[id >> 6];
         var before = word;
         word = before | (1UL << id);

@@ -26,9 +26,14 @@ internal readonly unsafe struct LayerLinker(GraphRoot* graph, int layer)
         foreach (var candidate in candidates)
         {
             if (links.Free == 0 || links.Count >= linksMax)
+            {
                 break;
+            }
+
             if (IsStranger(node, candidate) && LeadsElsewhere(node, candidate))
+            {
                 TryLink(node, candidate);
+            }
         }
     }
 
@@ -40,9 +45,14 @@ internal readonly unsafe struct LayerLinker(GraphRoot* graph, int layer)
         foreach (var candidate in candidates)
         {
             if (links.Count >= LinksMin)
+            {
                 break;
+            }
+
             if (IsStranger(node, candidate))
+            {
                 TryLink(node, candidate);
+            }
         }
     }
 
@@ -54,13 +64,18 @@ internal readonly unsafe struct LayerLinker(GraphRoot* graph, int layer)
         Detach(node, orphans);
         Span<long> candidates = stackalloc long[orphans.Length];
         foreach (var id in orphans)
+        {
             Link(graph->Nodes[id], candidates[..RankUnlinked(graph->Nodes[id], orphans, candidates)], int.MaxValue);
+        }
 
         foreach (var id in orphans)
         {
             var orphan = graph->Nodes[id];
             if (!NeedsRepair(orphan))
+            {
                 continue;
+            }
+
             var search = GraphSearch.Current;
             var start = orphan->Links(layer).Count > 0 ? orphan : search.Descend(graph, orphan, layer);
             Link(orphan, search.InLayer(graph, orphan, start, layer, RepairEf, default(AnyNode), long.MaxValue), int.MaxValue);
@@ -73,7 +88,10 @@ internal readonly unsafe struct LayerLinker(GraphRoot* graph, int layer)
         var count = node->Links(layer).Count;
         node->Links(layer).Ids.CopyTo(orphans);
         foreach (var id in orphans[..count])
+        {
             GraphRoot.Disconnect(node, graph->Nodes[id], layer);
+        }
+
         return count;
     }
 
@@ -85,7 +103,9 @@ internal readonly unsafe struct LayerLinker(GraphRoot* graph, int layer)
         foreach (var other in others)
         {
             if (other != node->Id && !node->Links(layer).Ids.Contains(other))
+            {
                 candidates[count++] = GraphCandidate.Of(graph->Distance(node, graph->Nodes[other]), other);
+            }
         }
 
         candidates[..count].Sort();
@@ -107,10 +127,15 @@ internal readonly unsafe struct LayerLinker(GraphRoot* graph, int layer)
         for (var index = 0; index < links.Count; index++)
         {
             if (links.Distances[index] > distance)
+            {
                 continue;
+            }
+
             var neighbour = graph->Nodes[links.Ids[index]];
             if (graph->Distance(neighbour, target) < distance || (links.Distances[index] == distance && graph->VectorOf(neighbour).SequenceEqual(graph->VectorOf(target))))
+            {
                 return false;
+            }
         }
 
         return true;
@@ -122,7 +147,9 @@ internal readonly unsafe struct LayerLinker(GraphRoot* graph, int layer)
         var target = graph->Nodes[GraphCandidate.IdOf(candidate)];
         var distance = GraphCandidate.DistanceOf(candidate);
         if (target->Links(layer).Free > 0 || TryDropDetour(target, distance) || TryTakeOverLink(node, target))
+        {
             GraphRoot.Connect(node, target, layer, distance);
+        }
     }
 
     /// <summary>Drops the longest link beyond a distance whose ends have a common neighbour that is no farther from either.</summary>
@@ -135,7 +162,9 @@ internal readonly unsafe struct LayerLinker(GraphRoot* graph, int layer)
         for (var index = 0; index < links.Count; index++)
         {
             if (links.Distances[index] > beyond)
+            {
                 longer[count++] = GraphCandidate.Of(links.Distances[index], links.Ids[index]);
+            }
         }
 
         longer[..count].Sort();
@@ -157,15 +186,24 @@ internal readonly unsafe struct LayerLinker(GraphRoot* graph, int layer)
     {
         var own = node->Links(layer);
         if (own.Count >= LinksMin || own.Free < 2)
+        {
             return false;
+        }
+
         var links = target->Links(layer);
         var longest = long.MinValue;
         for (var index = 0; index < links.Count; index++)
+        {
             longest = Math.Max(longest, GraphCandidate.Of(links.Distances[index], links.Ids[index]));
+        }
+
         var other = graph->Nodes[GraphCandidate.IdOf(longest)];
         GraphRoot.Disconnect(target, other, layer);
         if (IsStranger(node, longest))
+        {
             GraphRoot.Connect(node, other, layer, graph->Distance(node, other));
+        }
+
         return true;
     }
 
@@ -177,7 +215,10 @@ internal readonly unsafe struct LayerLinker(GraphRoot* graph, int layer)
         {
             var (leftId, rightId) = (leftIds[l], rightIds[r]);
             if (leftId == rightId && left.Distances[l] <= within && right.Distances[r] <= within)
+            {
                 return true;
+            }
+
             l += leftId <= rightId ? 1 : 0;
             r += rightId <= leftId ? 1 : 0;
         }

@@ -30,8 +30,13 @@ internal static unsafe class NodePrefetch
     private static void Fetch(byte* start, int bytes)
     {
         if (!Sse.IsSupported)
+        {
             return;
+        }
+
         for (var offset = 0; offset < bytes + CacheLine; offset += CacheLine)
+        {
             Sse.Prefetch0(start + offset);
+        }
     }
 }

@@ -36,12 +36,18 @@ internal readonly record struct VectorFormat(int Dimensions, Quantization Quanti
             case Quantization.None:
                 var floats = MemoryMarshal.Cast<byte, float>(stored);
                 for (var index = 0; index < vector.Length; index++)
+                {
                     floats[index] = vector[index] / norm;
+                }
+
                 break;
             default:
                 stored.Clear();
                 for (var index = 0; index < vector.Length; index++)
+                {
                     stored[index / 8] |= (byte)((vector[index] / norm > 0 ? 1 : 0) << (index % 8));
+                }
+
                 break;
         }
 
@@ -70,9 +76,15 @@ internal readonly record struct VectorFormat(int Dimensions, Quantization Quanti
     {
         var sum = 0f;
         for (; vector.Length >= 4; vector = vector[4..])
+        {
             sum += (vector[0] * vector[0]) + (vector[1] * vector[1]) + (vector[2] * vector[2]) + (vector[3] * vector[3]);
+        }
+
         foreach (var component in vector)
+        {
             sum += component * component;
+        }
+
         return sum == 0 ? 1 : MathF.Sqrt(sum);
     }
 
@@ -82,7 +94,9 @@ internal readonly record struct VectorFormat(int Dimensions, Quantization Quanti
         foreach (var component in vector)
         {
             if (MathF.Abs(component) > largest)
+            {
                 largest = MathF.Abs(component);
+            }
         }
 
         var range = largest / norm;

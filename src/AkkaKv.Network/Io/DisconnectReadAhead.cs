@@ -30,7 +30,9 @@ internal sealed class DisconnectReadAhead
         _receive.Completed += (_, _) =>
         {
             if (Take(EventArgsIo.Result(_receive)))
+            {
                 ReceiveOn();
+            }
         };
     }
 
@@ -40,7 +42,9 @@ internal sealed class DisconnectReadAhead
         get
         {
             lock (_lock)
+            {
                 return _last is not null;
+            }
         }
     }
 
@@ -50,7 +54,10 @@ internal sealed class DisconnectReadAhead
         lock (_lock)
         {
             if (_isReceiving || !MayReceive())
+            {
                 return;
+            }
+
             _isReceiving = true;
         }
 
@@ -66,9 +73,15 @@ internal sealed class DisconnectReadAhead
         {
             result = Give(target);
             if (result != SocketIo.Pending)
+            {
                 return true;
+            }
+
             if (_isReceiving)
+            {
                 _reader = target;
+            }
+
             return _isReceiving;
         }
     }
@@ -81,7 +94,9 @@ internal sealed class DisconnectReadAhead
             {
                 _receive.SetBuffer(_bytes, _end, _bytes.Length - _end);
                 if (_socket.ReceiveAsync(_receive))
+                {
                     return;
+                }
             }
             catch (ObjectDisposedException)
             {
@@ -99,9 +114,14 @@ internal sealed class DisconnectReadAhead
         lock (_lock)
         {
             if (received > 0)
+            {
                 _end += received;
+            }
             else
+            {
                 _last = received;
+            }
+
             if (!_reader.IsEmpty)
             {
                 given = Give(_reader);
@@ -110,13 +130,20 @@ internal sealed class DisconnectReadAhead
 
             _isReceiving = given is null && MayReceive();
             if (_isReceiving)
+            {
                 return true;
+            }
         }
 
         if (given is { } result)
+        {
             _owner.OnReceived(result);
+        }
         else if (received <= 0 && !_owner.IsClosed)
+        {
             _owner.OnPeerEnded();
+        }
+
         return false;
     }
 
@@ -125,7 +152,10 @@ internal sealed class DisconnectReadAhead
     {
         var count = Math.Min(_end - _start, target.Length);
         if (count == 0)
+        {
             return _last ?? SocketIo.Pending;
+        }
+
         _bytes.AsSpan(_start, count).CopyTo(target.Span);
         _start += count;
         return count;
@@ -135,11 +165,20 @@ internal sealed class DisconnectReadAhead
     private bool MayReceive()
     {
         if (_last is not null)
+        {
             return false;
+        }
+
         if (_start == _end)
+        {
             _start = _end = 0;
+        }
+
         if (_end == _bytes.Length && _end < LengthMax)
+        {
             Array.Resize(ref _bytes, Math.Max(LengthMin, _end * 2));
+        }
+
         return _end < _bytes.Length;
     }
 }

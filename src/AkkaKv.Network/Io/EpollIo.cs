@@ -57,12 +57,17 @@ internal sealed unsafe class EpollIo : SocketIo
     public override bool Start()
     {
         if (!TryHold(out var descriptor))
+        {
             return false;
+        }
+
         try
         {
             _descriptor = descriptor;
             if (!_loop.Add(descriptor, this))
+            {
                 _owner.Close();
+            }
         }
         finally
         {
@@ -70,7 +75,10 @@ internal sealed unsafe class EpollIo : SocketIo
         }
 
         if (_owner.IsClosed)
+        {
             Stop();
+        }
+
         return false;
     }
 
@@ -78,7 +86,10 @@ internal sealed unsafe class EpollIo : SocketIo
     {
         Debug.Assert(_drained && Volatile.Read(ref _state) != Idle);
         if (Interlocked.CompareExchange(ref _state, Idle, Busy) == Busy)
+        {
             return true;
+        }
+
         Volatile.Write(ref _state, Busy);
         _drained = false;
         return false;
@@ -88,7 +99,10 @@ internal sealed unsafe class EpollIo : SocketIo
     {
         Debug.Assert(!target.IsEmpty);
         if (!TryHold(out var descriptor))
+        {
             return Failed;
+        }
+
         nint received;
         int error;
         var count = target.Length;
@@ -104,11 +118,15 @@ internal sealed unsafe class EpollIo : SocketIo
 
         _handle.DangerousRelease();
         if (error != 0 && error != LinuxCalls.WouldBlock)
+        {
             return Failed;
+        }
 
         // Reset the send limit: a client that waits between requests already lets other sockets be served.
         if (received > 0)
+        {
             _sentInARow = 0;
+        }
 
         // A short read has drained the socket, and later data raises a new event. The exception is the end of the stream, whose event may already have been delivered.
         _drained = received < 0 || (received > 0 && received < count && !_ending);
@@ -118,11 +136,17 @@ internal sealed unsafe class EpollIo : SocketIo
     public override int Send(OutputBuffer output)
     {
         if (!TryHold(out var descriptor))
+        {
             return Failed;
+        }
+
         try
         {
             if (_sentInARow >= SentInARowMax && EpollLoop.IsThisThread)
+            {
                 return AwaitRoom(descriptor);
+            }
+
             nint sent;
             int error;
             do
@@ -149,7 +173,9 @@ internal sealed unsafe class EpollIo : SocketIo
     public override void Stop()
     {
         if (_descriptor >= 0)
+        {
             _loop.Remove(_descriptor, this);
+        }
     }
 
     /// <summary>Handles the socket's epoll events, on the loop's thread.</summary>
@@ -159,7 +185,10 @@ internal sealed unsafe class EpollIo : SocketIo
         const uint ended = LinuxCalls.PeerHasShutDown | broken;
         var endsNow = (events & ended) != 0 && !_ending;
         if (endsNow)
+        {
             _ending = true;
+        }
+
         if ((events & (LinuxCalls.CanRead | ended)) != 0)
         {
             if (BecomesBusy())
@@ -175,7 +204,9 @@ internal sealed unsafe class EpollIo : SocketIo
 
         // A half-closed peer may still read. Its shutdown flag comes with every event, and does not mean that the socket is writable.
         if ((events & (LinuxCalls.CanWrite | broken)) != 0 && Volatile.Read(ref _waitsForRoom) != 0 && Interlocked.Exchange(ref _waitsForRoom, 0) != 0)
+        {
             _owner.OnWritable();
+        }
     }
 
     private bool BecomesBusy()
@@ -186,11 +217,17 @@ internal sealed unsafe class EpollIo : SocketIo
             {
                 case Idle:
                     if (Interlocked.CompareExchange(ref _state, Busy, Idle) == Idle)
+                    {
                         return true;
+                    }
+
                     break;
                 case Busy:
                     if (Interlocked.CompareExchange(ref _state, Signaled, Busy) == Busy)
+                    {
                         return false;
+                    }
+
                     break;
                 default:
                     return false;
@@ -228,7 +265,9 @@ internal sealed unsafe class EpollIo : SocketIo
     private static nint SendOne(int descriptor, ReadOnlySpan<byte> bytes)
     {
         fixed (byte* start = bytes)
+        {
             return LinuxCalls.Send(descriptor, start, (nuint)Math.Min(bytes.Length, SentAtOnceMax), LinuxCalls.AtOnce);
+        }
     }
 
     private static nint SendMany(int descriptor, OutputBuffer output)
@@ -244,7 +283,9 @@ internal sealed unsafe class EpollIo : SocketIo
             // The arrays of an output buffer never move.
             runs[count++] = new LinuxCalls.IoVector { Start = (byte*)Unsafe.AsPointer(ref MemoryMarshal.GetReference(segment.Span)), Length = (nuint)length };
             if (count == RunsMax || left == 0)
+            {
                 break;
+            }
         }
 
         var message = new LinuxCalls.Message { Runs = runs, RunCount = (nuint)count };

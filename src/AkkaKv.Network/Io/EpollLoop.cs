@@ -30,7 +30,10 @@ public sealed unsafe class EpollLoop
     {
         _epoll = LinuxCalls.CreateEpoll(LinuxCalls.CloseOnExec);
         if (_epoll < 0)
+        {
             throw new IOException($"epoll_create1 failed (errno {Marshal.GetLastSystemError()}).");
+        }
+
         Start(new EventRound(this));
     }
 
@@ -52,7 +55,9 @@ public sealed unsafe class EpollLoop
             foreach (var loop in All.IsValueCreated ? All.Value : [])
             {
                 if (Volatile.Read(ref loop._awakeSince) is var since and > 0)
+                {
                     longest = Math.Max(longest, Environment.TickCount64 - since);
+                }
             }
 
             return longest;
@@ -69,7 +74,10 @@ public sealed unsafe class EpollLoop
     public static void HandOffLoop()
     {
         if (_round is not { IsRelieved: false } round)
+        {
             return;
+        }
+
         round.IsRelieved = true;
         var successor = new EventRound(round.Loop);
         successor.TakeOver(round);
@@ -80,7 +88,10 @@ public sealed unsafe class EpollLoop
     public static bool TryAtEndOfRound(Action action)
     {
         if (_round is not { IsRelieved: false } round)
+        {
             return false;
+        }
+
         round.AtEnd.Enqueue(action);
         return true;
     }
@@ -112,7 +123,9 @@ public sealed unsafe class EpollLoop
         lock (_gate)
         {
             if (descriptor < _owners.Length && _owners[descriptor] == owner)
+            {
                 _owners[descriptor] = null;
+            }
         }
     }
 
@@ -152,7 +165,9 @@ public sealed unsafe class EpollLoop
             _count = other._count - other._next;
             Unsafe.CopyBlock(_events, other._events + (other._next * LinuxCalls.EventSize), (uint)(_count * LinuxCalls.EventSize));
             while (other.AtEnd.TryDequeue(out var action))
+            {
                 AtEnd.Enqueue(action);
+            }
         }
 
         public void Run()
@@ -161,7 +176,10 @@ public sealed unsafe class EpollLoop
             while (!IsRelieved)
             {
                 if (_next == _count)
+                {
                     Fetch();
+                }
+
                 while (_next < _count && !IsRelieved)
                 {
                     var current = _events + (_next++ * LinuxCalls.EventSize);
@@ -171,7 +189,9 @@ public sealed unsafe class EpollLoop
 
                 // Actions that these actions queue wait for the next round, so that new events are handled first.
                 for (var left = AtEnd.Count; left > 0 && !IsRelieved; left--)
+                {
                     AtEnd.Dequeue()();
+                }
             }
 
             NativeMemory.Free(_events);
@@ -184,9 +204,15 @@ public sealed unsafe class EpollLoop
             _count = LinuxCalls.WaitEpoll(Loop._epoll, _events, EventsMax, AtEnd.Count == 0 ? -1 : 0);
             Volatile.Write(ref Loop._awakeSince, Environment.TickCount64);
             if (_count >= 0)
+            {
                 return;
+            }
+
             if (Marshal.GetLastSystemError() is not LinuxCalls.Interrupted and var error)
+            {
                 throw new IOException($"epoll_wait failed (errno {error}).");
+            }
+
             _count = 0;
         }
     }

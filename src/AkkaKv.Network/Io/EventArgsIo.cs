@@ -39,7 +39,10 @@ internal sealed class EventArgsIo : SocketIo
     public override int Receive(Memory<byte> target)
     {
         if (_ahead is not null && _ahead.TryReceive(target, out var result))
+        {
             return result;
+        }
+
         try
         {
             _receive.SetBuffer(target);
@@ -58,7 +61,10 @@ internal sealed class EventArgsIo : SocketIo
         if (_segments.Count == 1)
         {
             if (_send.BufferList is not null)
+            {
                 _send.BufferList = null;
+            }
+
             _send.SetBuffer(_segments[0].Array, _segments[0].Offset, _segments[0].Count);
         }
         else

@@ -50,14 +50,21 @@ internal static class CertificateNames
     private static IEnumerable<string> Uris(X509Certificate2 certificate)
     {
         if (certificate.Extensions[AlternativeNames] is not { } extension)
+        {
             yield break;
+        }
+
         var names = new AsnReader(extension.RawData, AsnEncodingRules.DER).ReadSequence();
         while (names.HasData)
         {
             if (names.PeekTag() == UriTag)
+            {
                 yield return names.ReadCharacterString(UniversalTagNumber.IA5String, UriTag);
+            }
             else
+            {
                 names.ReadEncodedValue();
+            }
         }
     }
 }

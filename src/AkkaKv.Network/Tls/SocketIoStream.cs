@@ -90,7 +90,10 @@ internal sealed class SocketIoStream : Stream, ISocketIoOwner, IValueTaskSource<
         _ended = true;
         _io.Stop();
         if (Interlocked.CompareExchange(ref _readState, Idle, Waiting) == Waiting)
+        {
             _read.SetException(Closed());
+        }
+
         FinishWrite(isDone: false);
     }
 
@@ -103,7 +106,10 @@ internal sealed class SocketIoStream : Stream, ISocketIoOwner, IValueTaskSource<
         Volatile.Write(ref _readState, Receiving);
         var received = Receive();
         if (received == SocketIo.Pending)
+        {
             return new ValueTask<int>(this, _read.Version);
+        }
+
         Volatile.Write(ref _readState, Idle);
         return received == SocketIo.Failed ? ValueTask.FromException<int>(Closed()) : ValueTask.FromResult(received);
     }
@@ -112,16 +118,24 @@ internal sealed class SocketIoStream : Stream, ISocketIoOwner, IValueTaskSource<
     public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
     {
         if (Interlocked.CompareExchange(ref _writing, 1, 0) != 0)
+        {
             return ValueTask.FromException(new IOException("Two writes at a time."));
+        }
+
         _written.Reset();
         if (!_ended)
         {
             _unsent.Write(buffer.Span);
             var sent = SendAll();
             if (sent == SocketIo.Pending)
+            {
                 return new ValueTask(this, _written.Version);
+            }
+
             if (sent != SocketIo.Failed && Interlocked.Exchange(ref _writing, 0) == 1)
+            {
                 return ValueTask.CompletedTask;
+            }
         }
 
         FinishWrite(isDone: false);
@@ -174,7 +188,9 @@ internal sealed class SocketIoStream : Stream, ISocketIoOwner, IValueTaskSource<
     void ISocketIoOwner.OnWritable()
     {
         if (SendAll() is not SocketIo.Pending and var sent)
+        {
             FinishWrite(sent != SocketIo.Failed);
+        }
     }
 
     void ISocketIoOwner.OnSent(int result)
@@ -190,7 +206,9 @@ internal sealed class SocketIoStream : Stream, ISocketIoOwner, IValueTaskSource<
         }
 
         if (result != SocketIo.Pending)
+        {
             FinishWrite(result != SocketIo.Failed);
+        }
     }
 
     void ISocketIoOwner.OnPeerEnded() => _connection?.OnPeerEnded();
@@ -222,18 +240,29 @@ internal sealed class SocketIoStream : Stream, ISocketIoOwner, IValueTaskSource<
                 Volatile.Write(ref _readState, Waiting);
                 var waits = _io.TryWait();
                 if (waits && !_ended)
+                {
                     return SocketIo.Pending;
+                }
+
                 if (Interlocked.CompareExchange(ref _readState, Receiving, Waiting) != Waiting)
+                {
                     return SocketIo.Pending;
+                }
+
                 continue;
             }
 
             // A zero-length read only waits until input is available.
             if (_target.IsEmpty)
+            {
                 return 0;
+            }
+
             var received = _io.Receive(_target);
             if (received != SocketIo.Nothing)
+            {
                 return received;
+            }
         }
 
         return SocketIo.Failed;
@@ -246,7 +275,10 @@ internal sealed class SocketIoStream : Stream, ISocketIoOwner, IValueTaskSource<
         {
             var sent = _io.Send(_unsent);
             if (sent == SocketIo.Pending)
+            {
                 return sent;
+            }
+
             if (sent == SocketIo.Failed)
             {
                 _unsent.Clear();
@@ -263,19 +295,30 @@ internal sealed class SocketIoStream : Stream, ISocketIoOwner, IValueTaskSource<
     {
         Volatile.Write(ref _readState, Idle);
         if (received == SocketIo.Failed)
+        {
             _read.SetException(Closed());
+        }
         else
+        {
             _read.SetResult(received);
+        }
     }
 
     private void FinishWrite(bool isDone)
     {
         if (Interlocked.Exchange(ref _writing, 0) == 0)
+        {
             return;
+        }
+
         if (isDone)
+        {
             _written.SetResult(true);
+        }
         else
+        {
             _written.SetException(Closed());
+        }
     }
 
     private static IOException Closed() => new("The connection is closed.");

@@ -57,7 +57,10 @@ public sealed class TlsContext
         {
             var state = LoadFromDisk(settings);
             if (_state.Server is not null && state.Server is null)
+            {
                 throw new TlsFailure("cert-file", "the TLS port needs a certificate");
+            }
+
             TlsReloadCheck.Check(_state.Credentials, state.Credentials, settings, DateTimeOffset.UtcNow);
             _state = state;
         }
@@ -75,10 +78,16 @@ public sealed class TlsContext
         lock (_changing)
         {
             if (!ReferenceEquals(readFor, _state.Settings))
+            {
                 return false;
+            }
+
             var state = Load(readFor, files);
             if (!TlsReloadCheck.Check(_state.Credentials, state.Credentials, readFor, now))
+            {
                 return false;
+            }
+
             _state = state;
             return true;
         }
@@ -155,7 +164,10 @@ public sealed class TlsContext
         using var chain = new X509Chain { ChainPolicy = TrustOnly(_state.Credentials.Authorities) };
         chain.ChainPolicy.ApplicationPolicy.Add(new Oid(ServerAuthentication));
         if (sent is not null)
+        {
             chain.ChainPolicy.ExtraStore.AddRange(sent.ChainPolicy.ExtraStore);
+        }
+
         return chain.Build(certificate) ? null : Explain(chain);
     }
 
@@ -181,9 +193,15 @@ public sealed class TlsContext
         var suites = TlsProtocols.Suites(settings.Ciphers, settings.CipherSuites);
         var credentials = new TlsCredentialLoader(settings, files).Load();
         if (credentials.Server is null)
+        {
             return new State(settings, credentials, suites, null);
+        }
+
         if (settings.AuthClients != TlsClientAuth.No && credentials.Authorities.Count == 0)
+        {
             throw new TlsFailure("ca-file", "clients have to show certificates, and no authority for them is given (ca-file, ca-dir)");
+        }
+
         var server = new SslServerAuthenticationOptions
         {
             ServerCertificateContext = credentials.Server,
@@ -228,7 +246,10 @@ public sealed class TlsContext
     private static bool Verify(object stream, X509Chain? chain, SslPolicyErrors errors)
     {
         if (errors == SslPolicyErrors.None)
+        {
             return true;
+        }
+
         ((TlsStream)stream).Refusal =
             errors.HasFlag(SslPolicyErrors.RemoteCertificateNotAvailable) ? "the other side has shown no certificate"
             : errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch) ? "the certificate is not for this host"

@@ -22,9 +22,15 @@ internal sealed class TlsCredentialLoader(TlsSettings settings, TlsFiles files)
             : LoadCertificate("client-cert-file", settings.ClientCertFile, "client-key-file", settings.ClientKeyFile, ListPasswords(settings.ClientKeyPassword, settings.ClientKeyPasswordSource));
         var authorities = new X509Certificate2Collection();
         if (settings.CaFile.Length > 0)
+        {
             authorities.AddRange(LoadCertificates("ca-file", settings.CaFile, Read("ca-file", settings.CaFile)));
+        }
+
         if (settings.CaDir.Length > 0)
+        {
             AddDirectory(authorities, settings.CaDir);
+        }
+
         return new TlsCredentials(server, client, authorities, _truncation);
     }
 
@@ -45,24 +51,39 @@ internal sealed class TlsCredentialLoader(TlsSettings settings, TlsFiles files)
     private SslStreamCertificateContext? LoadCertificate(string certSetting, string certFile, string keySetting, string keyFile, string[] passwords)
     {
         if (certFile.Length == 0)
+        {
             return null;
+        }
+
         var certificate = Read(certSetting, certFile);
         var chain = LoadCertificates(certSetting, certFile, certificate);
         if (keyFile.Length == 0)
+        {
             throw new TlsFailure(keySetting, $"the certificate {certFile} has no key: no file is given");
+        }
+
         var key = Read(keySetting, keyFile);
         var isEncrypted = key.Contains(Encrypted, StringComparison.Ordinal);
         if (isEncrypted && passwords.Length == 0)
+        {
             throw new TlsFailure(keySetting, $"{keyFile} is encrypted, and no password is given");
+        }
+
         if (key.Contains("Proc-Type:", StringComparison.Ordinal))
+        {
             throw new TlsFailure(keySetting, $"{keyFile} is encrypted in OpenSSL's old form; 'openssl pkcs8 -topk8' converts it");
+        }
+
         try
         {
             var leaf = isEncrypted ? Decrypt(certificate, key, passwords) : X509Certificate2.CreateFromPem(certificate, key);
 
             // Windows cannot use a key that exists only in memory.
             if (OperatingSystem.IsWindows())
+            {
                 leaf = X509CertificateLoader.LoadPkcs12(leaf.Export(X509ContentType.Pkcs12), null);
+            }
+
             chain.RemoveAt(0);
             return SslStreamCertificateContext.Create(leaf, chain, offline: true);
         }
@@ -94,7 +115,10 @@ internal sealed class TlsCredentialLoader(TlsSettings settings, TlsFiles files)
         certificates.ImportFromPem(text);
         var lines = text.Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
         if (lines.Count(line => line == Begin) > certificates.Count || (lines is [.., var last] && Begin.StartsWith(last, StringComparison.Ordinal)))
+        {
             _truncation ??= new TlsFailure(setting, $"{file} has an incomplete certificate in it");
+        }
+
         return certificates;
     }
 
@@ -107,7 +131,9 @@ internal sealed class TlsCredentialLoader(TlsSettings settings, TlsFiles files)
             {
                 var text = files.ReadText(file);
                 if (text.Contains(Begin, StringComparison.Ordinal))
+                {
                     authorities.AddRange(Import("ca-dir", file, text));
+                }
             }
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or CryptographicException)
@@ -116,7 +142,9 @@ internal sealed class TlsCredentialLoader(TlsSettings settings, TlsFiles files)
         }
 
         if (authorities.Count == 0)
+        {
             throw new TlsFailure("ca-dir", $"there are no certificates in {directory}");
+        }
     }
 
     private string Read(string setting, string file)

@@ -59,10 +59,16 @@ internal sealed class TlsIo : SocketIo
     {
         var encrypted = _session.Encrypted;
         if (_isEstablished)
+        {
             return encrypted.Start(_owner, firstArrived: null);
+        }
+
         _handshakeTimer = new Timer(static io => ((TlsIo)io!).OnHandshakeTooLong(), this, _session.HandshakeTimeout, Timeout.InfiniteTimeSpan);
         if (encrypted.Start(_owner, BeginHandshake))
+        {
             BeginHandshake();
+        }
+
         return false;
     }
 
@@ -104,14 +110,23 @@ internal sealed class TlsIo : SocketIo
     public override int Send(OutputBuffer output)
     {
         if (!_isEstablished && WaitsForHandshake())
+        {
             return Pending;
+        }
+
         var piece = output.First;
         if (piece.Length < GatherBelow && !output.IsSingleSegment)
+        {
             piece = Gather(output);
+        }
+
         _sendLength = piece.Length;
         _sending = BeginWrite(piece).ConfigureAwait(false).GetAwaiter();
         if (_sending.IsCompleted)
+        {
             return EndSend();
+        }
+
         _sending.UnsafeOnCompleted(_onSent);
         return Pending;
     }
@@ -120,7 +135,10 @@ internal sealed class TlsIo : SocketIo
     public override void SendCloseNotify()
     {
         if (!_isEstablished)
+        {
             return;
+        }
+
         _ = SayGoodbyeAsync();
 
         async Task SayGoodbyeAsync()
@@ -221,7 +239,9 @@ internal sealed class TlsIo : SocketIo
             part.CopyTo(_gathered.AsSpan(length));
             length += part.Length;
             if (length == _gathered.Length)
+            {
                 break;
+            }
         }
 
         return _gathered.AsMemory(0, length);
@@ -251,18 +271,27 @@ internal sealed class TlsIo : SocketIo
         }
 
         if (_handshakeTimer is { } timer)
+        {
             await timer.DisposeAsync().ConfigureAwait(false);
+        }
+
         _session.Encrypted.ContinuesInPool = false;
         _isEstablished = true;
         if (Interlocked.Exchange(ref _sendWaits, 0) == 1)
+        {
             _owner.OnWritable();
+        }
+
         _owner.OnReadable();
     }
 
     private void OnHandshakeTooLong()
     {
         if (_isEstablished)
+        {
             return;
+        }
+
         _session.ReportFailure("the handshake took too long");
         _owner.Close();
     }

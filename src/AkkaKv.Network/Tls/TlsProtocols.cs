@@ -36,12 +36,21 @@ internal static class TlsProtocols
     public static CipherSuitesPolicy? Suites(string ciphers, string cipherSuites)
     {
         if (ciphers.Length == 0 && cipherSuites.Length == 0)
+        {
             return null;
+        }
+
         List<TlsCipherSuite> suites = [];
         foreach (var name in Names(cipherSuites.Length == 0 ? DefaultCipherSuites : cipherSuites))
+        {
             suites.Add(Named("ciphersuites", name, name));
+        }
+
         foreach (var name in Names(ciphers.Length == 0 ? DefaultCiphers : ciphers))
+        {
             suites.Add(Named("ciphers", name, StandardName(name)));
+        }
+
         try
         {
 #pragma warning disable CA1416 // Unsupported systems throw, which is handled below.
@@ -65,13 +74,21 @@ internal static class TlsProtocols
     private static string StandardName(string name)
     {
         if (name.StartsWith("TLS_", StringComparison.Ordinal))
+        {
             return name;
+        }
+
         var exchange = Array.Find(["ECDHE-ECDSA-", "ECDHE-RSA-", "DHE-RSA-"], prefix => name.StartsWith(prefix, StringComparison.Ordinal)) ?? "";
         var cipher = name[exchange.Length..].Replace("AES128", "AES_128", StringComparison.Ordinal).Replace("AES256", "AES_256", StringComparison.Ordinal).Replace('-', '_');
         if (cipher == "CHACHA20_POLY1305")
+        {
             cipher += "_SHA256";
+        }
         else if (!cipher.Contains("GCM", StringComparison.Ordinal) && !cipher.Contains("CCM", StringComparison.Ordinal))
+        {
             cipher = cipher.Replace("_SHA", "_CBC_SHA", StringComparison.Ordinal);
+        }
+
         return $"TLS_{(exchange.Length == 0 ? "RSA" : exchange.TrimEnd('-').Replace('-', '_'))}_WITH_{cipher}";
     }
 }

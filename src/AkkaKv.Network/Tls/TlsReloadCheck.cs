@@ -15,7 +15,10 @@ internal static class TlsReloadCheck
         {
             // During a rotation a bundle may contain an authority that has expired, or one that is not valid yet.
             if (next.Authorities.Count > 0 && next.Authorities.All(authority => WhyInvalid(authority, now) is not null))
+            {
                 throw new TlsFailure("ca-file", $"no authority is valid: {WhyInvalid(next.Authorities[0], now)}");
+            }
+
             differs = true;
         }
 
@@ -25,11 +28,16 @@ internal static class TlsReloadCheck
     private static bool CheckChain(string setting, string file, X509Certificate2[] inUse, X509Certificate2[] next, DateTimeOffset now)
     {
         if (AreSame(inUse, next))
+        {
             return false;
+        }
+
         foreach (var certificate in next)
         {
             if (WhyInvalid(certificate, now) is { } reason)
+            {
                 throw new TlsFailure(setting, $"{file} cannot be used: {reason}");
+            }
         }
 
         return true;

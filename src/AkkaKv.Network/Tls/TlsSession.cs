@@ -49,7 +49,9 @@ public sealed class TlsSession : IDisposable
         try
         {
             await using (cancellation.UnsafeRegister(static socket => ((Socket)socket!).Dispose(), socket).ConfigureAwait(false))
+            {
                 await session.Stream.AuthenticateAsClientAsync(context.ClientOptions(host), CancellationToken.None).ConfigureAwait(false);
+            }
 
             // The certificate is checked after the last read, so a handshake can succeed on a socket that was closed meanwhile.
             cancellation.ThrowIfCancellationRequested();
@@ -61,7 +63,10 @@ public sealed class TlsSession : IDisposable
             session.Dispose();
             cancellation.ThrowIfCancellationRequested();
             if (session.Stream.Refusal is { } refusal)
+            {
                 throw new AuthenticationException(refusal, e);
+            }
+
             throw;
         }
     }
@@ -77,9 +82,14 @@ public sealed class TlsSession : IDisposable
 
         // A certificate is verified only if it was asked for.
         if (field == TlsUserField.Off || !options.ClientCertificateRequired)
+        {
             return;
+        }
+
         if (Stream.RemoteCertificate is X509Certificate2 certificate)
+        {
             CertifiedNames = CertificateNames.Of(certificate, field);
+        }
     }
 
     /// <summary>A handshake with a client did not succeed.</summary>

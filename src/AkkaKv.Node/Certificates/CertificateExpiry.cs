@@ -29,13 +29,20 @@ internal sealed class CertificateExpiry(TlsContext tls, ILog log)
         {
             var (kind, expiresAt, _) = certificate;
             if (_warned.TryGetValue(kind, out var warned) && warned.ExpiresAt == expiresAt && now < warned.RepeatAt)
+            {
                 continue;
+            }
+
             _warned[kind] = (expiresAt, now + PauseAt(expiresAt - now));
             var advice = kind == "authority" ? "Replace it, or remove it from the trusted authorities if nothing uses it" : "Replace its files; no restart is needed";
             if (now < expiresAt)
+            {
                 log.Warning("The {0} certificate '{1}' expires at {2:u}. {3}", kind, certificate.Subject, expiresAt, advice);
+            }
             else
+            {
                 log.Error("The {0} certificate '{1}' expired at {2:u}, and new connections that depend on it fail. {3}", kind, certificate.Subject, expiresAt, advice);
+            }
         }
     }
 
@@ -49,7 +56,10 @@ internal sealed class CertificateExpiry(TlsContext tls, ILog log)
     private static CertificateReport? Describe(string kind, X509Certificate2? certificate, DateTimeOffset now)
     {
         if (certificate is null)
+        {
             return null;
+        }
+
         var expiresAt = new DateTimeOffset(certificate.NotAfter.ToUniversalTime());
         var (left, lifetime) = (expiresAt - now, expiresAt - certificate.NotBefore.ToUniversalTime());
         return new CertificateReport(kind, expiresAt, left <= lifetime * WarningShare && left <= WarningMax) { Subject = certificate.Subject };

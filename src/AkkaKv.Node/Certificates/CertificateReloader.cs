@@ -51,11 +51,16 @@ public sealed class CertificateReloader(TlsContext tls, IReadOnlyList<SecretFile
         lock (_lock)
         {
             if (_isDisposed || tls.Certificates == default)
+            {
                 return;
+            }
+
             _watch?.Dispose();
             _watch = tls.HasPipe ? null : watcher.Watch("the TLS certificates", ListFiles, Apply, log);
             if (_timer is null)
+            {
                 CheckExpiry();
+            }
         }
     }
 
@@ -64,7 +69,10 @@ public sealed class CertificateReloader(TlsContext tls, IReadOnlyList<SecretFile
         lock (_lock)
         {
             if (_isDisposed)
+            {
                 return;
+            }
+
             _expiry.Warn(machine.Clock.UtcNow);
             _timer = machine.Workers.RunAfter(ExpiryCheckInterval, CheckExpiry);
         }
@@ -82,7 +90,10 @@ public sealed class CertificateReloader(TlsContext tls, IReadOnlyList<SecretFile
         foreach (var file in passwords)
         {
             if (file.TryRead(contents, out var password) is { } problem)
+            {
                 return problem;
+            }
+
             file.Secret.Change(password);
         }
 
@@ -90,7 +101,10 @@ public sealed class CertificateReloader(TlsContext tls, IReadOnlyList<SecretFile
         {
             var trustedItself = tls.TrustsOwnCertificate();
             if (tls.Reload(_listed.Settings, new TlsFiles(contents.GetText, _ => _listed.Directory), machine.Clock.UtcNow))
+            {
                 LogReload(trustedItself);
+            }
+
             return null;
         }
         catch (TlsFailure failure)
@@ -105,6 +119,8 @@ public sealed class CertificateReloader(TlsContext tls, IReadOnlyList<SecretFile
 
         // Accept the certificate anyway: the authorities may be meant only for clients, and a removed authority must stop being trusted.
         if (trustedItself && !tls.TrustsOwnCertificate())
+        {
             log.Warning("{0} is not issued by a trusted authority, so processes with the same authorities refuse it. Add its authority or its intermediate certificates", tls.Settings.CertFile);
+        }
     }
 }

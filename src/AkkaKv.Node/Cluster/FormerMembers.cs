@@ -38,7 +38,10 @@ internal sealed class FormerMembers(IDisk disk, string directory)
     {
         string text = string.Concat(members.Take(CountMax).Select(member => $"{member}\n"));
         if (text == _written)
+        {
             return;
+        }
+
         _file.Write(Encoding.UTF8.GetBytes(text));
         _written = text;
     }

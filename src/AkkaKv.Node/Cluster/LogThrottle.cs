@@ -20,16 +20,23 @@ internal sealed class LogThrottle
         lock (_gate)
         {
             if (_saidAt.TryGetValue(line, out var at) && now - at < SilenceMs)
+            {
                 return false;
+            }
+
             if (_saidAt.Count >= CountMax)
             {
                 foreach (var (old, saidAt) in _saidAt.ToArray())
                 {
                     if (now - saidAt >= SilenceMs)
+                    {
                         _saidAt.Remove(old);
+                    }
                 }
                 if (_saidAt.Count >= CountMax)
+                {
                     return false;
+                }
             }
             _saidAt[line] = now;
             return true;

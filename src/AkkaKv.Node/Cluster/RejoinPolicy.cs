@@ -30,7 +30,9 @@ internal static class RejoinPolicy
     {
         // A node of an earlier version sends no rank, and joins another cluster only when it is alone.
         if (other.Rank is not { } rank)
+        {
             return own.MemberCount == 1 && answers >= (other.MemberCount > 1 ? AnswersMin : AnswersInDoubt);
+        }
 
         // A removed node that has not noticed yet still counts all sentinels.
         return own.IsBelow(rank) && answers >= (own.SentinelCount < rank.SentinelCount || own.MemberCount == 1 ? AnswersMin : AnswersInDoubt);

@@ -18,7 +18,10 @@ internal sealed class SentinelRefs(IClusterLinks links)
         if (status is ClusterMemberStatus.Removed or ClusterMemberStatus.Exiting or ClusterMemberStatus.Leaving)
         {
             if (!links.Seeds.Contains(node))
+            {
                 _sentinels.Remove(node);
+            }
+
             return false;
         }
         return roles.Contains(RoleNames.Sentinel) && _sentinels.TryAdd(node, links.At(node, ActorNames.Sentinel));
@@ -28,6 +31,8 @@ internal sealed class SentinelRefs(IClusterLinks links)
     public void TellAll(object message)
     {
         foreach (var sentinel in _sentinels.Values)
+        {
             sentinel.Post(message);
+        }
     }
 }

@@ -14,7 +14,10 @@ internal static class SlotMapLayout
     {
         writer.Write(map is { Moves.Count: > 0 } ? -map.Version : map?.Version ?? 0);
         if (map is null)
+        {
             return;
+        }
+
         writer.Write((ushort)map.Shards.Count);
         foreach (var shard in map.Shards)
         {
@@ -29,10 +32,15 @@ internal static class SlotMapLayout
         }
 
         if (map.Moves.Count == 0)
+        {
             return;
+        }
+
         writer.Write((ushort)map.Moves.Count);
         foreach (var move in map.Moves)
+        {
             Write(writer, move);
+        }
     }
 
     /// <summary>Reads what <see cref="Write(BinaryWriter, SlotMap?)"/> wrote.</summary>
@@ -40,7 +48,10 @@ internal static class SlotMapLayout
     {
         var version = reader.ReadInt64();
         if (version == 0)
+        {
             return null;
+        }
+
         var hasMoves = version < 0;
         var shards = new List<(string, IReadOnlyList<SlotSpan>)>();
         for (var left = reader.ReadUInt16(); left > 0; left--)
@@ -59,7 +70,10 @@ internal static class SlotMapLayout
 
         var moves = new List<SlotMove>();
         for (var left = hasMoves ? reader.ReadUInt16() : 0; left > 0; left--)
+        {
             moves.Add(ReadMove(reader));
+        }
+
         try
         {
             return SlotMap.Of(Math.Abs(version), shards, moves);
@@ -83,7 +97,10 @@ internal static class SlotMapLayout
     {
         var (version, kind) = (reader.ReadInt64(), (SlotChangeKind)reader.ReadByte());
         if (!Enum.IsDefined(kind))
+        {
             throw new InvalidDataException($"There is no change {(int)kind} of a slot map.");
+        }
+
         return new SlotChange(version, kind, ReadMove(reader));
     }
 
@@ -95,7 +112,9 @@ internal static class SlotMapLayout
         Write(writer, shard.Master);
         writer.Write((ushort)shard.Replicas.Count);
         foreach (var replica in shard.Replicas)
+        {
             Write(writer, replica);
+        }
     }
 
     /// <summary>Reads what <see cref="Write(BinaryWriter, Shard)"/> wrote.</summary>
@@ -104,10 +123,16 @@ internal static class SlotMapLayout
         var (name, epoch, master) = (reader.ReadString(), reader.ReadInt64(), ReadNode(reader));
         var count = reader.ReadUInt16();
         if (count > ReplicasMax)
+        {
             throw new InvalidDataException($"A shard is said to have {count} replicas; at most {ReplicasMax} are allowed.");
+        }
+
         var replicas = new ShardNode[count];
         for (var i = 0; i < count; i++)
+        {
             replicas[i] = ReadNode(reader);
+        }
+
         return new Shard(name, epoch, master, replicas);
     }
 
@@ -118,7 +143,9 @@ internal static class SlotMapLayout
         writer.Write(move.To);
         writer.Write((ushort)move.Slots.Count);
         foreach (var range in move.Slots)
+        {
             Write(writer, range);
+        }
     }
 
     private static SlotMove ReadMove(BinaryReader reader)
@@ -126,7 +153,10 @@ internal static class SlotMapLayout
         var (id, from, to) = (reader.ReadString(), reader.ReadString(), reader.ReadString());
         var slots = new SlotRange[reader.ReadUInt16()];
         for (var i = 0; i < slots.Length; i++)
+        {
             slots[i] = ReadRange(reader);
+        }
+
         return new SlotMove(id, from, to, slots);
     }
 

@@ -32,7 +32,10 @@ internal sealed class BootstrapExchange(Machine machine, ClusterState cluster, R
     public void Cron(long nowMs)
     {
         if (cluster.Bootstrap is not { } gathering)
+        {
             return;
+        }
+
         if (cluster.Bootstrapped is null && gathering.TryCreateCluster(_secret, nowMs) is { } founded)
         {
             log.Info("All slots are assigned: starting the cluster");
@@ -47,16 +50,24 @@ internal sealed class BootstrapExchange(Machine machine, ClusterState cluster, R
         }
 
         if (cluster.Bootstrapped is not null)
+        {
             return;
+        }
+
         foreach (var other in gathering.NextPeers(nowMs))
+        {
             Ask(other, gathering.ToGossip());
+        }
     }
 
     /// <summary>Sends this node's bootstrap state to another node and requests that node's state.</summary>
     public void Ask(ShardNode other, string text)
     {
         if (!_asked.Add(other))
+        {
             return;
+        }
+
         var request = RespRequest.Of(new ConnectRequest(other.Host, other.Port, replication.OutgoingTls), CallTimeout, ["CLUSTER", "GATHER", text]) with
         {
             Logins = replication.Credentials.ToCommands(),
@@ -72,13 +83,19 @@ internal sealed class BootstrapExchange(Machine machine, ClusterState cluster, R
         if (answer is not { Kind: RespKind.Bulk } told)
         {
             if (_failed.Add(other))
+            {
                 log.Warning("{0} should join this cluster but does not answer: {1}", other, answer is { } error ? error.Text : "the connection failed");
+            }
+
             return;
         }
 
         _failed.Remove(other);
         if (cluster.Bootstrap is not { } gathering)
+        {
             return;
+        }
+
         try
         {
             var text = told.Text;
@@ -90,7 +107,9 @@ internal sealed class BootstrapExchange(Machine machine, ClusterState cluster, R
             }
 
             if (gathering.MergeGossip(text, other, nowMs))
+            {
                 cluster.Learn(gathering.View());
+            }
         }
         catch (Exception problem) when (problem is FormatException or JsonException or KeyNotFoundException or InvalidOperationException)
         {

@@ -38,7 +38,10 @@ internal sealed class Checkpoints(DataNodeContext context, CommandEngine engine,
         var mark = _marks[session.Id] = new OpenMark(hold, context.MonotonicMs + holdMs, replication.HistoryId, ListServedSlots());
         EndWhenDue(mark);
         if (session.Host is ClientConnection { NextReply: ReplyWait.ByBatch } connection)
+        {
             connection.NextReply = ReplyWait.None;
+        }
+
         reply.Array(6);
         reply.Bulk(mark.HistoryId);
         reply.Integer(replication.Offset);
@@ -74,7 +77,9 @@ internal sealed class Checkpoints(DataNodeContext context, CommandEngine engine,
     public void Forget(ClientSession session)
     {
         if (_marks.Remove(session.Id, out var mark))
+        {
             EndHold(mark);
+        }
     }
 
     /// <inheritdoc/>
@@ -101,17 +106,25 @@ internal sealed class Checkpoints(DataNodeContext context, CommandEngine engine,
         var nodes = view.Shards.SelectMany(shard => shard.Nodes).Select(node => node.ToString()).Union(standing.Members).Union(session.IsRouted ? [standing.Name] : []).ToList();
         reply.Array(nodes.Count);
         foreach (var node in nodes)
+        {
             reply.Bulk(node);
+        }
     }
 
     /// <summary>A slot that is changing its owner is left out: another master may be serving it.</summary>
     private string ListServedSlots()
     {
         if (engine.Cluster is not { View.Map: { } map } cluster)
+        {
             return new SlotRange(0, KeySlot.Count - 1).ToString();
+        }
+
         var owned = map.RangesOf(cluster.ShardName);
         if (!cluster.HoldsAny && !cluster.MayAwaitAny)
+        {
             return string.Join(',', SlotRange.Join(owned));
+        }
+
         var nowMs = engine.Server.TimestampNanoseconds / 1_000_000;
         var unsettled = owned.SelectMany(range => Enumerable.Range(range.First, range.Count)).Where(slot => cluster.Holds(slot) || cluster.IsAwaited(slot, nowMs));
         var excluded = SlotRange.Join(unsettled.Select(slot => new SlotRange(slot, slot)));
@@ -121,12 +134,19 @@ internal sealed class Checkpoints(DataNodeContext context, CommandEngine engine,
     private void EndWhenDue(OpenMark mark)
     {
         if (!gate.Checkpoints.LastsUpTo(mark.Hold))
+        {
             return;
+        }
+
         var remainingMs = mark.UntilMs - context.MonotonicMs;
         if (remainingMs > 0)
+        {
             context.Later(Math.Max(1, remainingMs - TimerSlackMs), () => EndWhenDue(mark));
+        }
         else
+        {
             EndHold(mark);
+        }
     }
 
     private bool EndHold(OpenMark mark)

@@ -14,7 +14,10 @@ internal struct ClockJumpDetector
         var difference = wallMs - steadyMs;
         var change = difference - (_difference ??= difference);
         if (Math.Abs(change) < ToleranceMs)
+        {
             return 0;
+        }
+
         _difference = difference;
         return change;
     }

@@ -13,17 +13,25 @@ internal sealed class ClusterPublishing(DataNodeContext context, CommandEngine e
     public void Send(ReadOnlySpan<byte> channel, ReadOnlySpan<byte> payload)
     {
         if (payload.Length + channel.Length <= BytesMax)
+        {
             context.Shell.Announcer.Post(new MessagePublished(channel.ToArray(), payload.ToArray(), context.ShardName, engine.Replication.IsReplica));
+        }
         else
+        {
             context.Log.Warning("A message of {0} bytes is too large to forward to other shards; their subscribers do not receive it", payload.Length);
+        }
     }
 
     /// <summary>Delivers a message published on another node. Router clients subscribe on one node of every shard, so here they get only this shard's messages.</summary>
     public void Receive(MessagePublished message)
     {
         if (message.ShardName == context.ShardName)
+        {
             engine.PubSub.Publish(message.Channel, message.Payload);
+        }
         else
+        {
             engine.PubSub.PublishFromElsewhere(message.Channel, message.Payload);
+        }
     }
 }

@@ -31,7 +31,9 @@ internal sealed class ConfigurationRewrite
 
         // Warm up the JIT: sentinels send CONFIG REWRITE with each role change, and a failover should not wait for compilation.
         if (settings.Cluster.Enabled)
+        {
             _ = FindChanges();
+        }
     }
 
     /// <summary>Writes the file. Returns an error's text, or null.</summary>
@@ -80,10 +82,16 @@ internal sealed class ConfigurationRewrite
     {
         var changed = FindChanges();
         if (changed.Find(setting => setting.Path.StartsWith(Users, StringComparison.Ordinal) && setting.Path.Count(c => c == '.') > 4) is not null)
+        {
             return "ERR Rewriting config file: a user's name has a dot in it; such users can only be saved in an ACL file";
+        }
+
         var error = Write(() => _file.Write(changed));
         if (error is null && changed.Exists(setting => setting.Path.StartsWith(Users, StringComparison.Ordinal)))
+        {
             _usersSaved();
+        }
+
         return error;
     }
 
@@ -100,16 +108,25 @@ internal sealed class ConfigurationRewrite
         var lines = _engine.Definitions.GetUserLines();
         var wereKept = _settings.Rewritten.Any(path => path.StartsWith(Users, StringComparison.Ordinal));
         if (_settings.Get(Setting.AclFile).Length > 0 || (lines == _usersAtStart && !wereKept))
+        {
             return [];
+        }
+
         var users = lines.Split('\n', StringSplitOptions.RemoveEmptyEntries)
             .Select(line => line.Split(' ', 3))
             .ToDictionary(words => $"{Users}.{Text(words[1])}.rules", words => (string?)Text(words[2]));
 
         // A user with a password file stays declared, so it can only be disabled, not deleted.
         foreach (var name in _settings.Gateway.UserPasswords.Keys)
+        {
             users.TryAdd($"{Users}.{name}.rules", "off");
+        }
+
         foreach (var path in _settings.DeclaredPaths(Users).Where(path => path.EndsWith(".rules", StringComparison.Ordinal)))
+        {
             users.TryAdd(path, null);
+        }
+
         return users.Select(user => (user.Key, user.Value));
     }
 

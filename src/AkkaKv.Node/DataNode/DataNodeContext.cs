@@ -26,9 +26,13 @@ internal sealed record DataNodeContext(NodeSettings Settings, Machine Machine, I
     {
         var keyspace = Shell.Keyspace;
         if (delayMs == 0)
+        {
             Machine.Workers.Run(Post);
+        }
         else
+        {
             Machine.Workers.RunAfter(TimeSpan.FromMilliseconds(delayMs), Post);
+        }
 
         void Post() => keyspace.Post(new ScheduledAction(action));
     }

@@ -30,7 +30,9 @@ internal sealed class DataNodeCore : ITurnRunner, IDisposable
         (_engine, _turn, _replication, _aof) = (_parts.Engine, _parts.Turn, _parts.Replication, _parts.Aof);
         var keyspace = context.Shell.Keyspace;
         if (_fence is not null)
+        {
             _fence.RightChanged += () => keyspace.Post(CheckFence.Instance);
+        }
     }
 
     /// <summary>Begins to load the node's files. Clients are answered LOADING until that is done.</summary>
@@ -77,7 +79,10 @@ internal sealed class DataNodeCore : ITurnRunner, IDisposable
         {
             _replication.EndTurn(_turn.NowMs);
             if (_replication.Quorum.IsOn)
+            {
                 _aof.Commits.ReleaseReady();
+            }
+
             _aof.EndTurn(_replication.Offset);
             _replication.SetKept(_aof.Kept);
             _replication.SetFsynced(_aof.IsEnabled ? _aof.FsyncedReplicationOffset : null);

@@ -25,7 +25,10 @@ internal sealed class DataNodeStop(DataNodeContext context, CommandEngine engine
     public string? Shutdown(ShutdownOptions options)
     {
         if (options.Abort)
+        {
             return "ERR No shutdown in progress.";
+        }
+
         replication.EndStream();
         if ((aof.FlushAtEnd() is not null && !options.Force) || (persistence.SaveAtEnd(options.Save) is not null && !options.Force))
         {
@@ -34,7 +37,10 @@ internal sealed class DataNodeStop(DataNodeContext context, CommandEngine engine
         }
 
         if (options.Now)
+        {
             _replicasDeadline = 0;
+        }
+
         IsStopped = true;
         context.Shell.EndNode();
         return null;
@@ -44,9 +50,13 @@ internal sealed class DataNodeStop(DataNodeContext context, CommandEngine engine
     public void Prepare(PrepareStop request, IMailbox asker)
     {
         if (MustWait(request))
+        {
             context.Later(PollMs, () => Prepare(request, asker));
+        }
         else
+        {
             AnswerAfterReplicas(new StopAnswer(Stop(request)), asker);
+        }
     }
 
     private bool MustWait(PrepareStop request)
@@ -56,7 +66,9 @@ internal sealed class DataNodeStop(DataNodeContext context, CommandEngine engine
 
         // Wait until the successor has been promoted and has answered the last forwarded requests.
         if ((replication.IsFailingOver || engine.Events.AwaitsSuccessor) && context.MonotonicMs < (_handoverDeadline ??= context.MonotonicMs + HandoverMaxMs))
+        {
             return true;
+        }
 
         // The loader must be done with the directory before the next node uses it.
         if (startup.Facts is not null)
@@ -76,11 +88,16 @@ internal sealed class DataNodeStop(DataNodeContext context, CommandEngine engine
         var isForGood = signal is not { Force: false };
 
         if (!isForGood && !IsStopped && ShutdownOnSignal.IsSafe(engine.Settings, request.IsInterrupt) && IsMasterOfSlots)
+        {
             return "its shutdown is configured as 'safe' and no other node has taken over its slots";
+        }
 
         // A second request means that the operator does not want to wait.
         if (signal is { Now: true } || (request.IsForced && _replicasDeadline is not null))
+        {
             _replicasDeadline = 0;
+        }
+
         replication.EndStream();
         var unsaved = IsStopped ? null : Save(signal?.Save, isForGood);
         if (unsaved is not null && signal is { Force: true })
@@ -90,7 +107,10 @@ internal sealed class DataNodeStop(DataNodeContext context, CommandEngine engine
         }
 
         if (unsaved is null)
+        {
             replication.Ended();
+        }
+
         if (unsaved is null || isForGood)
         {
             IsStopped = true;
@@ -109,9 +129,15 @@ internal sealed class DataNodeStop(DataNodeContext context, CommandEngine engine
     {
         string? unsaved = null;
         if (aof.FlushAtEnd() is { } fileError)
+        {
             unsaved = $"the append-only file does not have everything: {fileError}";
+        }
+
         if ((unsaved is null || isForGood) && persistence.SaveAtEnd(savesSnapshot) is { } error)
+        {
             unsaved = $"the data cannot be saved: {error}";
+        }
+
         return unsaved;
     }
 

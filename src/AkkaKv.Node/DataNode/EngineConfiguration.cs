@@ -14,7 +14,9 @@ public static class EngineConfiguration
         var engine = new ServerSettings { UserLines = gateway.UserLines, Commands = gateway.Commands, ClusterSecret = settings.Cluster.Secret };
         settings.Values.CopyTo(engine);
         if (engine.AclFile.Length > 0 && settings.ConfigFile is null)
+        {
             engine.AclFile = Path.GetFullPath(engine.AclFile);
+        }
 
         // By default the other shards keep serving while one shard fails over.
         engine.RequiresFullCoverage = !settings.HasShards;
@@ -31,7 +33,10 @@ public static class EngineConfiguration
             _ => "warning",
         });
         foreach (var (name, value) in settings.Parameters.Concat(settings.Shown))
+        {
             ConfigTable.Find(name)!.Change(engine, value);
+        }
+
         return engine;
     }
 

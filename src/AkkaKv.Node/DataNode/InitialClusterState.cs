@@ -26,7 +26,10 @@ internal static class InitialClusterState
             Bootstrapped = settings.Membership?.Cluster,
         };
         if (cluster.Bootstrap is { } gathering)
+        {
             cluster.Learn(gathering.View());
+        }
+
         return cluster;
     }
 }

@@ -28,18 +28,28 @@ internal sealed class KeyspaceProbe(IMailbox keyspace, IWorkers workers) : IKeys
     {
         IsIdle = false;
         if (_isWaiting)
+        {
             return now - _askedAt;
+        }
+
         var turnCount = _turn?.Engine.Statistics.TurnCount ?? 0;
         if (turnCount != _turnCount)
+        {
             (_turnCount, _progressAt, _quietLooks) = (turnCount, now, 0);
+        }
         else
+        {
             _quietLooks += lateMs > 0 ? QuietChecksMax : 1;
+        }
 
         // An idle keyspace delays no messages, so do not wake it. But if even its cron has not run, it may be starved, so probe it.
         var isBetweenTurns = _turn is { IsUnderWay: false };
         IsIdle = isBetweenTurns && _quietLooks == 0;
         if (isBetweenTurns && _quietLooks < QuietChecksMax)
+        {
             return 0;
+        }
+
         _askedAt = isBetweenTurns ? _progressAt : now - lateMs;
         _isWaiting = true;
 

@@ -50,7 +50,9 @@ internal sealed class KeyspaceTurn(CommandEngine engine, CommitGate commits, Wri
     public void RefreshTime()
     {
         if (Engine.CommandEndedAtNanoseconds - _timeReadAtNanoseconds >= TimeAgeMaxNanoseconds)
+        {
             ReadTime(Engine.CommandEndedAtNanoseconds);
+        }
     }
 
     private void ReadTime(long nanoseconds)
@@ -58,7 +60,9 @@ internal sealed class KeyspaceTurn(CommandEngine engine, CommitGate commits, Wri
         _timeReadAtNanoseconds = nanoseconds;
         NowMs = _clock.UnixMs();
         if (_comparison.Compare(NowMs, _clock.MonotonicMs) is not 0 and var change)
+        {
             Engine.Housekeeping.ClockWasSet(change);
+        }
     }
 
     /// <summary>Whether replies may acknowledge this turn's writes. False if the lease expired meanwhile, after a slow command or a process pause: another master may already have written, and these writes will be lost. With a quorum, <see cref="Commits"/> decides instead, and holds the replies until the next lease.</summary>
@@ -72,9 +76,14 @@ internal sealed class KeyspaceTurn(CommandEngine engine, CommitGate commits, Wri
     {
         Commits.GiveUpQuorum();
         if (Commits.Quorum is not { HoldsReplies: true })
+        {
             return;
+        }
+
         foreach (var session in Engine.Sessions.All)
+        {
             (session.Host as ClientConnection)?.MarkOutputInDoubt();
+        }
     }
 
     /// <summary>Schedules a send at the end of the turn, for output that the connection's own requests did not cause.</summary>
@@ -92,16 +101,22 @@ internal sealed class KeyspaceTurn(CommandEngine engine, CommitGate commits, Wri
     public void SendOutputs()
     {
         if (_withOutput.Count == 0)
+        {
             return;
+        }
 
         // A client blocked on a pop is answered during another client's turn, so its reply must wait until the removal of the element is durable.
         var isAfterWrite = Commits.HasWrittenSince(_positionAtBegin);
         foreach (var connection in _withOutput)
         {
             if (connection.MayAnswer(this))
+            {
                 connection.SendOutput(isAfterWrite, isAboutData: true);
+            }
             else
+            {
                 connection.Close();
+            }
         }
 
         _withOutput.Clear();

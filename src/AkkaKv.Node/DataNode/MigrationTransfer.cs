@@ -55,12 +55,17 @@ internal static class MigrationTransfer
     private static MigrationResult Merge(ValkeyMigrationRetry retry, MigrationResult first, MigrationResult second, int preliminaries)
     {
         if (second.Replies.Take(preliminaries).Any(IsError))
+        {
             return first;
+        }
+
         string[] replies = [.. first.Replies];
         foreach (var (index, reply) in retry.Replies.Zip(second.Replies.Skip(preliminaries)))
         {
             if (!IsError(reply) || reply.StartsWith("-BUSYKEY", StringComparison.Ordinal))
+            {
                 replies[index] = reply;
+            }
         }
 
         return first with { Replies = replies };

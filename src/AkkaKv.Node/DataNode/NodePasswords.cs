@@ -40,13 +40,25 @@ internal sealed class NodePasswords(DataNodeContext context, CommandEngine engin
 
         var users = Settings.Gateway.UserPasswords.ToDictionary();
         if (Settings.SecretFileOf(Password) is not null)
+        {
             users.TryAdd(DefaultUser, Settings.Gateway.Password);
+        }
+
         foreach (var (user, secret) in users)
+        {
             Follow(secret, passwords => SetFromFile(user, passwords));
+        }
+
         if (Settings.SecretFileOf(MasterPassword) is not null)
+        {
             Follow(Settings.Replication.MasterPassword, Passwords.SetMasterPasswordFromFile);
+        }
+
         if (engine.Settings.RequirePass.Length > 0 && !Passwords.IsRequirePassInForce)
+        {
             context.Log.Warning("{0} (requirepass) has no effect: the declared or saved rules of the user default override it. Change that user's password with ACL SETUSER", Password);
+        }
+
         return isOutdated;
     }
 
@@ -54,16 +66,23 @@ internal sealed class NodePasswords(DataNodeContext context, CommandEngine engin
     public void SaveAgain()
     {
         if (HasAclFile)
+        {
             engine.Server.TryWriteAclFile(engine.Settings.AclFile, engine.Definitions.GetUserLines());
+        }
         else if (engine.Server.RewriteConfiguration() is { } error)
+        {
             context.Log.Warning("The replaced passwords could not be removed from the disk; run CONFIG REWRITE. {0}", error);
+        }
     }
 
     /// <summary>Records the configured password after the users were saved to a file.</summary>
     public void Saved()
     {
         if (Settings.ConfigFile is not null)
+        {
             return;
+        }
+
         try
         {
             _record.Write(Encoding.ASCII.GetBytes($"{MarkOf(Password)} {Passwords.SavedDefaultMark}"));
@@ -80,12 +99,17 @@ internal sealed class NodePasswords(DataNodeContext context, CommandEngine engin
     private bool IsSavedPasswordOutdated()
     {
         if (Settings.ConfigFile is not null || !(HasAclFile || IsDefaultUserKept))
+        {
             return false;
+        }
+
         try
         {
             // Keep the saved passwords if the configured one was removed, or if the operator has edited them since the save.
             if (Encoding.ASCII.GetString(_record.Read() ?? []).Split(' ') is [var configured, var saved])
+            {
                 return MarkOf(Password) is { Length: > 0 } now && now != configured && saved == Passwords.SavedDefaultMark;
+            }
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -95,7 +119,10 @@ internal sealed class NodePasswords(DataNodeContext context, CommandEngine engin
 
         // Earlier releases saved users without this record.
         if (IsDefaultUserKept)
+        {
             Saved();
+        }
+
         return false;
     }
 
@@ -108,7 +135,9 @@ internal sealed class NodePasswords(DataNodeContext context, CommandEngine engin
     private void SetFromFile(string user, SecretPair passwords)
     {
         if (Passwords.SetFromFile(user, passwords))
+        {
             context.Log.Info("A password of the user {0} is no longer accepted, because its password file does not have it", user);
+        }
     }
 
     private void Follow(RotatingSecret secret, Action<SecretPair> apply)

@@ -40,7 +40,10 @@ internal sealed class ProcessStatistics(NodeSettings settings, Machine machine, 
     {
         var now = machine.Clock.MonotonicMs;
         if (now >= _usageDueAt)
+        {
             (_usage, _usageDueAt) = (machine.Process.MeasureUsage(), now + UsageAgeMaxMs);
+        }
+
         var (collections, pauses) = machine.Process.Collections;
         return new ProcessCounters(
             traffic.Received, traffic.Sent, _usage.ResidentBytes, _usage.ManagedBytes, _usage.UserTime.TotalSeconds, _usage.SystemTime.TotalSeconds, collections, pauses, traffic.Receives, traffic.Sends);

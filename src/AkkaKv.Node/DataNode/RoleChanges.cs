@@ -27,7 +27,10 @@ internal sealed class RoleChanges(DataNodeContext context, ReplicationController
     public void OnLoaded()
     {
         if (!_agreement.IsPending)
+        {
             replication.ConfirmMaster();
+        }
+
         ShowLoading();
     }
 
@@ -48,11 +51,17 @@ internal sealed class RoleChanges(DataNodeContext context, ReplicationController
     {
         // Ignore the notice while loading; the sentinels repeat it.
         if (heard.IsSelf && replication.IsReplica && startup.Facts is not null)
+        {
             return;
+        }
+
         var change = heard.Change;
         var verdict = _agreement.OnMasterNotice(change, heard.IsSelf, replication.IsReplica);
         if (verdict != RoleDecision.Stay)
+        {
             ShowLoading();
+        }
+
         switch (verdict)
         {
             case RoleDecision.ServeAsMaster:
@@ -74,6 +83,8 @@ internal sealed class RoleChanges(DataNodeContext context, ReplicationController
     public void OnQuorumNodes(QuorumNodesUpdate told)
     {
         if (!replication.IsReplica && told.ShardName == context.ShardName && replication.Quorum.DeclareBySentinel(told.Nodes) is { } problem)
+        {
             context.Log.Warning("Cannot change the quorum members to {0} as the sentinels request: {1}", told.Nodes, problem);
+        }
     }
 }

@@ -44,9 +44,15 @@ internal sealed class RolePolicy(string masterName, bool startsAsMaster, long de
     public RoleDecision OnMasterNotice(MasterChanged change, bool isSelf, bool isReplica)
     {
         if (change.MasterName != masterName || change.ConfigEpoch < _epoch)
+        {
             return RoleDecision.Stay;
+        }
+
         if (!isSelf && !_isConfirmed && _promotedFrom == (change.Host, change.Port))
+        {
             return RoleDecision.Stay;
+        }
+
         var isNews = change.ConfigEpoch > _epoch || !_isConfirmed;
         var isFirst = !_isConfirmed;
         _epoch = change.ConfigEpoch;
@@ -60,7 +66,10 @@ internal sealed class RolePolicy(string masterName, bool startsAsMaster, long de
                 : RoleDecision.Stay;
         }
         if (!isNews || (isReplica && !isFirst))
+        {
             return RoleDecision.Stay;
+        }
+
         IsPending = false;
         return RoleDecision.Follow;
     }
@@ -69,7 +78,10 @@ internal sealed class RolePolicy(string masterName, bool startsAsMaster, long de
     public bool GiveUpWaiting(long now)
     {
         if (!IsPending || now < deadline)
+        {
             return false;
+        }
+
         IsPending = false;
         return true;
     }

@@ -173,7 +173,9 @@ internal sealed class ServerControl(DataNodeContext context, NodePersistence per
     public void Greet(ShardNode other)
     {
         if (parts.Engine.Cluster is { } cluster)
+        {
             parts.Bootstrap?.Ask(other, cluster.DescribeNodes());
+        }
     }
 
     /// <inheritdoc/>

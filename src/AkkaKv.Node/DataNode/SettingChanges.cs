@@ -26,17 +26,25 @@ internal sealed class SettingChanges(
         persistence.AddEffects(_effects);
         replication.AddEffects(_effects);
         foreach (var (name, _) in context.Settings.Parameters)
+        {
             _effects.Apply(ConfigTable.Find(name)!);
+        }
+
         _rewrite = new ConfigurationRewrite(context.Machine.Disk, context.Settings, turn.Engine, passwords.Saved);
         if (hasReplacedPasswords)
+        {
             passwords.SaveAgain();
+        }
     }
 
     /// <summary>Applies a parameter that CONFIG SET has changed. Returns an error text, or null.</summary>
     public string? Change(ConfigParameter setting)
     {
         if (setting.Is(SettingTraits.NoEffect) && _namedInLog.Add(setting))
+        {
             context.Log.Info("CONFIG SET {0} is accepted, but the parameter has no effect here", setting.Name);
+        }
+
         tls.Touch(setting);
         return _effects.Apply(setting);
     }
@@ -68,6 +76,8 @@ internal sealed class SettingChanges(
             replication.ApplyOutputLimit(ClientOutputLimits.Of(InForce, "slave"));
         });
         if (context.Settings.HasShards)
+        {
             _effects.On(Setting.ClusterNodeTimeoutMs, timeout => status.NodeTimeoutMs = timeout);
+        }
     }
 }

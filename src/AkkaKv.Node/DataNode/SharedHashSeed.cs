@@ -18,7 +18,10 @@ internal static class SharedHashSeed
     {
         var secret = cluster.Secret.Current;
         if (_last is { } last && last.Secret == secret && last.Name == cluster.Name)
+        {
             return last.Seed;
+        }
+
         var bytes = Rfc2898DeriveBytes.Pbkdf2(secret, Encoding.UTF8.GetBytes($"hash seed of {cluster.Name}"), Iterations, HashAlgorithmName.SHA256, sizeof(ulong));
         return (_last = new Derivation(secret, cluster.Name, BinaryPrimitives.ReadUInt64BigEndian(bytes))).Seed;
     }

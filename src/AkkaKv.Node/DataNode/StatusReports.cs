@@ -22,16 +22,24 @@ internal sealed class StatusReports(DataNodeContext context, CommandEngine engin
     public void Report()
     {
         if (!context.Settings.Cluster.Enabled)
+        {
             return;
+        }
 
         // Make routers hold new requests for the successor. If a sentinel requested the failover, it has notified them already.
         if (replication.IsFailingOver && !_wasFailingOver)
+        {
             context.Shell.Announcer.Post(new HandoverNotice(context.ShardName));
+        }
+
         _wasFailingOver = replication.IsFailingOver;
 
         var (status, now) = (ReadStatus(), context.MonotonicMs);
         if (status == _reported && now - _reportedAt < NodeAnnouncer.RepeatInterval.TotalMilliseconds)
+        {
             return;
+        }
+
         (_reported, _reportedAt) = (status, now);
         context.Shell.Announcer.Post(status);
     }
@@ -41,7 +49,10 @@ internal sealed class StatusReports(DataNodeContext context, CommandEngine engin
     {
         var master = replication.Upstream;
         if (replication.Quorum.Report is var quorum && quorum != _quorum.Report)
+        {
             _quorum = (quorum, quorum?.ToString() ?? "");
+        }
+
         return new DataNodeStatus(
             context.Settings.Gateway.ReachableHost,
             context.Settings.Gateway.ReachablePort,

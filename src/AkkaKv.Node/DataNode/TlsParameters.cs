@@ -19,7 +19,10 @@ internal sealed class TlsParameters(TlsContext tls)
     public string? Apply(ServerSettings inForce)
     {
         if (!_isTouched)
+        {
             return null;
+        }
+
         _isTouched = false;
         try
         {

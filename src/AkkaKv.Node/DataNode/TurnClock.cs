@@ -24,11 +24,19 @@ internal sealed class TurnClock(CommandEngine engine, IClock clock, IProcess pro
         statistics.TurnCount++;
         statistics.TurnTime += elapsed;
         if (elapsed > statistics.LongestTurn)
+        {
             statistics.LongestTurn = elapsed;
+        }
+
         if (_processorTime == 0)
+        {
             return;
+        }
+
         var used = TimeSpan.FromTicks((process.ThreadProcessorNanoseconds - _processorTime) / TimeSpan.NanosecondsPerTick);
         if (used > statistics.LongestTurnProcessorTime)
+        {
             statistics.LongestTurnProcessorTime = used;
+        }
     }
 }

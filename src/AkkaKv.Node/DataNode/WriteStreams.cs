@@ -21,7 +21,10 @@ internal sealed class WriteStreams(ReplicationController replication, NodeAof ao
     public void Append(ReadOnlySpan<byte> bytes)
     {
         if (!replication.IsReplica)
+        {
             replication.Append(bytes);
+        }
+
         aof.Stream?.Append(bytes, NowMs);
         Moving?.Append(bytes);
     }
@@ -30,7 +33,9 @@ internal sealed class WriteStreams(ReplicationController replication, NodeAof ao
     public void AppendForReplicas(ReadOnlySpan<byte> bytes)
     {
         if (!replication.IsReplica)
+        {
             replication.Append(bytes);
+        }
     }
 
     /// <inheritdoc/>

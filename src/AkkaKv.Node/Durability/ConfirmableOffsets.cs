@@ -24,7 +24,10 @@ internal sealed class ConfirmableOffsets(ShardQuorum quorum)
     {
         var kept = offset ?? long.MaxValue;
         if (kept == _kept)
+        {
             return false;
+        }
+
         Volatile.Write(ref _kept, kept);
         return true;
     }
@@ -34,7 +37,10 @@ internal sealed class ConfirmableOffsets(ShardQuorum quorum)
     {
         Volatile.Write(ref _fsynced, offset ?? -1);
         if (_fsyncAwaited < 0 || (offset is { } reached && reached < _fsyncAwaited))
+        {
             return false;
+        }
+
         _fsyncAwaited = -1;
         return true;
     }
@@ -43,13 +49,17 @@ internal sealed class ConfirmableOffsets(ShardQuorum quorum)
     public void DataReplaced()
     {
         if (Fsynced is not null)
+        {
             Volatile.Write(ref _fsynced, 0);
+        }
     }
 
     /// <summary>The master has asked for a confirmation of this offset.</summary>
     public void AckRequested(long offset)
     {
         if (Fsynced is not null)
+        {
             _fsyncAwaited = offset;
+        }
     }
 }

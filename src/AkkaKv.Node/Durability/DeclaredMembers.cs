@@ -20,17 +20,29 @@ internal sealed class DeclaredMembers(QuorumSettings settings)
         foreach (var word in nodes.Split(' ', StringSplitOptions.RemoveEmptyEntries))
         {
             if (!HostPort.TryParse(word, out var node))
+            {
                 return $"'{word}' is not host:port";
+            }
+
             if (declared.Contains(node.ToString()))
+            {
                 return $"{node} is listed twice";
+            }
+
             declared.Add(node.ToString());
         }
 
         if (settings.IsOn != declared.Count > 0)
+        {
             return $"a quorum is turned {(settings.IsOn ? "off" : "on")} by akkakv.replication.quorum.nodes and a restart of all data nodes";
+        }
+
         var isLending = mayLend && declared.Count >= Math.Max(ZonePlanner.LenderMembersMin, settings.NodesMin - 1);
         if (declared.Count < settings.NodesMin && settings.IsOn && !isLending)
+        {
             return string.Create(CultureInfo.InvariantCulture, $"the quorum needs at least {settings.NodesMin} data nodes (akkakv.replication.quorum.min-nodes)");
+        }
+
         Names = declared;
         return null;
     }

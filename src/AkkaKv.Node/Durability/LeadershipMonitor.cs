@@ -28,7 +28,10 @@ internal sealed class LeadershipMonitor
 
         var isCutOff = leadership is { IsCutOff: true };
         if (isCutOff && !_wasCutOff)
+        {
             log.Warning("This master does not hear from a majority of its data nodes. The sentinels replace it if the others can serve without it. Check those nodes and the network to them");
+        }
+
         _wasCutOff = isCutOff;
 
         _unprovenSince = leadership is { IsMarked: false, IsPastForgotten: true } ? _unprovenSince ?? now : null;

@@ -29,23 +29,37 @@ internal sealed class MasterReplacementMonitor(WriteFence? fence, ILog log)
         }
 
         if (nowMs - (_troubledSince ??= nowMs) < TroubleMs)
+        {
             return;
+        }
+
         _troubledSince = nowMs;
         if (problem != _loggedProblem)
+        {
             log.Warning("This master {0}.{1}", problem, isBlocked ? " It asks the sentinels to promote another node." : "");
+        }
+
         _loggedProblem = problem;
         if (isBlocked)
+        {
             fence?.RequestReplacement();
+        }
     }
 
     /// <summary>To be called several times a second: a master that does not lead yet gives way to a member that has more data.</summary>
     public void CheckForMemberAhead(QuorumLeadership? leadership, long nowMs)
     {
         if (leadership is not { IsMarked: false, MemberAhead: { } superior } || nowMs - _madeRoomAt < RequestIntervalMs)
+        {
             return;
+        }
+
         _madeRoomAt = nowMs;
         if (superior != _superior)
+        {
             log.Warning("{0} has more data than this master, which asks the sentinels to promote another node", superior);
+        }
+
         _superior = superior;
         fence?.RequestReplacement();
     }

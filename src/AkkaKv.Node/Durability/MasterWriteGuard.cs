@@ -36,12 +36,21 @@ internal sealed class MasterWriteGuard(WriteFence? fence, ShardQuorum quorum, Fu
     public void Refresh(bool isReplica, bool isReady)
     {
         if (fence is null)
+        {
             return;
+        }
+
         var right = isReplica ? WriteRight.Granted : quorum.GetWriteRight(fence.GetWriteRight(), isReady, dropReplicas);
         if (quorum.IsOn)
+        {
             ShowQuorum(fence, right, isReplica);
+        }
+
         if (right == _right)
+        {
             return;
+        }
+
         _right = right;
         _hasChanged = true;
         engine().Pause.AwaitsLease = right == WriteRight.Awaited;

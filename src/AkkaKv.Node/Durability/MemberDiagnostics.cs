@@ -24,7 +24,9 @@ internal sealed class MemberDiagnostics
     public void Attach(long number, string name)
     {
         if (_byName.TryGetValue(name, out var member))
+        {
             _byConnection[number] = member;
+        }
     }
 
     /// <summary>The connection is gone.</summary>
@@ -34,7 +36,9 @@ internal sealed class MemberDiagnostics
     public void Acknowledge(long number, long offset)
     {
         if (_byConnection.TryGetValue(number, out var member))
+        {
             member.Confirmed = Math.Max(member.Confirmed, offset);
+        }
     }
 
     /// <summary>Why a master that does not lead yet has to wait, and what to do about it; null: enough members are connected.</summary>
@@ -49,10 +53,16 @@ internal sealed class MemberDiagnostics
         var inDoubt = connected.Where(name => hasPast && !(name == self.Name ? self.IsWhole : _byName[name].IsWhole)).ToList();
         var majority = (members.Count / 2) + 1;
         if (connected.Count - inDoubt.Count >= majority)
+        {
             return null;
+        }
+
         var count = string.Create(CultureInfo.InvariantCulture, $"serves nothing: {connected.Count} of {members.Count} data nodes are connected");
         if (inDoubt.Count == 0)
+        {
             return string.Create(CultureInfo.InvariantCulture, $"{count}, and {majority} are needed. Start the others");
+        }
+
         var advice = connected.Count < members.Count ? "Start the others; if their data are gone, send" : "Send";
         return string.Create(
             CultureInfo.InvariantCulture,

@@ -70,7 +70,9 @@ internal sealed class MemberStateJournal(QuorumMemberState standing, Replication
     public void Begin()
     {
         if (_memory is { } memory)
+        {
             standing.Restore(0, memory.Members, isWhole: false);
+        }
     }
 
     /// <summary>Compares the loaded files with quorum.json.</summary>
@@ -87,15 +89,25 @@ internal sealed class MemberStateJournal(QuorumMemberState standing, Replication
         standing.Restore(verdict.MemberState?.Epoch ?? 0, verdict.MemberState?.Members ?? _memory?.Members ?? [], verdict.Kind == StartupDataState.Whole);
         standing.Loaded(history.Offset);
         if (_files.IsAppendOnly && verdict.KeepsHistory)
+        {
             (_keptBy, _keptUntil) = (_memory!.KeptBy == DurabilityLevel.Disk ? DurabilityLevel.Disk : DurabilityLevel.System, history.Offset);
+        }
 
         var line = text.Start(verdict.Kind, standing.Epoch, history.Offset);
         if (verdict.Kind is StartupDataState.FirstStart or StartupDataState.Whole)
+        {
             log.Info("{0}", line);
+        }
         else
+        {
             log.Warning("{0}", line);
+        }
+
         if (standing.IsWhole && _files.Age >= OldFilesAge)
+        {
             log.Warning("{0}", text.OldFiles(_files.Age));
+        }
+
         CaptureMemberState(verdict.KeepsHistory ? verdict.MemberState!.MarkedAt : history.Offset);
         Write(Change.Weakens);
     }
@@ -107,22 +119,36 @@ internal sealed class MemberStateJournal(QuorumMemberState standing, Replication
     {
         // A master that still waits to learn its role keeps no stream. It confirms nothing, and its files stay as they were loaded.
         if (_current is null || !history.Buffer.IsActive)
+        {
             return;
+        }
+
         _keptUntil = offset ?? 0;
         if (offset >= _settlesAt && !_hasEnded)
+        {
             _earlier.Clear();
+        }
+
         if (by > _keptBy)
         {
             // Writes confirmed at the weaker durability level must first reach the stronger one.
             if (_upgrade?.By != by)
+            {
                 _upgrade = (by, history.Offset);
+            }
+
             if (_keptUntil < _upgrade.Value.At)
+            {
                 return;
+            }
         }
 
         _upgrade = null;
         if (by == _keptBy)
+        {
             return;
+        }
+
         var change = by < _keptBy ? Change.Weakens : Change.Strengthens;
         _keptBy = by;
         Write(change);
@@ -135,7 +161,9 @@ internal sealed class MemberStateJournal(QuorumMemberState standing, Replication
     public void FollowHistory()
     {
         if (_current is { } current && history.Id != _currentId)
+        {
             Advance(current.MarkedAt, settlesAt: history.Offset + 1);
+        }
     }
 
     /// <summary>A full resynchronisation has replaced the data in memory. The files still have the old data.</summary>
@@ -151,7 +179,10 @@ internal sealed class MemberStateJournal(QuorumMemberState standing, Replication
     public void Ended(int streamDatabase)
     {
         if (_current is null || _hasEnded)
+        {
             return;
+        }
+
         _hasEnded = true;
         _end = (history.Offset, streamDatabase);
         Write(Change.Strengthens);
@@ -161,7 +192,10 @@ internal sealed class MemberStateJournal(QuorumMemberState standing, Replication
     public void Retry(long nowMs)
     {
         if (_problem is null || nowMs - _retriedAt < RetryEveryMs)
+        {
             return;
+        }
+
         _retriedAt = nowMs;
         Write(_isBlocked ? Change.Weakens : Change.Strengthens);
     }
@@ -169,9 +203,15 @@ internal sealed class MemberStateJournal(QuorumMemberState standing, Replication
     private void Advance(long markedAt, long settlesAt)
     {
         if (_current is not { } former)
+        {
             return;
+        }
+
         if (_earlier.Count == EarlierMax)
+        {
             _earlier.RemoveAt(0);
+        }
+
         _earlier.Add(former);
         _settlesAt = settlesAt;
         CaptureMemberState(markedAt);
@@ -203,7 +243,10 @@ internal sealed class MemberStateJournal(QuorumMemberState standing, Replication
         }
 
         if (_problem is not null)
+        {
             log.Warning("{0} can be written again, and this node confirms writes as usual.", file.FilePath);
+        }
+
         (_problem, _isBlocked) = (null, false);
     }
 

@@ -17,7 +17,10 @@ internal sealed class OverwriteGuard(ShardQuorum quorum, ReplicationHistory hist
     {
         var place = (history.Id, history.Offset);
         if (!quorum.IsOn || place == _keptAside || !quorum.HasKeys || !OverwriteRules.MayLoseWrites(quorum.MemberState, masterEpoch, masterId == history.Id))
+        {
             return null;
+        }
+
         var problem = keepAside($"the master of epoch {masterEpoch} replaces them, and may lack writes that this node has (epoch {quorum.MemberState.Epoch}, offset {history.Offset})");
         _keptAside = problem is null ? place : null;
         return problem;

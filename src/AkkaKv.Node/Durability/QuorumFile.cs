@@ -45,9 +45,14 @@ internal sealed class QuorumFile(IDisk disk, string directory)
     {
         var bytes = JsonSerializer.SerializeToUtf8Bytes(memory, QuorumJson.Default.QuorumFileContent);
         if (isDurable)
+        {
             _file.Write(bytes);
+        }
         else
+        {
             _file.WriteWithoutSync(bytes);
+        }
+
         _isUnsynced = !isDurable;
     }
 
@@ -55,7 +60,10 @@ internal sealed class QuorumFile(IDisk disk, string directory)
     public void SyncInBackground(IWorkers workers)
     {
         if (!_isUnsynced)
+        {
             return;
+        }
+
         _isUnsynced = false;
         workers.RunLong("quorum-fsync", TrySync);
     }

@@ -139,7 +139,10 @@ internal sealed class ShardQuorum : IReplyQuorum
     private string? Declare(string nodes, bool mayLend)
     {
         if (_declared.Change(nodes, mayLend) is { } problem)
+        {
             return problem;
+        }
+
         _leadership?.Declare(_declared.Names);
         return null;
     }
@@ -148,9 +151,13 @@ internal sealed class ShardQuorum : IReplyQuorum
     public void Start()
     {
         if (_journal is { } journal)
+        {
             journal.Begin();
+        }
         else if (_file.Exists)
+        {
             _file.Remove();
+        }
     }
 
     /// <summary>Whether the node last ran as a member since this machine started.</summary>
@@ -186,13 +193,21 @@ internal sealed class ShardQuorum : IReplyQuorum
     public void RoleChanged(bool isMaster)
     {
         if (!IsBlocked)
+        {
             _leadership?.Count(_kept ?? _history.Offset);
+        }
+
         if (_leadership is not null)
+        {
             _host.LeadershipEnded();
+        }
+
         (_lease, _unmarkedSince, _incompleteSince, ServesByLease) = (null, null, null, false);
         _leadership = IsOn && isMaster ? new QuorumLeadership(MemberState, _keepsMembers && MemberState.IsOn ? MemberState.Members : _declared.Names) { KeepsMembers = _keepsMembers } : null;
         if (isMaster)
+        {
             MemberState.BecomeMaster(_history.Offset);
+        }
     }
 
     /// <summary>Decides whether this master may write, given its lease and the state of the quorum.</summary>
@@ -209,18 +224,32 @@ internal sealed class ShardQuorum : IReplyQuorum
     private WriteRight CheckLease(WriteRight byLease, bool isReady, Action dropReplicas)
     {
         if (_leadership is not { } leadership || byLease != WriteRight.Granted)
+        {
             return byLease;
+        }
+
         if (IsBlocked)
+        {
             return WriteRight.Refused;
+        }
+
         if (!isReady || _fence?.Quorum is not { } lease)
+        {
             return WriteRight.Awaited;
+        }
+
         if (lease != _lease)
         {
             if (lease.Epoch != _lease?.Epoch)
+            {
                 _roll = new MemberDiagnostics();
+            }
+
             _lease = lease;
             if (leadership.Lead(lease.Epoch, lease.HasPast, lease.IsEstablished))
+            {
                 dropReplicas();
+            }
         }
 
         if (leadership.IsMarked)
@@ -243,11 +272,20 @@ internal sealed class ShardQuorum : IReplyQuorum
     public string? Refuses(ReplicaHandshake handshake, SyncDecision decision)
     {
         if (!IsOn)
+        {
             return null;
+        }
+
         if (_leadership is not { } leadership)
+        {
             return QuorumLeadership.ReplicaAdmits(handshake, decision) ? null : QuorumLeadership.NotReadyError;
+        }
+
         if (handshake.Member is { } member && leadership.Members.Contains(member.Name) && _roll.RecordRequest(member, Now) is { } confirmed)
+        {
             _log.Warning("{0}", MemberStateMessages.Regressed(member.Name, confirmed, member.Position.Offset));
+        }
+
         leadership.HasKeys = HasKeys;
         leadership.RecordPosition(handshake, decision, _history.Offset);
         Advance();
@@ -259,7 +297,9 @@ internal sealed class ShardQuorum : IReplyQuorum
     {
         _leadership?.Attach(number, handshake);
         if (handshake.Member is { } member)
+        {
             _roll.Attach(number, member.Name);
+        }
     }
 
     /// <summary>A replica is gone.</summary>
@@ -286,10 +326,16 @@ internal sealed class ShardQuorum : IReplyQuorum
     public void ApplyPendingMark()
     {
         if (_passing is not { } mark)
+        {
             return;
+        }
+
         _passing = null;
         if (_journal is not { } journal)
+        {
             return;
+        }
+
         MemberState.ApplyMark(mark);
         journal.Marked();
     }
@@ -298,7 +344,10 @@ internal sealed class ShardQuorum : IReplyQuorum
     public void DataReplaced(long masterEpoch, IReadOnlyList<string> members)
     {
         if (_journal is not { } journal)
+        {
             return;
+        }
+
         MemberState.DataReplaced(masterEpoch, members);
         journal.DataReplaced();
     }
@@ -308,17 +357,28 @@ internal sealed class ShardQuorum : IReplyQuorum
     {
         _journal?.FollowHistory();
         if (_leadership is not { Epoch: > 0 } leadership)
+        {
             return;
+        }
 
         // After the lease has expired, a successor may be bootstrapping the shard. A mark would rank this node above it, whatever data it has.
         var mayMark = leadership.IsMarked || _fence?.RemainingMs() is null or > 0;
         while (mayMark && !IsBlocked && leadership.NextMark() is { } mark)
+        {
             Append(leadership, mark);
+        }
+
         if (IsBlocked)
+        {
             return;
+        }
+
         leadership.Count(_kept ?? _history.Offset);
         if (leadership.IsToBeEstablished)
+        {
             _fence?.Establish();
+        }
+
         _incompleteSince = leadership.CountPresent() >= leadership.Majority ? null : _incompleteSince ?? Now;
     }
 
@@ -343,7 +403,10 @@ internal sealed class ShardQuorum : IReplyQuorum
         leadership.Marked(mark, _history.Offset);
         _journal!.Marked();
         if (!isFirst)
+        {
             return;
+        }
+
         _log.Info("This master is up to date with a majority of the {0} data nodes, and leads epoch {1}", mark.Members.Count, mark.Epoch);
 
         // The next turn resumes the requests that were waiting for the first mark.

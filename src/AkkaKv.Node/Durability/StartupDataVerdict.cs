@@ -54,32 +54,54 @@ internal sealed record StartupDataVerdict(StartupDataState Kind, MemberStateAtMa
     public static StartupDataVerdict Of(QuorumFileContent? memory, LoadedFiles files, string boot)
     {
         if (memory is null or { Epoch: 0, IsWhole: false, Members.Count: 0 })
+        {
             return new(files.HasKeys ? StartupDataState.NoRecord : StartupDataState.FirstStart);
+        }
+
         if (files is { History: null, HasKeys: false })
+        {
             return new(StartupDataState.NoData);
+        }
 
         var standing = files.History is { } history ? memory.Find(history, files.Offset) : null;
         var kind = standing is null ? StartupDataState.OtherFiles : Compare(memory, files, boot);
         if (kind == StartupDataState.OtherFiles && files.HasKeys && memory is { EndedAt: not null, IsWhole: true, KeptBy: not DurabilityLevel.Memory })
+        {
             kind = StartupDataState.Replaced;
+        }
+
         if (kind == StartupDataState.Whole && !(memory.IsWhole && standing!.IsWhole))
+        {
             kind = StartupDataState.NotReadmitted;
+        }
+
         return new(kind, standing);
     }
 
     private static StartupDataState Compare(QuorumFileContent memory, LoadedFiles files, string boot)
     {
         if (files.Offset >= memory.EndedAt)
+        {
             return StartupDataState.Whole;
+        }
+
         if (memory.KeptBy == DurabilityLevel.Memory)
+        {
             return memory.EndedAt is null ? StartupDataState.MemoryLost : StartupDataState.OtherFiles;
+        }
+
         if (!files.IsAppendOnly)
+        {
             return StartupDataState.OtherFiles;
+        }
 
         // After a loss of power the node's own file may be shorter than it was, unless it was fsynced at the stop.
         var hasLostCache = memory.KeptBy == DurabilityLevel.System && (boot.Length == 0 || memory.Boot != boot);
         if (files.Offset < (memory.KeptUntil ?? memory.EndedAt) && !(hasLostCache && memory.EndedAt is null))
+        {
             return StartupDataState.OtherFiles;
+        }
+
         return hasLostCache ? StartupDataState.MachineRestarted : StartupDataState.Whole;
     }
 }

@@ -39,7 +39,9 @@ internal sealed class WriteFence(IClock clock)
         get
         {
             lock (_gate)
+            {
                 return _reign;
+            }
         }
     }
 
@@ -99,7 +101,10 @@ internal sealed class WriteFence(IClock clock)
         lock (_gate)
         {
             if (_reign.Term != term)
+            {
                 return;
+            }
+
             if (slotMap > _slotMapNeeded && SlotMapKnown >= _slotMapNeeded && _heldUntil > long.MinValue)
             {
                 Volatile.Write(ref _formerSlotMapNeeded, _slotMapNeeded);
@@ -108,7 +113,10 @@ internal sealed class WriteFence(IClock clock)
 
             // Written first, so that a thread that sees the new expiry time also sees its epoch.
             if (quorum != _quorum)
+            {
                 Volatile.Write(ref _quorum, quorum);
+            }
+
             Volatile.Write(ref _slotMapNeeded, slotMap);
             Volatile.Write(ref _heldUntil, heldUntil);
             Volatile.Write(ref _refusesFrom, refusesFrom);

@@ -44,15 +44,24 @@ internal sealed class LeaseKeeper(NodeSettings settings, WriteFence fence, Senti
     {
         var reign = fence.Current;
         if (reign.Term == _term)
+        {
             return;
+        }
+
         if (_lease is { } former)
+        {
             sentinels.TellAll(former.Return());
+        }
+
         _term = reign.Term;
         _right = WriteRight.Granted;
         _lease = null;
         _successor.End();
         if (!reign.IsMaster)
+        {
             return;
+        }
+
         _firstAwaitedSince = Now;
         var gateway = settings.Gateway;
         _lease = new WriteLease(
@@ -64,21 +73,29 @@ internal sealed class LeaseKeeper(NodeSettings settings, WriteFence fence, Senti
     public void OnGrant(LeaseGrant grant)
     {
         if (_lease is not { } lease)
+        {
             return;
+        }
+
         var due = lease.NextDeadline;
         lease.OnGrant(grant, Now);
         Publish(lease);
 
         // The reply may require asking the sentinels again at once.
         if (lease.NextDeadline < due)
+        {
             ScheduleNext(lease);
+        }
     }
 
     /// <summary>Asks the sentinels to record that the shard acknowledges writes by a quorum from now on.</summary>
     public void Establish()
     {
         if (_lease is not { Establishes: false } lease)
+        {
             return;
+        }
+
         lease.Establishes = true;
         lease.AskSoon(Now);
         Ask();
@@ -88,7 +105,9 @@ internal sealed class LeaseKeeper(NodeSettings settings, WriteFence fence, Senti
     public void RequestReplacement()
     {
         if (_lease is { } lease)
+        {
             _successor.RequestReplacement(lease);
+        }
     }
 
     /// <summary>Asks the sentinels to let a replica take over, and calls back when that has happened or cannot be done.</summary>
@@ -97,10 +116,16 @@ internal sealed class LeaseKeeper(NodeSettings settings, WriteFence fence, Senti
     private void Ask()
     {
         if (_lease is not { } lease)
+        {
             return;
+        }
+
         lease.IsDirect = _isDirect;
         if (lease.Ask(Now) is { } request)
+        {
             sentinels.TellAll(request with { Beacon = _beacon, ClusterId = fence.ClusterId });
+        }
+
         Publish(lease);
         ScheduleNext(lease);
     }
@@ -123,13 +148,23 @@ internal sealed class LeaseKeeper(NodeSettings settings, WriteFence fence, Senti
         }
 
         if (right == _right && !isNews)
+        {
             return;
+        }
+
         if (right == _right)
+        {
             log.Debug("The lease has epoch {0}", quorum?.Epoch ?? 0);
+        }
         else if (right == WriteRight.Refused)
+        {
             log.Warning("No majority of the sentinels grants this master a lease: writes are refused. Check the sentinels and the network to them");
+        }
         else if (_right == WriteRight.Refused && right == WriteRight.Granted)
+        {
             log.Info("A majority of the sentinels has granted this master a lease: writes are accepted again");
+        }
+
         _right = right;
 
         // Notify on a worker. On this thread the keyspace would run inline, including all messages that reach it meanwhile, and the lease would not be renewed.
@@ -141,6 +176,8 @@ internal sealed class LeaseKeeper(NodeSettings settings, WriteFence fence, Senti
     {
         var gateway = settings.Gateway;
         if (gateway.AnnouncePort == 0 || gateway.AnnouncePort == gateway.Port || gateway.AnnouncePort == gateway.TlsPort)
+        {
             machine.Network.IsOwnHost(gateway.ReachableHost, isOwn => turns.Post(() => _isDirect = isOwn));
+        }
     }
 }

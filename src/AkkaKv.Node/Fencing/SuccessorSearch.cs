@@ -16,9 +16,14 @@ internal sealed class SuccessorSearch(SentinelRefs sentinels, ITurnScheduler tur
     public void RequestReplacement(WriteLease lease)
     {
         if (_notAsked.Count == 0)
+        {
             QueueAll();
+        }
+
         if (_notAsked.TryDequeue(out var next))
+        {
             next.Post(lease.HandOver() with { LacksData = true });
+        }
     }
 
     /// <summary>Begins a handover because the process is about to end.</summary>
@@ -44,7 +49,9 @@ internal sealed class SuccessorSearch(SentinelRefs sentinels, ITurnScheduler tur
     private void QueueAll()
     {
         foreach (var sentinel in sentinels.All)
+        {
             _notAsked.Enqueue(sentinel);
+        }
     }
 
     private void AskNext(WriteLease? lease)

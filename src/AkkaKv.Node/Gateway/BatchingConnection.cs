@@ -65,7 +65,10 @@ internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounte
         if (Batch.Count == 0 && ProtocolError is null && !HasInputLeft)
         {
             if (IsWithinQueryLimit(engine, InputEnd - InputStart) && TakeLarge(engine))
+            {
                 return true;
+            }
+
             Close();
             return false;
         }
@@ -89,7 +92,10 @@ internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounte
     private static bool IsWithinQueryLimit(CommandEngine engine, long bytes)
     {
         if (bytes <= engine.Settings.QueryBufferLimit)
+        {
             return true;
+        }
+
         engine.Statistics.RecordQueryLimitDisconnection();
         return false;
     }
@@ -119,7 +125,10 @@ internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounte
     protected void LogInByCertificate(CommandEngine engine, ClientSession session, long nowMs)
     {
         if (!_isFirstBatch)
+        {
             return;
+        }
+
         _isFirstBatch = false;
         CertificateLogin.Apply(engine, session, CertifiedNames, Batch, nowMs);
     }
@@ -128,14 +137,19 @@ internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounte
     public void FinishBatch()
     {
         if (Interlocked.CompareExchange(ref _baton, DoneDuringPost, Posted) != Posted)
+        {
             ContinueReceiving();
+        }
     }
 
     /// <summary>Releases the large argument once it is no longer needed or the store owns it, so that its memory is not counted twice.</summary>
     protected void DropLarge()
     {
         if (_large is null)
+        {
             return;
+        }
+
         ForgetElsewhere();
         Interlocked.Exchange(ref _large, null)?.Release();
     }
@@ -144,7 +158,10 @@ internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounte
     protected override bool OnReceivedElsewhere()
     {
         if (_large is not { } large)
+        {
             return false;
+        }
+
         _parser.ReceivedElsewhere(large.Address);
         return OnInput();
     }
@@ -154,9 +171,15 @@ internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounte
     {
         var length = _parser.AwaitedLength;
         if (length < LargeValue.LengthMin || InputEnd - InputStart < LargePrefixBytesMin || !_parser.MayReceiveElsewhere)
+        {
             return true;
+        }
+
         if (!IsWithinQueryLimit(engine, _parser.AwaitedOffset + (long)length))
+        {
             return false;
+        }
+
         try
         {
             var large = engine.Store.CreateLargeValue(length);
@@ -170,7 +193,10 @@ internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounte
 
         // Closing drops the value, but the closing thread may have checked before it was set.
         if (!IsClosed)
+        {
             return true;
+        }
+
         Interlocked.Exchange(ref _large, null)?.Release();
         return false;
     }

@@ -19,14 +19,18 @@ public sealed class BusyScriptResponder(IClock clock)
     internal void Announce(ClientConnection connection)
     {
         lock (_gate)
+        {
             _opening.Add(connection);
+        }
     }
 
     /// <summary>Claims a registered connection to begin its session; false if it has already begun.</summary>
     internal bool TakeAnnounced(ClientConnection connection)
     {
         lock (_gate)
+        {
             return _opening.Remove(connection);
+        }
     }
 
     /// <summary>Answers the requests that have arrived. Called on the keyspace's turn, from inside a long script.</summary>
@@ -34,18 +38,29 @@ public sealed class BusyScriptResponder(IClock clock)
     {
         var now = clock.MonotonicMs;
         if (now - _servedAt < IntervalMs)
+        {
             return;
+        }
+
         _servedAt = now;
         EpollLoop.HandOffLoop();
         ClientConnection[] opening;
         lock (_gate)
+        {
             opening = [.. _opening];
+        }
+
         foreach (var connection in opening)
+        {
             connection.BeginIfAnnounced(turn);
+        }
+
         foreach (var session in turn.Engine.Sessions.All)
         {
             if (session.Host is ClientConnection connection && !HasUnsafeOutput(session, turn))
+            {
                 connection.AnswerWhileBusy(turn);
+            }
         }
     }
 

@@ -59,7 +59,10 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
         get
         {
             if (IsClosed)
+            {
                 return default;
+            }
+
             var received = InputEnd - (_executedFrom < 0 ? InputStart : _executedFrom);
             return new(received + ElsewhereBytes, Buffer.Length - received, UnsentBytes + (_held?.Output.Length ?? 0));
         }
@@ -80,7 +83,9 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
     public void BeginIfAnnounced(KeyspaceTurn turn)
     {
         if (_context.Desk.TakeAnnounced(this))
+        {
             Begin(turn);
+        }
     }
 
     /// <summary>On the keyspace's turn: the session begins.</summary>
@@ -100,7 +105,10 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
 
         // Nothing may be sent while earlier replies wait for the disk.
         if (IsClosed || _session is not { } session || _held is { IsWaiting: true } || _isInDoubt || !TryTakeBatch())
+        {
             return;
+        }
+
         LogInByCertificate(turn.Engine, session, turn.NowMs);
         while (NextRequest < Batch.Count)
         {
@@ -131,7 +139,10 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
         if (PassOutput(isAfterWrite, isAboutData))
         {
             if (TryDefer())
+            {
                 return;
+            }
+
             SendNow();
         }
 
@@ -150,7 +161,10 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
     {
         var session = Session;
         if (!Deferred.IsEnabled || session.Output.Length > DeferredReplies.BytesMax || _turn!.Limits.Of(session) != default || !Enqueue(session.Output))
+        {
             return false;
+        }
+
         Deferred.Add(this, needsLease: _turn.Engine.Propagation.Changes != _changesBefore);
         return true;
     }
@@ -159,27 +173,41 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
     public void SendDeferred(bool needsLease)
     {
         if (needsLease && !_turn!.MayAnswerLate() && !TryFailWithoutLease(Enqueued))
+        {
             Close();
+        }
+
         if (!IsClosed)
+        {
             SendLoop();
+        }
     }
 
     private void SendAndClose(bool isAfterWrite, bool isAboutData)
     {
         SendOutput(isAfterWrite, isAboutData);
         if (_held is { IsWaiting: true } held)
+        {
             held.Then = HeldReplies.AfterSend.Close;
+        }
         else
+        {
             CloseWhenSent();
+        }
     }
 
     /// <summary>Replaces the held replies with errors. Closes the connection if its pushed messages cannot be distinguished from replies. Called on the keyspace's turn.</summary>
     public void FailHeld(string error)
     {
         if (IsClosed || _held is not { IsWaiting: true } held)
+        {
             return;
+        }
+
         if (Session.IsSubscribed || !UnknownOutcomePolicy.TryReplace(held.Output, error))
+        {
             DropHeld();
+        }
     }
 
     /// <summary>Fails the held replies because it is unknown whether a majority has their writes. Called on the keyspace's turn.</summary>
@@ -187,9 +215,13 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
     public void FailHeldUnknown(bool endsAnyway)
     {
         if (UnknownOutcomePolicy.Disconnects(Session, Batch.Count, endsAnyway))
+        {
             DropHeld();
+        }
         else
+        {
             FailHeld(CommitGate.UnknownOutcome);
+        }
     }
 
     /// <summary>Later replies are dropped too, or the client would match them to its earlier requests.</summary>
@@ -207,9 +239,15 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
     public void ReleaseHeld()
     {
         if (_held is not { IsWaiting: true } held)
+        {
             return;
+        }
+
         if (!IsClosed && !_turn!.MayAnswerLate() && !(TryFailWithoutLease(held.Output) && TryFailWithoutLease(Session.Output)))
+        {
             Close();
+        }
+
         var then = held.End();
         if (IsClosed)
         {
@@ -228,11 +266,18 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
 
         SendOutput(isAfterWrite: true, isAboutData: true);
         if (then != HeldReplies.AfterSend.Receive)
+        {
             return;
+        }
+
         if (held.IsWaiting)
+        {
             held.Then = then;
+        }
         else
+        {
             FinishBatch();
+        }
     }
 
     /// <summary>Whether the session's output may be sent. If the lease has expired since the turn's writes, it may be sent only as errors; see <see cref="UnknownOutcomePolicy"/>.</summary>
@@ -245,7 +290,9 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
     {
         DropLarge();
         if (_session is not null)
+        {
             turn.Engine.Disconnect(_session);
+        }
     }
 
     /// <summary>Sends the session's output, unless it must wait for durability. Disconnects a client that exceeds its output buffer limit. Called on the keyspace's turn.</summary>
@@ -254,7 +301,9 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
     public void SendOutput(bool isAfterWrite, bool isAboutData)
     {
         if (PassOutput(isAfterWrite, isAboutData))
+        {
             SendNow();
+        }
     }
 
     /// <summary>Whether the session has output that may be sent now. Output that must wait is held.</summary>
@@ -263,7 +312,10 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
         _sendsAtEnd = false;
         var session = Session;
         if (session.Output.Length == 0 || _held is { IsWaiting: true })
+        {
             return false;
+        }
+
         if (session.Kind == SessionKind.Replica)
         {
             // This is a message from a subscription made before the client became a replica. It must not enter the replication stream.
@@ -291,7 +343,10 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
         var wait = NextReply;
         NextReply = ReplyWait.ByBatch;
         if (wait == ReplyWait.None && !isAfterWrite && !isAboutData)
+        {
             return false;
+        }
+
         return _turn!.Commits.Holds(this, isAfterWrite || wait == ReplyWait.AsWrite, isAboutData || wait == ReplyWait.AsWrite);
     }
 
@@ -300,7 +355,10 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
     private void SendGuarded(OutputBuffer output)
     {
         if (output.Length == 0)
+        {
             return;
+        }
+
         Deferred.Send();
         var session = Session;
         var limit = session.Kind == SessionKind.Normal ? _turn!.Limits.Of(session) : default;
@@ -321,17 +379,25 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
 
         Send(output);
         if (OutputLimitGuard.IsBeyondSoftLimit(limit, unsent))
+        {
             _turn!.Lagging.Add(this);
+        }
     }
 
     /// <summary>Whether the client's unsent output still exceeds its soft limit. Disconnects the client if that has lasted too long. Called on the keyspace's turn.</summary>
     public bool IsStillLagging(KeyspaceTurn turn)
     {
         if (IsClosed || Session.Kind != SessionKind.Normal)
+        {
             return false;
+        }
+
         var (limit, unsent) = (turn.Limits.Of(Session), UnsentBytes);
         if (_output.MustDisconnect(limit, unsent, _context.Clock.MonotonicMs))
+        {
             CloseForOutput(turn);
+        }
+
         return !IsClosed && OutputLimitGuard.IsBeyondSoftLimit(limit, unsent);
     }
 
@@ -350,7 +416,10 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
     void ISessionHost.OutputReady()
     {
         if (_sendsAtEnd || _turn is null)
+        {
             return;
+        }
+
         _sendsAtEnd = true;
         _turn.SendAtEnd(this);
     }
@@ -383,7 +452,10 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
     void IKeyspaceWork.Execute(KeyspaceTurn turn)
     {
         if (IsClosed || !TryTakeBatch())
+        {
             return;
+        }
+
         LogInByCertificate(turn.Engine, Session, turn.NowMs);
         _executedFrom = NextRequest == 0 ? BatchStart : -1;
         turn.Engine.Store.Offered = Large;
@@ -401,24 +473,39 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
         var since = Batch.Count - first > RequestsPerClockRead ? _context.Clock.Nanoseconds : 0;
         (session.HasTouchedData, session.HasRunDataCommand) = (false, false);
         if (first == 0)
+        {
             session.Effects = RequestEffects.None;
+        }
+
         while (NextRequest < Batch.Count)
         {
             if (NextRequest - first >= RequestsPerClockRead && (NextRequest - first) % RequestsPerClockRead == 0 && _context.Clock.Since(since) >= TurnMax)
             {
                 if (TryAnswerSoFar(turn, before))
+                {
                     PostBatch();
+                }
+
                 return;
             }
 
             if (NextRequest == lookAheadAt)
+            {
                 lookAheadAt = turn.Engine.LookAhead(session, Batch, NextRequest);
+            }
+
             var follows = NextRequest > first;
             if (follows)
+            {
                 turn.RefreshTime();
+            }
+
             var result = turn.Engine.Execute(session, Batch[NextRequest++], turn.NowMs, follows);
             if (Large is { IsTaken: true })
+            {
                 DropLarge();
+            }
+
             switch (result)
             {
                 case ExecutionResult.Blocked:
@@ -431,7 +518,10 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
                     TryAnswerSoFar(turn, before);
                     WatchPeer();
                     if (HasPeerEnded)
+                    {
                         turn.Engine.Closing.HangUp(session);
+                    }
+
                     return;
                 case ExecutionResult.Close when MayAnswer(turn):
                     SendAndClose(turn.Commits.HasWrittenSince(before), session.HasTouchedData);
@@ -444,11 +534,18 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
 
         // After the reply, a router's client may publish on another shard. Send the pending messages first, so that the new one cannot overtake them.
         if (session.Router is not null && !_sendsAtEnd)
+        {
             turn.SendOutputs();
+        }
+
         if (MayAnswer(turn))
+        {
             EndBatch(turn.Commits.HasWrittenSince(before), session.HasTouchedData);
+        }
         else
+        {
             Close();
+        }
     }
 
     /// <summary>Sends the replies so far of a batch that continues later. Returns false if the connection was closed instead, because the lease has expired.</summary>

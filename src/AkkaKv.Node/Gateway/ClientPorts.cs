@@ -27,9 +27,14 @@ internal sealed class ClientPorts(GatewaySettings settings, ServerSettings inFor
         try
         {
             if (settings.HasTcpPort)
+            {
                 _tcp = network.Listen(settings.Host, settings.Port, settings.TlsPort, inForce.Get(Setting.TcpBacklog), tls, OnAccepted);
+            }
+
             if (settings.UnixSocket is { } unix)
+            {
                 _unix = network.ListenUnix(unix.Path, unix.Permissions, unix.Group, inForce.Get(Setting.TcpBacklog), OnAccepted);
+            }
         }
         catch
         {
@@ -45,9 +50,14 @@ internal sealed class ClientPorts(GatewaySettings settings, ServerSettings inFor
     public void AnnounceReady()
     {
         foreach (var endPoint in _tcp?.EndPoints ?? [])
+        {
             log.Info("Ready to accept connections on {0}", endPoint);
+        }
+
         if (settings.UnixSocket is { } open)
+        {
             log.Info("Ready to accept connections on {0}", open.Path);
+        }
     }
 
     /// <summary>Accepts a new client, or refuses it with an error.</summary>
@@ -77,7 +87,9 @@ internal sealed class ClientPorts(GatewaySettings settings, ServerSettings inFor
     {
         CloseListeners();
         foreach (var connection in _connections)
+        {
             connection.Close();
+        }
     }
 
     private void OnAccepted(ConnectedSocket socket) => context.Gateway.Post(new SocketAccepted(socket));

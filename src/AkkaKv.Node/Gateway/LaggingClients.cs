@@ -17,7 +17,9 @@ internal sealed class LaggingClients
         foreach (var session in turn.Engine.Sessions.All)
         {
             if (session.Host is ClientConnection client)
+            {
                 _clients.Add(client);
+            }
         }
     }
 
@@ -25,12 +27,17 @@ internal sealed class LaggingClients
     public void Cron(KeyspaceTurn turn)
     {
         if (_clients.Count == 0)
+        {
             return;
+        }
+
         _looked.AddRange(_clients);
         foreach (var client in _looked)
         {
             if (!client.IsStillLagging(turn))
+            {
                 _clients.Remove(client);
+            }
         }
 
         _looked.Clear();

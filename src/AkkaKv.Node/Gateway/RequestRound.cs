@@ -51,7 +51,9 @@ internal sealed class RequestRound
 
         // Each socket thread schedules a post at the end of its own event loop iteration, so that no thread depends on another.
         if (!mayWait || _unpostedRequests >= RequestsMax || !_network.HasEventsLeft || !_network.TryAtEndOfRound(_post))
+        {
             Post();
+        }
     }
 
     /// <summary>In the keyspace, between turns: executes and answers the batches.</summary>
@@ -60,7 +62,9 @@ internal sealed class RequestRound
         lock (_gate)
         {
             while (_taken.Count < BatchesMax && _arrived.TryDequeue(out var connection))
+            {
                 _taken.Enqueue(connection);
+            }
         }
 
         try
@@ -79,27 +83,39 @@ internal sealed class RequestRound
             Replies.IsEnabled = _taken.Count > 0;
             turns.Receive(connection);
             if (turn.NowMs - (begunAtMs ??= turn.NowMs) >= DurationMaxMs)
+            {
                 break;
+            }
         }
 
         Replies.End(turns);
         if (_taken.Count > 0 || HasPostedBatches())
+        {
             _keyspace.Post(this);
+        }
     }
 
     /// <summary>If some batches are not posted yet, a socket thread will post them all.</summary>
     private bool HasPostedBatches()
     {
         lock (_gate)
+        {
             return _arrived.Count > 0 && _unpostedRequests == 0;
+        }
     }
 
     private void Post()
     {
         if (_unpostedRequests == 0)
+        {
             return;
+        }
+
         lock (_gate)
+        {
             _unpostedRequests = 0;
+        }
+
         _keyspace.Post(this);
     }
 
@@ -112,10 +128,14 @@ internal sealed class RequestRound
         foreach (var connection in _taken)
         {
             if (connection.TryPeekOnlyRequest(out var request) && connection.Session.DatabaseIndex == (first ??= connection.Session).DatabaseIndex)
+            {
                 requests[count++] = request;
+            }
         }
 
         if (first is not null)
+        {
             engine.LookAhead(first, requests[..count]);
+        }
     }
 }

@@ -35,12 +35,17 @@ internal static class UnknownOutcomePolicy
         for (var position = 0; position < bytes.Length; count++)
         {
             if (bytes[position] == (byte)'>' || scanner.Scan(bytes, ref position) != ParseStatus.Ok)
+            {
                 return false;
+            }
         }
 
         replies.Clear();
         for (var number = 0; number < count; number++)
+        {
             replies.Write(Encoding.UTF8.GetBytes($"-{error}\r\n"));
+        }
+
         return true;
     }
 }

@@ -18,23 +18,42 @@ internal sealed class ClusterCheck(StatusFacts facts, ObservedCluster cluster)
     {
         var own = facts.Own;
         if (own.Silent != Settings.RoleSet.None)
+        {
             yield return new("node_silent", cluster.Newest is null ? Severity.Down : Severity.Degraded, "This process is starting, or a script holds it up", "Ask again.") { Subject = facts.Name };
+        }
+
         if (own is { Router.IsReady: false, IsStopping: false } && !isDown)
+        {
             yield return new("router_cut_off", Severity.Down, "This router reaches no master that serves", "Check the masters, the network to them, and the certificates.") { Subject = facts.Name };
+        }
         else if (own is { Router.Survey.Unreached: > 0, IsStopping: false } && !isDown)
+        {
             yield return new("router_cut_off", Severity.Down, "This router does not reach all masters", "Check the network to them, and the certificates.") { Subject = facts.Name };
+        }
+
         if (own is not { Data: null, Sentinel: null })
+        {
             yield break;
+        }
+
         foreach (var finding in CredentialCheck.Run(CredentialOutlook.Of(own.Tls, own.HasSecretReloadFailed, facts.NowUnixMs), facts.Name))
+        {
             yield return finding;
+        }
     }
 
     private Finding DescribeNoSentinel()
     {
         if (facts.AwaitsCluster)
+        {
             return new("no_shard", Severity.Down, "This node is not part of a cluster yet", "Run redis-cli --cluster create with all nodes, or add-node.");
+        }
+
         if (!facts.ExpectsSentinels)
+        {
             return new("no_failover", Severity.Degraded, "This process knows no sentinels, so a failed master may not be replaced", "If sentinels watch the master, ask one of them. If not, add replicas and three sentinels.");
+        }
+
         var hasLease = facts.Own.Router is { IsReady: true, Survey.TakeWrites: true } || cluster.Shards.Any(shard => shard.Master.Info["write_lease"] == "held");
         return hasLease
             ? new("no_sentinel", Severity.Degraded, "No sentinel answers, so the state of the cluster is unknown", StartSentinels)
@@ -54,7 +73,9 @@ internal sealed class ClusterCheck(StatusFacts facts, ObservedCluster cluster)
         else if (view is { HasShards: true, MapVersion: 0 })
         {
             foreach (var shard in cluster.Shards.DefaultIfEmpty())
+            {
                 yield return new("no_slot_map", Severity.Down, "The cluster waits for its slot map", "Start all sentinels and data nodes. The sentinels' logs say which are missing.") { Shard = shard?.Name };
+            }
         }
         else if (view.HasShards && missing > 0)
         {
@@ -83,9 +104,14 @@ internal sealed class ClusterCheck(StatusFacts facts, ObservedCluster cluster)
                 _ => null,
             };
             if (finding is not null)
+            {
                 yield return finding with { Shard = shard.Name, Subject = $"{running} of {voters.Count} are up, {running - spare} needed" };
+            }
+
             if (!shard.IsDetailed)
+            {
                 yield return new("unknown", Severity.Degraded, "The sentinels run an earlier release, which reports too little", "Upgrade them.") { Shard = shard.Name };
+            }
         }
     }
 
@@ -104,9 +130,14 @@ internal sealed class ClusterCheck(StatusFacts facts, ObservedCluster cluster)
         foreach (var view in cluster.Views)
         {
             foreach (var finding in CheckSentinel(view))
+            {
                 yield return finding with { Subject = view.Self.Name };
+            }
+
             foreach (var finding in CredentialCheck.Run(view.Credentials, view.Self.Name))
+            {
                 yield return finding;
+            }
         }
     }
 
@@ -115,11 +146,19 @@ internal sealed class ClusterCheck(StatusFacts facts, ObservedCluster cluster)
         var well = cluster.Shards.SelectMany(shard => shard.Nodes).Where(node => node.State == ProcessState.Ok).Select(node => node.Address).ToHashSet();
         var unseen = view.Masters.SelectMany(master => master.Nodes).Where(node => (node.RefusesLogin || node.State == "down") && well.Contains(node.Address)).ToList();
         if (unseen.Exists(node => node.RefusesLogin))
+        {
             yield return new("login_refused", Severity.Degraded, "Data nodes refuse the login of a sentinel", "Give it their password in sentinel.master-defaults.password.");
+        }
         else if (unseen.Count > 0)
+        {
             yield return new("sentinel_cut_off", Severity.Degraded, "A sentinel does not reach data nodes that the others reach", "Check its network and its certificates.");
+        }
+
         if (view.IsInTilt)
+        {
             yield return new("sentinel_tilt", Severity.Degraded, "A sentinel was held up, and starts no failover for now (TILT)", "This ends by itself. If it recurs, give the sentinel more processor time.");
+        }
+
         if (view.IsBalancePaused)
         {
             yield return new("balance_paused", Severity.Warning, "The balance is paused, so new shards get no slots", "Resume it, unless you move slots by hand.")

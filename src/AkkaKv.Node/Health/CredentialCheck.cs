@@ -24,10 +24,17 @@ internal static class CredentialCheck
     {
         var hours = certificates.SecondsLeft / 3600;
         if (certificates is { ExpiresSoon: true, SecondsLeft: <= 0 })
+        {
             yield return new("certificate_expired", Severity.Degraded, "A certificate has expired, so new connections fail", Renew);
+        }
         else if (certificates.ExpiresSoon)
+        {
             yield return new("certificate_expiring", Severity.Warning, "A certificate expires soon", Renew) { Subject = hours < 48 ? $"within {hours + 1} h" : $"in {hours / 24} days" };
+        }
+
         if (certificates.HasReloadFailed)
+        {
             yield return new("reload_failed", Severity.Warning, "Changed certificate or secret files cannot be used", "The process keeps the old ones. Correct the files before it restarts; its log has the reason.");
+        }
     }
 }

@@ -44,7 +44,10 @@ internal static class Diagnosis
     {
         var serving = shards.Length == 1 ? "The master serves" : $"All {shards.Length} shards serve";
         if (problems is not [{ Severity: not Severity.Warning } worst, ..])
+        {
             return $"{serving}, and would survive the loss of any one {(zones > 1 ? "process or zone" : "process")}.";
+        }
+
         var down = shards.Count(shard => shard.Health == HealthLevel.Down);
         var reason = char.ToLowerInvariant(worst.Headline[0]) + worst.Headline[1..];
         return down > 0 && shards.Length > 1 ? $"{down} of {shards.Length} shards {(down == 1 ? "is" : "are")} down: {reason}."

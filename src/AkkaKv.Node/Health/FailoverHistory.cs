@@ -36,7 +36,9 @@ internal static class FailoverHistory
         foreach (var one in all.OrderBy(one => one.AgoMs))
         {
             if (kept.Count < EntriesMax && !kept.Exists(later => later.Name == one.Name && later.Text == one.Text && one.AgoMs - later.AgoMs < SameEventMs))
+            {
                 kept.Add(one);
+            }
         }
 
         return [.. kept];

@@ -22,9 +22,15 @@ internal sealed class NodeCheck(ObservedNode node, ObservedShard shard, Observed
     private Finding DescribeSilence()
     {
         if (node.Seen.RefusesLogin)
+        {
             return new("login_refused", Severity.Degraded, "A data node refuses the sentinels' login", "Give the sentinels its password in sentinel.master-defaults.password.");
+        }
+
         if (shard.IsMember(node) && cluster.Views.Any(view => view.Spares.Any(spare => spare.Address == node.Address)))
+        {
             return new("node_empty", Severity.Degraded, "A data node runs without its shard's data, and waits for a shard assignment", "Leave it running. akkakv cluster plan SENTINEL says when it gets one.");
+        }
+
         if (!node.IsMaster && !shard.IsMember(node))
         {
             return new("node_down", Severity.Warning, "A replica outside the quorum is down", "Unless it is just moving to another shard, start it or have the sentinels forget it.")
@@ -34,7 +40,10 @@ internal sealed class NodeCheck(ObservedNode node, ObservedShard shard, Observed
         }
 
         if (node.Seen.IsConnected && !node.CountsAsDown)
+        {
             return new("node_silent", Severity.Degraded, "A data node does not answer INFO", "It may be starting, busy or cut off, or the sentinels' user may lack the right.");
+        }
+
         var replacement = cluster.Newest is { NodesPerShard: > 0 } ? " Or start a new node, which replaces it while the shard has a majority. If you have scaled down, akkakv cluster drain NODE --shard frees the remaining nodes of a shard." : "";
         return new("node_down", Severity.Degraded, "A data node is down", $"Start it again with its files (akkakv node FILE), or check the network.{replacement}")
         {
@@ -46,7 +55,10 @@ internal sealed class NodeCheck(ObservedNode node, ObservedShard shard, Observed
     {
         // Replicas cannot follow a master that does not serve, which is reported already.
         if (node.IsMaster || shard.Master.State != ProcessState.Ok || shard.Master.Info["quorum_serving"] == "0")
+        {
             return null;
+        }
+
         if (Info["master_link_status"] == "down" && Info["master_sync_in_progress"] != "1" && !node.IsLoading && shard.FindAttached(node) is null)
         {
             var advice = shard.Master.Info.Number("acl_access_denied_auth") > 0
@@ -56,11 +68,20 @@ internal sealed class NodeCheck(ObservedNode node, ObservedShard shard, Observed
         }
 
         if (node.CountsAsDown)
+        {
             return new("node_down", Severity.Degraded, "A replica answers PING with an error", "The command shows it.") { Commands = [Cli("ping")] };
+        }
+
         if (node.State == ProcessState.Syncing)
+        {
             return new("node_syncing", Severity.Degraded, "A replica is catching up", "Wait for it. The command shows its progress.") { Commands = [Cli("info", "replication")] };
+        }
+
         if (shard.FindAttached(node) is { SilentSeconds: > SilentSecondsMax })
+        {
             return new("link_down", Severity.Degraded, "A replica has stopped confirming its master's writes", "Check the network between them.");
+        }
+
         return Info["slave_data_may_differ"] == "1"
             ? new("data_may_differ", Severity.Degraded, "A replica could not execute all of its master's writes", "Its log names them. REPLICAOF NO ONE, then REPLICAOF to its master, forces a full resynchronisation.")
             : null;
@@ -74,13 +95,21 @@ internal sealed class NodeCheck(ObservedNode node, ObservedShard shard, Observed
     private Finding? FindDiskError()
     {
         if (Info["aof_last_write_status"] == "err")
+        {
             return Describe("append-only file", stopsWrites: true, retry: null);
+        }
+
         if (Info["quorum_problem"].Contains("quorum.json", StringComparison.Ordinal))
+        {
             return Describe("quorum.json", stopsWrites: true, retry: null);
+        }
 
         // Whether a failed save stops writes depends on settings that INFO does not show.
         if (Info["rdb_last_bgsave_status"] == "err")
+        {
             return Describe("RDB file", stopsWrites: Info["errorstat_MISCONF"].Length > 0, Cli("bgsave"));
+        }
+
         return Info["aof_last_bgrewrite_status"] == "err" ? Describe("rewrite of the append-only file", stopsWrites: false, Cli("bgrewriteaof")) : null;
 
         Finding Describe(string file, bool stopsWrites, string? retry) =>
@@ -96,9 +125,15 @@ internal sealed class NodeCheck(ObservedNode node, ObservedShard shard, Observed
         var (used, limit, policy) = (Info.Number("used_memory") - Info.Number("mem_not_counted_for_evict"), Info.Number("maxmemory"), Info["maxmemory_policy"]);
         var canEvict = policy.StartsWith("volatile", StringComparison.Ordinal) ? ObservedNode.Count(Info, "expires") > 0 : policy != "noeviction";
         if (limit == 0 || canEvict || used < NearlyFull * limit)
+        {
             return null;
+        }
+
         if (!node.IsMaster)
+        {
             return used >= Full * limit ? FindSmallReplica(limit) : null;
+        }
+
         var (kind, severity, headline) = used >= Full * limit
             ? ("memory_full", Severity.Down, "Memory is full and nothing can be evicted, so writes are refused")
             : ("memory_low", Severity.Warning, "Memory is nearly full and nothing can be evicted");

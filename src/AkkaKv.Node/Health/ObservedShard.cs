@@ -69,7 +69,10 @@ internal sealed class ObservedShard
         var master = isMaster ? address : info.Address("master_host", "master_port").ToString();
         List<InstanceOutlook> nodes = [new(address, isMaster, "ok", 0) { Info = infoText, IsConnected = true }];
         if (!isMaster)
+        {
             nodes.Add(new(master, IsMaster: true, info["master_link_status"] == "up" || info["master_sync_in_progress"] == "1" ? "ok" : "down", 0));
+        }
+
         nodes.AddRange(ObservedNode.ReplicasIn(info).Select(replica => new InstanceOutlook(replica.Address, IsMaster: false, replica.IsOnline ? "ok" : "behind", replica.Offset)));
         return new ObservedShard(new MasterOutlook(name, null, "ok", master, 0, 0, "", 0, [.. nodes], [], []));
     }

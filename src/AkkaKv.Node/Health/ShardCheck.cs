@@ -18,15 +18,30 @@ internal sealed class ShardCheck(ObservedShard shard, ObservedCluster cluster)
     private Finding? FindOutage()
     {
         if (Master.Seen.RefusesLogin)
+        {
             return new("master_unknown", Severity.Down, "The sentinels cannot watch the master", "Correct their login first.");
+        }
+
         if (shard is { IsWatched: true, HasQuorum: true } && FindLostMajority() is { } lost)
+        {
             return lost;
+        }
+
         if (Master.State == ProcessState.Down || Master.Info["role"] == "slave")
+        {
             return DescribeLostMaster();
+        }
+
         if (Master.IsLoading)
+        {
             return new("loading", Severity.Down, "The master is loading its data, or waits to hear from the sentinels", "It serves when it is done.");
+        }
+
         if (Master.Info["write_lease"] is "lost" or "awaited")
+        {
             return new("no_lease", Severity.Down, "The master has no lease and refuses writes", "It must reach the cluster port of a majority of the sentinels, with the same cluster.secret.");
+        }
+
         if (shard.Present < shard.Majority || Master.Info["quorum_serving"] == "0")
         {
             return new("no_majority", Severity.Down, "The master is not confirmed by a majority of its data nodes", "If this lasts, check the network between them, and replication.master-password.")
@@ -44,7 +59,10 @@ internal sealed class ShardCheck(ObservedShard shard, ObservedCluster cluster)
     {
         // A master in contact with a majority serves, even if the sentinels cannot reach the replicas.
         if (Master.Info["quorum_serving"] == "1" && shard.Present >= shard.Majority)
+        {
             return null;
+        }
+
         var running = shard.Nodes.Where(node => node.Answers && shard.IsMember(node)).ToList();
         if (running.Count < shard.Majority)
         {
@@ -58,7 +76,10 @@ internal sealed class ShardCheck(ObservedShard shard, ObservedCluster cluster)
         // A serving master brings the others up to date by itself, and a node that is loading may turn out to have all writes.
         var whole = running.Count(node => node.Quorum is { IsWhole: true } or { IsLoading: true });
         if (!shard.Seen.HasPast || whole >= shard.Majority || Master.Info["quorum_serving"] == "1")
+        {
             return null;
+        }
+
         return new("data_loss", Severity.Down, "A majority may have lost writes, so the shard waits for your decision", $"First start every node that still has its files. {LossAdvice}")
         {
             Commands = [LossPlan],
@@ -75,13 +96,24 @@ internal sealed class ShardCheck(ObservedShard shard, ObservedCluster cluster)
     private Finding? FindWeakness()
     {
         if (!shard.IsWatched || !shard.IsDetailed)
+        {
             return null;
+        }
+
         if (!shard.Survives(node => node.IsMaster))
+        {
             return shard.HasQuorum ? DescribeThinQuorum() : DescribeMissingReplica();
+        }
+
         if (!shard.KeepsMinReplicasWithoutAnyOne())
+        {
             return new("too_few_replicas", Severity.Degraded, "The loss of one more data node would stop writes because of min-replicas-to-write", "Run more replicas, or lower it on all nodes of the shard.");
+        }
+
         if (shard.Present <= shard.Majority)
+        {
             return new("no_failover", Severity.Degraded, "The master reaches only a bare majority of its data nodes", "Check the network between them.");
+        }
 
         // This happens, for example, when all sentinels answer this node but cannot reach each other.
         return shard.Seen.QuorumProblem.Length > 0 && cluster.CountSpareVotes(shard) >= 0

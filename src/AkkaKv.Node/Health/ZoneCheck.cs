@@ -55,7 +55,9 @@ internal sealed class ZoneCheck
             }
 
             if (bySentinels && _cluster.CountSpareVotes(shard) > 0)
+            {
                 yield return new("sentinel_zone_risk", Severity.Degraded, "Too many of the sentinels are in one zone", "Spread them over three zones, and name these in akkakv.zone.") { Shard = shard.Name, Subject = zone };
+            }
         }
     }
 

@@ -25,9 +25,15 @@ internal sealed class ClusterIdGuard(ILog log)
     public string? Refusal(string peer, string address, string clusterId, long now)
     {
         if (ClusterIds.Match(ClusterId, clusterId))
+        {
             return null;
+        }
+
         if (!ClusterIds.Conflict(ClusterId, clusterId))
+        {
             return $"ERR {(ClusterId == ClusterIds.Pending ? "This node" : $"The {peer}")} has not learned the id of its cluster from its sentinels yet";
+        }
+
         if (now >= _logAt)
         {
             _logAt = now + LogEveryMs;

@@ -31,7 +31,10 @@ internal sealed class ClusterRecordFile(IDisk disk, string directory)
         {
             var record = _file.Read() is { } bytes ? ClusterRecord.Decode(bytes) : ClusterRecord.Blank;
             if (membership is null)
+            {
                 return record;
+            }
+
             var id = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"akkakv cluster id\n{membership.Cluster.Secret}")))[..ClusterIds.Length];
             return record.ClusterId == id ? record : new ClusterRecord(id, null);
         }

@@ -34,7 +34,10 @@ internal sealed class ClusterRecordKeeper
         _durable = Record = _file.Read(settings.Membership);
         _hasShards = settings.HasShards;
         if (settings.Has(RoleSet.Data))
+        {
             _witness = WitnessOf(settings);
+        }
+
         if (settings.Has(RoleSet.Sentinel))
         {
             var cluster = settings.Cluster.Name;
@@ -72,10 +75,16 @@ internal sealed class ClusterRecordKeeper
     public void OnAnnouncement(NodeAnnouncement other, HostPort address, long now)
     {
         if (IsPending)
+        {
             LearnFrom(other, now);
+        }
+
         var isForeign = ClusterIds.Conflict(Record.ClusterId, other.ClusterId);
         if (isForeign == Foreign.Has(address))
+        {
             return;
+        }
+
         Foreign = Foreign.With(address, isForeign);
         if (isForeign)
         {
@@ -96,9 +105,13 @@ internal sealed class ClusterRecordKeeper
         if (IsPending && _choice is { } choice)
         {
             if (choice.Recall(now) is { } recalled)
+            {
                 Adopt(recalled, "the data nodes");
+            }
             else if (choice.MayCreate(now) && (knowsSlots || !_hasShards))
+            {
                 Create();
+            }
         }
 
         Save();
@@ -108,7 +121,10 @@ internal sealed class ClusterRecordKeeper
     public bool Accept(SlotMap map)
     {
         if (_witness is null)
+        {
             return true;
+        }
+
         if (Record.Map is { } known && !map.Follows(known))
         {
             // Do not warn about a sentinel that is just one version behind.
@@ -152,9 +168,14 @@ internal sealed class ClusterRecordKeeper
         }
 
         if (isSentinel)
+        {
             _choice?.HearSentinel(other.Id, other.ClusterId, now);
+        }
+
         if (other.EffectiveWitness is { } witness)
+        {
             _choice?.HearDataNode(new ShardNode(other.Host, other.Port), other.ClusterId, witness, now);
+        }
     }
 
     private void Adopt(string id, string source)
@@ -169,7 +190,10 @@ internal sealed class ClusterRecordKeeper
     {
         var record = Record with { ClusterId = _machine.Random.NextHex(ClusterIds.Length) };
         if (_isWriting || !Succeeded(_file.Write(record)))
+        {
             return;
+        }
+
         _durable = Record = record;
         _log.Info("The cluster id is {0}, created now because no sentinel and no data node has one", record.ClusterId);
     }
@@ -177,7 +201,10 @@ internal sealed class ClusterRecordKeeper
     private void Save()
     {
         if (_isWriting || ReferenceEquals(Record, _durable))
+        {
             return;
+        }
+
         var record = Record;
         _isWriting = _isFileBusy = true;
         _machine.Workers.Run(() =>
@@ -204,9 +231,14 @@ internal sealed class ClusterRecordKeeper
     private bool Succeeded(string? problem)
     {
         if (problem is not null && !_isFailing)
+        {
             _log.Error("Cannot write {0}: {1}. Until it can be written, keys of slots that have moved away stay in memory", _file.FilePath, problem);
+        }
         else if (problem is null && _isFailing)
+        {
             _log.Warning("{0} can be written again", _file.FilePath);
+        }
+
         _isFailing = problem is not null;
         return !_isFailing;
     }

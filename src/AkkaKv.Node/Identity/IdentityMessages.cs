@@ -31,6 +31,8 @@ internal sealed record ClusterRecordUpdate(string ClusterId, long DurableMapVers
     {
         ((ReplicationController)turn.Engine.Replication).ClusterId = ClusterId;
         if (turn.Engine.Cluster is { } cluster)
+        {
             cluster.DurableMapVersion = DurableMapVersion;
+        }
     }
 }

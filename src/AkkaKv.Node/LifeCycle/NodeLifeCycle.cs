@@ -32,7 +32,10 @@ internal sealed class NodeLifeCycle(INodeActors parts, SerialQueue queue, INodeL
     public void Start()
     {
         if (IsStopping)
+        {
             return;
+        }
+
         Enter(NodeState.Starting);
         parts.Start(InThisStep(Load), InThisStep<Exception>(Fail));
     }
@@ -42,16 +45,23 @@ internal sealed class NodeLifeCycle(INodeActors parts, SerialQueue queue, INodeL
     public void Signal(bool isInterrupt)
     {
         if (_state < NodeState.Serving || !parts.HasData)
+        {
             Stop();
+        }
         else if (_state == NodeState.Serving)
+        {
             Leave(isInterrupt);
+        }
     }
 
     /// <summary>Stops the node, even if its data cannot be saved.</summary>
     public void Stop()
     {
         if (IsStopping)
+        {
             return;
+        }
+
         if (_state < NodeState.Serving || _outcome.Failure is not null || parts.DrainTimeout is not { } timeout)
         {
             StopData();
@@ -84,18 +94,27 @@ internal sealed class NodeLifeCycle(INodeActors parts, SerialQueue queue, INodeL
     {
         _outcome = _outcome with { Failure = _outcome.Failure ?? error };
         if (!IsStopping)
+        {
             Stop();
+        }
         else if (_state < NodeState.Terminating)
+        {
             Terminate();
+        }
         else if (_state == NodeState.Terminating)
+        {
             End();
+        }
     }
 
     /// <summary>Handles the end of the local actor system. Unless the node requested it, this is a bug, and no actor is left to save the data.</summary>
     public void OnActorsEnded()
     {
         if (_state >= NodeState.Terminating)
+        {
             return;
+        }
+
         _outcome = _outcome with { Failure = _outcome.Failure ?? new InvalidOperationException("The node's actor system has ended by itself.") };
         Terminate();
     }
@@ -120,9 +139,15 @@ internal sealed class NodeLifeCycle(INodeActors parts, SerialQueue queue, INodeL
         {
             // The keyspace has given up its shard, so record that even if a forced stop has overtaken the signal.
             if (verdict == LeaveVerdict.GoAndRelease)
+            {
                 _outcome = _outcome with { AssignmentChange = new AssignmentChange(null) };
+            }
+
             if (_state != NodeState.Leaving)
+            {
                 return;
+            }
+
             Enter(NodeState.HandingOver);
             HandOver(() => SaveOrRefuse(isInterrupt));
         });
@@ -186,7 +211,10 @@ internal sealed class NodeLifeCycle(INodeActors parts, SerialQueue queue, INodeL
         {
             _outcome = _outcome with { Unsaved = unsaved };
             if (unsaved is not null)
+            {
                 parts.Log.Error("Data are lost: {0}", unsaved);
+            }
+
             Terminate();
         });
     }
@@ -212,7 +240,10 @@ internal sealed class NodeLifeCycle(INodeActors parts, SerialQueue queue, INodeL
     private void Enter(NodeState state)
     {
         if (!_state.MayBecome(state))
+        {
             throw new InvalidOperationException($"A node cannot go from {_state} to {state}.");
+        }
+
         _state = state;
         BeginStep();
     }
@@ -236,7 +267,9 @@ internal sealed class NodeLifeCycle(INodeActors parts, SerialQueue queue, INodeL
         return () =>
         {
             if (step == _step)
+            {
                 action();
+            }
         };
     }
 
@@ -246,7 +279,9 @@ internal sealed class NodeLifeCycle(INodeActors parts, SerialQueue queue, INodeL
         return value =>
         {
             if (step == _step)
+            {
                 action(value);
+            }
         };
     }
 }

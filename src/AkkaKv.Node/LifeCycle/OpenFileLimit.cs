@@ -19,7 +19,10 @@ internal static class OpenFileLimit
         var descriptors = DescriptorsFor(process, wanted * socketsPerClient);
         var possible = descriptors / socketsPerClient;
         if (possible < 1)
+        {
             throw new NodeStartException($"the limit of open files (ulimit -n) is not enough for a node: it needs more than {Reserved}");
+        }
+
         if (possible < wanted)
         {
             log.Warning(

@@ -29,7 +29,10 @@ internal sealed class RejoinLoop(IClusterActorSystem parts, SerialQueue queue, I
     private void Rejoin(int endedAttempt)
     {
         if (!TryEnd(endedAttempt))
+        {
             return;
+        }
+
         log.Warning("This node is not a member of the cluster any more, and joins it again. It keeps its data");
         var attempt = _attempt;
         try
@@ -42,13 +45,18 @@ internal sealed class RejoinLoop(IClusterActorSystem parts, SerialQueue queue, I
         }
 
         if (attempt == _attempt)
+        {
             Watch();
+        }
     }
 
     private void Retry(int failedAttempt, Exception error)
     {
         if (!TryEnd(failedAttempt))
+        {
             return;
+        }
+
         log.Error("This node cannot join the cluster, and tries again: {0}", error.Message);
         var pause = _attempt;
         parts.Terminate(() => queue.PostAfter(RetryInterval, () => Rejoin(pause)));
@@ -57,7 +65,10 @@ internal sealed class RejoinLoop(IClusterActorSystem parts, SerialQueue queue, I
     private bool TryEnd(int attempt)
     {
         if (_isStopped || attempt != _attempt)
+        {
             return false;
+        }
+
         _attempt++;
         return true;
     }

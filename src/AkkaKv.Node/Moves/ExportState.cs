@@ -76,7 +76,10 @@ internal sealed class ExportState(long startedAt)
     private void Go(ExportStage next, long now, bool isLegal)
     {
         if (!isLegal)
+        {
             throw new InvalidOperationException($"A move of slots cannot go from {Stage} to {next}.");
+        }
+
         Stage = next;
         Progress.Reached((int)next, long.MinValue, now);
     }

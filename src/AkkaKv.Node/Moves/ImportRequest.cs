@@ -38,7 +38,10 @@ internal sealed class ImportRequest
     public bool Cancel()
     {
         if (IsOver || _isCancelWanted || _verdict is not null)
+        {
             return false;
+        }
+
         (_isCancelWanted, _askAt) = (true, 0);
         Poll();
         return true;
@@ -48,15 +51,26 @@ internal sealed class ImportRequest
     public void Poll()
     {
         if (IsOver || _host.Cluster.View.Map is not { } map)
+        {
             return;
+        }
+
         if (_task.Slots.All(range => !range.Without(map.RangesOf(_task.To)).Any()))
+        {
             End(SlotMigrationTask.Completed, "");
+        }
         else if (_host.Engine.Replication.IsReplica)
+        {
             End(SlotMigrationTask.Failed, "this node is no longer the master of its shard; the move may go on with the next one, see CLUSTER SHARDS");
+        }
         else if (_verdict is var (state, error) && !IsMoving)
+        {
             End(state, error);
+        }
         else if (_verdict is null && !_isCalling && _host.Now >= _askAt)
+        {
             AskForStatus();
+        }
     }
 
     private static string FieldOf(RespValue status, string name) => status.Items.Chunk(2).FirstOrDefault(pair => pair is [var key, _] && key.Text == name)?[1].Text ?? "";
@@ -85,9 +99,13 @@ internal sealed class ImportRequest
     private void OnRequested(RespOutcome outcome)
     {
         if (outcome.Answer is { IsError: true } refusal)
+        {
             _verdict = (SlotMigrationTask.Failed, $"the source says: {refusal.Text}");
+        }
         else if (!outcome.WasSent)
+        {
             _verdict = (SlotMigrationTask.Failed, $"the source cannot be reached: {outcome.Error?.Message ?? "it has closed the connection"}");
+        }
     }
 
     private void OnStatus(RespOutcome outcome)
@@ -107,16 +125,23 @@ internal sealed class ImportRequest
         var (state, error) = (FieldOf(status, "state"), FieldOf(status, "last_error"));
         _task = _task with { Error = error };
         if (FieldOf(status, "slots") != _task.SlotText)
+        {
             _verdict = (SlotMigrationTask.Canceled, "an operator has kept some of the slots at the source");
+        }
         else if (state is SlotMigrationTask.Completed or SlotMigrationTask.Failed or SlotMigrationTask.Canceled)
+        {
             _verdict = (state, error);
+        }
     }
 
     private void OnAnswered(Action<RespOutcome> answered, RespOutcome outcome)
     {
         (_isCalling, _askAt) = (false, _host.Now + AskEveryMs);
         if (IsOver)
+        {
             return;
+        }
+
         answered(outcome);
         Poll();
     }

@@ -107,14 +107,19 @@ internal sealed class MoveFeed(MoveHost host, SlotMove move, MoveLink link)
     public bool TryBeginCopy(bool gathersStrings)
     {
         if (host.Engine.Store.TryBeginSnapshot(inParts: true) is not { } snapshot)
+        {
             return false;
+        }
+
         SendSharedDefinitions(replacesFunctions: false);
         SendIndexes();
         host.Engine.Propagation.ForgetSelectedDatabase();
         _stream = new SlotMoveStream(host.Engine, move);
         var isMoving = new bool[KeySlot.Count];
         foreach (var (first, last) in move.Slots)
+        {
             isMoving.AsSpan(first, last - first + 1).Fill(true);
+        }
 
         // In import-mode, the server being copied may still extend the TTL of a key that has expired here.
         var expiredAtMs = host.Engine.Settings.ImportMode ? long.MinValue : host.NowMs;
@@ -136,7 +141,10 @@ internal sealed class MoveFeed(MoveHost host, SlotMove move, MoveLink link)
         KeyCount = dump.KeyCount;
         link.Send(piece);
         if (!dump.IsComplete)
+        {
             return false;
+        }
+
         EndDump();
         return true;
     }
@@ -145,7 +153,10 @@ internal sealed class MoveFeed(MoveHost host, SlotMove move, MoveLink link)
     public bool SendWrites(bool everything = false)
     {
         if (!HasWrites || (Unanswered >= UnansweredMax && !everything))
+        {
             return false;
+        }
+
         var stream = _stream!;
         _sentCommands += stream.CommandCount - _streamed;
         _streamed = stream.CommandCount;
@@ -159,7 +170,10 @@ internal sealed class MoveFeed(MoveHost host, SlotMove move, MoveLink link)
     {
         SendWrites(everything: true);
         if (_stream!.TakeFunctionChange())
+        {
             SendSharedDefinitions(replacesFunctions: true);
+        }
+
         SendIndexes();
     }
 
@@ -184,15 +198,26 @@ internal sealed class MoveFeed(MoveHost host, SlotMove move, MoveLink link)
         var engine = host.Engine;
         var output = new OutputBuffer();
         foreach (var script in engine.Definitions.GetSharedScripts())
+        {
             Write("SCRIPT"u8.ToArray(), "LOAD"u8.ToArray(), script);
+        }
+
         if (engine.Cluster!.View.Map is { } map && !map.HasSlots(map.IndexOf(move.To)))
         {
             if (replacesFunctions)
+            {
                 Write("FUNCTION"u8.ToArray(), "FLUSH"u8.ToArray());
+            }
+
             foreach (var library in engine.Definitions.GetFunctionLibraries())
+            {
                 Write("FUNCTION"u8.ToArray(), "LOAD"u8.ToArray(), "REPLACE"u8.ToArray(), library);
+            }
+
             foreach (var request in engine.Definitions.GetShardSettings())
+            {
                 Write(request);
+            }
         }
 
         link.Send(output);
@@ -209,7 +234,10 @@ internal sealed class MoveFeed(MoveHost host, SlotMove move, MoveLink link)
     {
         var indexes = IndexSet.Of(host.Engine.Indexes.GetDefinitionRequests());
         if (indexes.Count == 0 && !_hasSentIndexes)
+        {
             return;
+        }
+
         var output = new OutputBuffer();
         RequestWriter.Write(output, indexes.ToCommand(keepsOthers: false).View);
         _sentCommands++;
@@ -225,14 +253,19 @@ internal sealed class MoveFeed(MoveHost host, SlotMove move, MoveLink link)
         {
             number.TryFormat(tag, out var length, provider: CultureInfo.InvariantCulture);
             if (move.Has(KeySlot.Of(tag[..length])))
+            {
                 return $"{{{Encoding.ASCII.GetString(tag[..length])}}}{move.Id}";
+            }
         }
     }
 
     private void EndDump()
     {
         if (_dump is { } dump)
+        {
             host.Keyspace.Post(new FreeSnapshot(dump, host));
+        }
+
         _dump = null;
     }
 
@@ -242,7 +275,9 @@ internal sealed class MoveFeed(MoveHost host, SlotMove move, MoveLink link)
         public void Execute(KeyspaceTurn turn)
         {
             if (!Dump.Clear())
+            {
                 Host.Machine.Workers.Run(this);
+            }
         }
 
         void IThreadPoolWorkItem.Execute() => Host.Keyspace.Post(this);

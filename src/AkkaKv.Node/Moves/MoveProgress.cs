@@ -30,16 +30,24 @@ internal sealed class MoveProgress(long startedAt)
     {
         var point = (stage, amount);
         if (point.CompareTo(_ofAttempt) > 0)
+        {
             (_ofAttempt, ActiveAt) = (point, now);
+        }
+
         if (point.CompareTo(_furthest) > 0)
+        {
             (_furthest, _furthestAt, _retryDelayMs) = (point, now, RetryDelayMinMs);
+        }
     }
 
     /// <summary>Records a failed attempt. Returns the delay before the next one, or null to give up.</summary>
     public long? Failed(long now)
     {
         if (now - _furthestAt >= StallTimeoutMs)
+        {
             return null;
+        }
+
         var delayMs = _retryDelayMs;
         (_ofAttempt, _retryDelayMs) = (default, Math.Min(2 * delayMs, RetryDelayMaxMs));
         return delayMs;

@@ -24,7 +24,9 @@ internal sealed class MoveReplies
         get
         {
             lock (_lock)
+            {
                 return _kept.ToString();
+            }
         }
     }
 
@@ -32,7 +34,9 @@ internal sealed class MoveReplies
     public void ExpectLogins(int count)
     {
         lock (_lock)
+        {
             _logins = count;
+        }
     }
 
     /// <summary>Keeps the reply with this number, counted from 1, for the caller to inspect even if it is an error.</summary>
@@ -67,11 +71,20 @@ internal sealed class MoveReplies
                 var status = _scanner.Scan(bytes, ref position);
                 var isKept = _count + 1 == _keptNumber;
                 if (isKept)
+                {
                     _kept.Append(Encoding.UTF8.GetString(bytes[begin..position]));
+                }
+
                 if (status != ParseStatus.Ok)
+                {
                     return status != ParseStatus.Error;
+                }
+
                 if (_scanner.Type == '-' && !isKept && (_count >= _logins || ++_refusedLogins == _logins))
+                {
                     _error ??= Encoding.UTF8.GetString(bytes[(begin + 1)..position]).TrimEnd();
+                }
+
                 Volatile.Write(ref _count, _count + 1);
             }
         }

@@ -27,7 +27,9 @@ internal sealed class RebalanceSource(MoveHost host, Action<IReadOnlyList<SlotRa
         if (share.Weights is not { } weights)
         {
             if (host.Engine.Slots.Choose(share.Fraction) is { Count: > 0 } slots)
+            {
                 move(slots, share.To);
+            }
         }
         else if (_surveyed is null && host.Engine.Slots.TryBeginSurvey())
         {
@@ -40,7 +42,10 @@ internal sealed class RebalanceSource(MoveHost host, Action<IReadOnlyList<SlotRa
     public void Cron(long? mapVersion)
     {
         if (_surveyed is not var (share, weights, askedBy, dueAt))
+        {
             return;
+        }
+
         if (askedBy != mapVersion)
         {
             EndSurvey();
@@ -48,7 +53,10 @@ internal sealed class RebalanceSource(MoveHost host, Action<IReadOnlyList<SlotRa
         }
 
         if (Now < dueAt || host.Engine.Slots.Choose(share.Fraction, weights) is not { } slots)
+        {
             return;
+        }
+
         EndSurvey();
         if (slots.Count > 0)
         {

@@ -20,9 +20,13 @@ internal static class RoleRequest
         RespCall.Start(host.Machine.Network, host.Machine.Workers, request with { Traffic = host.Traffic }, outcome =>
         {
             if (outcome.Error is { } error)
+            {
                 host.Log.Warning("Cannot ask the master for a handover: {0}", error.Message);
+            }
             else if (outcome.Answer is { IsError: true } refusal)
+            {
                 host.Log.Warning("The master refuses to hand over to this node: {0}", refusal.Text);
+            }
         });
     }
 }

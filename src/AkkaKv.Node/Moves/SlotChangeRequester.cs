@@ -21,9 +21,14 @@ internal sealed class SlotChangeRequester(MoveHost host, SlotMove move)
     {
         // Stay with the sentinel that made the last change, because it needs one round fewer for the next.
         if (kind == _kind && IsDue)
+        {
             _sentinel++;
+        }
+
         (_kind, _repeatAt) = (kind, host.Now + RepeatAfterMs);
         if (host.Cluster.View.Map is { } map)
+        {
             host.Ask(new SlotChange(map.Version, kind, move), _sentinel);
+        }
     }
 }

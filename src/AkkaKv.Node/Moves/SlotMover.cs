@@ -64,30 +64,48 @@ internal sealed class SlotMover
     public string? Move(IReadOnlyList<(IReadOnlyList<SlotRange> Slots, string ShardName)> wanted, bool joinsWaiting = false, string? taskId = null)
     {
         if (Refusal is { } refusal)
+        {
             return refusal;
+        }
+
         var isTaken = new bool[KeySlot.Count];
         foreach (var (slots, shardName) in wanted)
         {
             if (shardName == Cluster.ShardName)
+            {
                 return "ERR Target node can not be this node";
+            }
+
             foreach (var slot in slots.SelectMany(range => Enumerable.Range(range.First, range.Count)))
             {
                 if (isTaken[slot])
+                {
                     return $"ERR Slot {slot} specified multiple times";
+                }
+
                 isTaken[slot] = true;
                 if (!Cluster.Owns(slot))
+                {
                     return "ERR Slots are not served by this node";
+                }
+
                 if (IsMoving(slot))
+                {
                     return $"ERR Slot {slot} is moving already";
+                }
             }
         }
 
         foreach (var (slots, shardName) in wanted)
         {
             if (joinsWaiting && _waiting.FindIndex(waiting => waiting.Move.To == shardName && waiting.TaskId is null) is var index and >= 0)
+            {
                 _waiting[index] = _waiting[index].With(SlotRange.Join([.. _waiting[index].Move.Slots, .. slots]));
+            }
             else
+            {
                 _waiting.Add(new WaitingMove(new SlotMove(NewId(), Cluster.ShardName, shardName, slots), _host.NowMs, taskId));
+            }
         }
 
         BeginNext();
@@ -101,7 +119,9 @@ internal sealed class SlotMover
     public void GiveAway(RebalanceMove share, long mapVersion)
     {
         if (share.From == Cluster.ShardName && mapVersion == IdleMapVersion && _backOff.Allows(share.To, Now))
+        {
             _giver.Give(share, mapVersion);
+        }
     }
 
     /// <summary>Cancels all moves that the sentinels are not yet deciding.</summary>
@@ -118,20 +138,31 @@ internal sealed class SlotMover
     public void Cancel(int slot)
     {
         if (Current is { } current && current.Move.Has(slot) && current.Cancel())
+        {
             _waiting.Insert(0, new WaitingMove(current.Move with { Id = NewId() }, _host.NowMs, TaskId: null));
+        }
+
         var index = _waiting.FindIndex(waiting => waiting.Move.Has(slot));
         if (index < 0)
+        {
             return;
+        }
+
         _waiting[index] = _waiting[index].With([.. _waiting[index].Move.Slots.SelectMany(range => range.Without([new SlotRange(slot, slot)]))]);
         if (_waiting[index].Move.Slots.Count == 0)
+        {
             _waiting.RemoveAt(index);
+        }
     }
 
     /// <summary>Called when the slot map or a shard's master may have changed.</summary>
     public void ShardsChanged(bool isNewMap)
     {
         if (isNewMap && Cluster.View.Map is { } map)
+        {
             Current?.OnMap(map);
+        }
+
         Tasks.Poll();
         EndMovesLeftBehind();
     }
@@ -157,7 +188,9 @@ internal sealed class SlotMover
 
         Current?.Tick();
         if (Now >= _askAt)
+        {
             EndMovesLeftBehind();
+        }
     }
 
     private string NewId() => _host.Machine.Random.NextHex(40);
@@ -165,30 +198,46 @@ internal sealed class SlotMover
     private void OnEnded(SlotTransfer transfer)
     {
         if (transfer.Outcome is MoveOutcome.Failed)
+        {
             _backOff.Failed(transfer.Move.To, Now);
+        }
         else if (transfer.Outcome is MoveOutcome.Succeeded)
+        {
             _backOff.Succeeded(transfer.Move.To);
+        }
+
         _host.Later(0, BeginNext);
     }
 
     private void BeginNext()
     {
         if (Current is not null || _waiting.Count == 0)
+        {
             return;
+        }
+
         var (move, _, taskId) = _waiting[0];
         _waiting.RemoveAt(0);
         if (_transfers.Count == ReportsKept)
+        {
             _transfers.RemoveAt(0);
+        }
+
         _transfers.Add(new SlotTransfer(_host, move, OnEnded) { TaskId = taskId });
     }
 
     private void EndMovesLeftBehind()
     {
         if (!Cluster.HoldsAny || _host.Engine.Replication.IsReplica || _host.Engine.Replication.IsFenced || Cluster.View.Map is not { } map)
+        {
             return;
+        }
+
         _askAt = Now + SlotChangeRequester.RepeatAfterMs;
         if (Cluster.MovesLeftBehind.FirstOrDefault() is { } left)
+        {
             _host.Ask(new SlotChange(map.Version, SlotChangeKind.Cancel, left), _attempt++);
+        }
     }
 
     private sealed record WaitingMove(SlotMove Move, long AskedAtMs, string? TaskId)

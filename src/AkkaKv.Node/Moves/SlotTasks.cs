@@ -24,7 +24,10 @@ internal sealed class SlotTasks(MoveHost host, SlotMover mover) : ISlotMigration
     public string BeginImport(IReadOnlyList<SlotRange> slots, string sourceShard)
     {
         if (_imports.Count == ImportsKept)
+        {
             _imports.RemoveAt(0);
+        }
+
         var id = host.Machine.Random.NextHex(40);
         _imports.Add(new ImportRequest(host, new SlotMigrationTask(id, slots, sourceShard, host.Cluster.ShardName, host.NowMs)));
         return id;

@@ -71,7 +71,9 @@ internal sealed class SlotTransfer
     public bool Cancel()
     {
         if (Stage >= Deciding || _isCancelWanted)
+        {
             return false;
+        }
 
         // Requests that wait for the move cannot be executed inside the operator's command.
         _isCancelWanted = true;
@@ -99,7 +101,10 @@ internal sealed class SlotTransfer
             case Announcing:
             case Deciding when isUnderWay:
                 if (MayContinue())
+                {
                     AskSentinels();
+                }
+
                 break;
             case Cancelling when isUnderWay:
                 AskSentinels();
@@ -117,23 +122,38 @@ internal sealed class SlotTransfer
     public void Tick()
     {
         if (Stage == Over || (Stage != Cancelling && !MayContinue()))
+        {
             return;
+        }
+
         if (Stage == Starting)
+        {
             Announce();
+        }
         else if (Stage < Deciding && _state.Progress.IsStalled(Now))
+        {
             GiveUpForLackOfProgress(Stage == Announcing ? "the sentinels do not answer" : _state.Problem);
+        }
         else if (Stage is Announcing or Deciding or Cancelling && _sentinels.IsDue)
+        {
             AskSentinels();
+        }
         else if (Stage == Connecting && Now >= _connectAt)
+        {
             Connect();
+        }
         else if (Stage < Deciding)
+        {
             Advance();
+        }
     }
 
     private void Step()
     {
         if (Stage < Deciding && MayContinue())
+        {
             Advance();
+        }
     }
 
     /// <summary>Whether the move may take a step now. Abandons it if it can never continue.</summary>
@@ -146,9 +166,15 @@ internal sealed class SlotTransfer
         }
 
         if (_term.Allows(_host.ServingTerm, Now))
+        {
             return true;
+        }
+
         if (_term.Failure is { } failure)
+        {
             GiveUp(new MoveOutcome.Failed(failure));
+        }
+
         return false;
     }
 
@@ -166,19 +192,29 @@ internal sealed class SlotTransfer
     {
         _connectAt = null;
         if (_host.Cluster.View.Find(Move.To)?.Master is { } master)
+        {
             _host.Machine.Network.Connect(new ConnectRequest(master.Host, master.Port, _host.Tls()), result => _host.Keyspace.Post(new Connected(this, result)));
+        }
         else
+        {
             _connectAt = Now + FindTargetAgainAfterMs;
+        }
     }
 
     private void OnConnected(ConnectResult result)
     {
         if (Stage != Connecting)
+        {
             result.Socket?.Dispose();
+        }
         else if (result.IsConnected)
+        {
             _attempt = new TransferAttempt(_host, Move, new MoveLink(result.Socket, _host.Traffic, _pacer.RequestTurn), _state, _history, _pacer);
+        }
         else
+        {
             Retry(result.Error.Message);
+        }
     }
 
     private void Advance()
@@ -207,7 +243,10 @@ internal sealed class SlotTransfer
         }
 
         if (reason != _state.Problem)
+        {
             _host.Log.Warning("Retrying the move of slots {0}: {1}", Move, reason);
+        }
+
         _state.Problem = reason;
         _state.Enter(Connecting, Now);
         CloseAttempt();
@@ -232,7 +271,10 @@ internal sealed class SlotTransfer
 
         CloseAttempt();
         if (!mayComplete)
+        {
             _host.HoldRequests(false);
+        }
+
         AskSentinels();
     }
 
@@ -254,9 +296,14 @@ internal sealed class SlotTransfer
     {
         CloseAttempt();
         if (outcome is MoveOutcome.Succeeded)
+        {
             _host.Log.Info("Slots {0} have moved, {1} keys; requests for them had to wait {2} ms at the end", Move, _history.KeysSent, _pauseMs);
+        }
         else
+        {
             _host.Log.Warning("Slots {0} have not moved: {1}", Move, outcome.Reason);
+        }
+
         _ended(this);
     }
 

@@ -24,13 +24,19 @@ internal sealed class SourceTerm
         if (servingTerm is null)
         {
             if (now - (_pausedSince ??= now) >= PauseMaxMs)
+            {
                 Failure ??= NotServing;
+            }
+
             return false;
         }
 
         _pausedSince = null;
         if ((_term ??= servingTerm) != servingTerm)
+        {
             Failure ??= "the shard has begun a new term since the move began; start the move again";
+        }
+
         return Failure is null;
     }
 }

@@ -14,7 +14,9 @@ internal sealed record TargetFacts(long? RoomBytes, bool HasQuorum)
         foreach (var line in info.Split("\r\n"))
         {
             if (line.Split(':', 2) is [var name, var value])
+            {
                 fields[name] = value;
+            }
         }
 
         // A cache is always full, and makes room by evicting its own keys.
@@ -35,7 +37,10 @@ internal sealed record TargetFacts(long? RoomBytes, bool HasQuorum)
     {
         var policy = fields.GetValueOrDefault("maxmemory_policy", "");
         if (!policy.StartsWith("volatile", StringComparison.Ordinal))
+        {
             return policy.StartsWith("allkeys", StringComparison.Ordinal) ? 1 : 0;
+        }
+
         return (double)Sum("expires") / Math.Max(1, Sum("keys"));
 
         long Sum(string counter) => fields

@@ -40,7 +40,10 @@ internal sealed class TransferAttempt
         link.Replies.ExpectLogins(logins.Length);
         link.StartReceiving();
         foreach (var login in logins)
+        {
             _feed.Send(login);
+        }
+
         SendStart();
         Enter(Clearing);
     }
@@ -55,9 +58,14 @@ internal sealed class TransferAttempt
     {
         // Read replies first: the target may have sent an error before it closed the connection.
         if (_feed.TakeReplies() is { } error)
+        {
             return OnError(error);
+        }
+
         if (!_feed.IsUsable(out var reason))
+        {
             return new AttemptResult.Retry(reason);
+        }
 
         var isAnswered = _feed.Unanswered == 0;
         return _state.Stage switch
@@ -83,7 +91,9 @@ internal sealed class TransferAttempt
     {
         _feed.EndOfCommand();
         if (_state.Stage == Following && _feed.HasWrites)
+        {
             _pacer.RequestTurn();
+        }
     }
 
     /// <summary>Ends the connection and the copy.</summary>
@@ -91,14 +101,20 @@ internal sealed class TransferAttempt
     {
         _isClosed = true;
         if (_host.Streams.Moving == this)
+        {
             _host.Streams.Moving = null;
+        }
+
         _feed.Close();
     }
 
     private void SendStart()
     {
         if (_isClosed)
+        {
             return;
+        }
+
         _isStartRefused = false;
         _feed.Send("CLUSTER", "IMPORTSLOTS", "START", _move.Id);
     }
@@ -158,7 +174,10 @@ internal sealed class TransferAttempt
         }
 
         if (_target.Refusal(bytes) is { } refusal)
+        {
             return new AttemptResult.GiveUp(refusal);
+        }
+
         BeginCopy();
         return null;
     }
@@ -184,13 +203,19 @@ internal sealed class TransferAttempt
     private AttemptResult? Copy()
     {
         if (!_feed.HasRoom)
+        {
             return null;
+        }
+
         var isComplete = _feed.CopySome();
         _history.KeysSent = _feed.KeyCount;
         _state.Progress.Worked(Now);
         _state.Progress.Reached((int)Copying, _feed.KeyCount, Now);
         if (isComplete)
+        {
             BeginFollowing();
+        }
+
         _pacer.RequestTurn();
         return null;
     }
@@ -247,7 +272,10 @@ internal sealed class TransferAttempt
     {
         var answer = _feed.Answer.TrimEnd();
         if (answer.StartsWith('-'))
+        {
             return OnError(answer[1..]);
+        }
+
         if (answer == ":0")
         {
             (_state.Problem, _history.HandOverFrom) = ("no replica of the target has confirmed the keys", Now + ReplicaRestMs);

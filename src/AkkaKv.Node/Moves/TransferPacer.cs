@@ -22,11 +22,18 @@ internal sealed class TransferPacer(MoveHost host, ExportState state, Action ste
     public void RequestTurn()
     {
         if (Interlocked.Exchange(ref _isRequested, 1) != 0)
+        {
             return;
+        }
+
         if (_rests)
+        {
             host.Machine.Workers.RunAfter(Rest, Post);
+        }
         else
+        {
             host.Machine.Workers.Run(this);
+        }
     }
 
     /// <summary>Requests a turn for a timeout that ends before the next cron. Replaces the previous such request.</summary>
@@ -37,7 +44,9 @@ internal sealed class TransferPacer(MoveHost host, ExportState state, Action ste
         host.Later(delayMs, () =>
         {
             if (request == _latestTickRequest)
+            {
                 tick();
+            }
         });
     }
 

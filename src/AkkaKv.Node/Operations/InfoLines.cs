@@ -18,9 +18,13 @@ public sealed class InfoLines
         {
             int colon = line.IndexOf(':');
             if (line.StartsWith("# ", StringComparison.Ordinal))
+            {
                 section = line[2..];
+            }
             else if (colon > 0 && _values.TryAdd(line[..colon], line[(colon + 1)..]))
+            {
                 lines.Add((section, line[..colon], line[(colon + 1)..]));
+            }
         }
         Lines = lines;
     }

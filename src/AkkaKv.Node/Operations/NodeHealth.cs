@@ -10,13 +10,25 @@ public static class NodeHealth
     public static string? Problem(NodeReport report)
     {
         if (report.Silent != RoleSet.None)
+        {
             return "does not answer: it is starting, or a script holds it up";
+        }
+
         if (report.Router is { } router && RouterProblem(router, report.IsStopping) is { } reason)
+        {
             return reason;
+        }
+
         if (report is { Data: null, Router: null, Sentinel: { Process.HasShards: true, Masters: [_, ..] masters } } && masters.All(LacksSentinels))
+        {
             return "hears too few of the other sentinels";
+        }
+
         if (report.Data is not { } data)
+        {
             return null;
+        }
+
         var info = new InfoLines(data.Info);
         return info["loading"] != "0" ? "loads its data, or waits for the sentinels to name the master"
             : info["quorum_problem"] is { Length: > 0 } problem ? problem

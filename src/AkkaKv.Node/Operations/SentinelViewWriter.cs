@@ -19,7 +19,10 @@ internal static class SentinelViewWriter
             json.WriteStartObject();
             json.WriteStartArray("masters");
             foreach (var master in sentinel.Masters)
+            {
                 WriteMaster(json, master);
+            }
+
             json.WriteEndArray();
             json.WriteStartArray("events");
             foreach (var happened in sentinel.Events)
@@ -41,7 +44,10 @@ internal static class SentinelViewWriter
         json.WriteStartObject();
         json.WriteString("name", master.Name);
         if (master.Slots is not null)
+        {
             json.WriteString("slots", master.Slots);
+        }
+
         json.WriteString("status", master.Status);
         json.WriteString("address", master.Address);
         json.WriteNumber("epoch", master.Epoch);
@@ -71,7 +77,10 @@ internal static class SentinelViewWriter
         json.WriteEndArray();
         json.WriteStartArray("failovers");
         foreach (var failover in master.Failovers.Take(FailoversMax))
+        {
             WriteFailover(json, failover);
+        }
+
         json.WriteEndArray();
         json.WriteEndObject();
     }

@@ -13,16 +13,22 @@ internal sealed class ActorConnector(INetwork network)
     public void Connect(ConnectRequest request, Action<ConnectResult> done) => network.Connect(request, result =>
     {
         if (TryKeep(result.Socket))
+        {
             done(result);
+        }
         else
+        {
             result.Socket?.Dispose();
+        }
     });
 
     /// <summary>The actor has the result, and owns its socket from now on.</summary>
     public void Take(ConnectedSocket? socket)
     {
         lock (_gate)
+        {
             _untaken.RemoveAll(untaken => untaken == socket);
+        }
     }
 
     /// <summary>The actor has stopped.</summary>
@@ -37,7 +43,9 @@ internal sealed class ActorConnector(INetwork network)
         }
 
         foreach (var socket in untaken)
+        {
             socket.Dispose();
+        }
     }
 
     private bool TryKeep(ConnectedSocket? socket)
@@ -45,7 +53,10 @@ internal sealed class ActorConnector(INetwork network)
         lock (_gate)
         {
             if (!_isClosed && socket is not null)
+            {
                 _untaken.Add(socket);
+            }
+
             return !_isClosed;
         }
     }

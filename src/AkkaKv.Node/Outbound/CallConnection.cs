@@ -33,9 +33,15 @@ internal sealed class CallConnection(ConnectedSocket socket, TrafficCounters tra
             var input = Buffer.AsSpan(InputStart, InputEnd - InputStart);
             var status = lineLengthMax is { } lengthMax ? ScanLine(input, lengthMax) : _scanner.Scan(input, ref _scanned);
             if (status == ParseStatus.NeedMore)
+            {
                 return true;
+            }
+
             if (status == ParseStatus.Error)
+            {
                 break;
+            }
+
             var reply = input[.._scanned].ToArray();
             InputStart += _scanned;
             _scanned = 0;

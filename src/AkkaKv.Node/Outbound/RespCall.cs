@@ -36,7 +36,10 @@ internal sealed class RespCall : IReplyListener
     {
         var call = new RespCall(workers, request, done);
         if (request.TimeoutKind == TimeoutKind.WholeCall)
+        {
             call.SetTimer(request.Timeout, call.TimeOut);
+        }
+
         network.Connect(request.Target, call.OnConnected);
         return call;
     }
@@ -51,20 +54,34 @@ internal sealed class RespCall : IReplyListener
         lock (_gate)
         {
             if (_isOver || _stage is CallStage.Refused or CallStage.Answered)
+            {
                 return;
+            }
+
             connection = _connection;
             if (reply[0] != '-')
+            {
                 _logins.Clear();
+            }
+
             if (_stage == CallStage.Preamble && (reply[0] != '-' || _logins.Count > 0))
+            {
                 next = TakeNextOutput();
+            }
             else if (!IsLast(reply))
+            {
                 return;
+            }
         }
 
         if (next is null)
+        {
             End(null);
+        }
         else
+        {
             connection?.Send(next);
+        }
     }
 
     void IReplyListener.OnClosed() => End(null);
@@ -74,9 +91,14 @@ internal sealed class RespCall : IReplyListener
     {
         _replies.Add(reply);
         if (_stage == CallStage.Preamble)
+        {
             _stage = CallStage.Refused;
+        }
         else if (_replies.Count == _request.ReplyCount)
+        {
             _stage = CallStage.Answered;
+        }
+
         return _stage is CallStage.Refused or CallStage.Answered;
     }
 
@@ -105,9 +127,14 @@ internal sealed class RespCall : IReplyListener
         // Send first, so that a peer that has already closed, or a short timeout on a busy machine, counts as a receive failure.
         connection.Send(first);
         if (_request.TimeoutKind == TimeoutKind.AfterConnecting)
+        {
             SetTimer(_request.Timeout, TimeOut);
+        }
         else if (_request.TimeoutKind == TimeoutKind.Silence)
+        {
             WatchSilence(bytes: 0, silentFor: TimeSpan.Zero);
+        }
+
         connection.StartReceiving();
     }
 
@@ -117,9 +144,14 @@ internal sealed class RespCall : IReplyListener
         var output = new OutputBuffer();
         _stage = _logins.Count > 0 || _preambleSent < _request.Preamble.Count ? CallStage.Preamble : CallStage.Sending;
         if (_stage == CallStage.Preamble)
+        {
             RequestWriter.Write(output, _logins.TryDequeue(out var login) ? login : _request.Preamble[_preambleSent++]);
+        }
         else
+        {
             _request.Commands.MoveTo(output);
+        }
+
         _expectedSentBytes += output.Length;
         return output;
     }
@@ -131,11 +163,17 @@ internal sealed class RespCall : IReplyListener
         {
             var now = _traffic.Sent + _traffic.Received;
             if (now != bytes)
+            {
                 WatchSilence(now, TimeSpan.Zero);
+            }
             else if (silentFor + interval < _request.Timeout)
+            {
                 WatchSilence(bytes, silentFor + interval);
+            }
             else
+            {
                 TimeOut();
+            }
         });
     }
 
@@ -144,7 +182,9 @@ internal sealed class RespCall : IReplyListener
         lock (_gate)
         {
             if (!_isOver)
+            {
                 _timer = _workers.RunAfter(delay, elapsed);
+            }
         }
     }
 
@@ -155,10 +195,15 @@ internal sealed class RespCall : IReplyListener
         lock (_gate)
         {
             if (_isOver)
+            {
                 return;
+            }
+
             _isOver = true;
             if (_stage == CallStage.Sending && _traffic.Sent >= _expectedSentBytes)
+            {
                 _stage = CallStage.Receiving;
+            }
         }
 
         _timer?.Dispose();

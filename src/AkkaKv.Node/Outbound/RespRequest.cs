@@ -30,7 +30,10 @@ internal sealed record RespRequest(ConnectRequest Target, OutputBuffer Commands,
     {
         var output = new OutputBuffer();
         foreach (var command in commands)
+        {
             RequestWriter.Write(output, command);
+        }
+
         return new RespRequest(target, output, commands.Length, timeout);
     }
 }

@@ -27,7 +27,10 @@ internal sealed class AddressPrefetch(NodeAnnouncement self, LocalRoles local, C
         var current = (rejoin.Shards, members.With(RoleNames.Data).Count());
         var now = machine.Clock.MonotonicMs;
         if ((local.Router ?? local.Keyspace) is null || now - _fetchedAtMs < (current == _fetched ? IntervalMs : IntervalAfterChangeMs))
+        {
             return;
+        }
+
         (_fetched, _fetchedAtMs) = (current, now);
         machine.Network.PrefetchAddresses([.. Candidates(rejoin.Shards).Select(node => node.Host).Distinct()]);
     }

@@ -26,7 +26,10 @@ internal sealed class ClusterNodes
     public bool Add(HostPort node, long uid, IEnumerable<string> roles)
     {
         if (_nodes.TryGetValue(node, out var known) && known.Uid == uid)
+        {
             return false;
+        }
+
         _nodes[node] = (uid, [.. roles]);
 
         // The previous process at this address may have been in another shard.

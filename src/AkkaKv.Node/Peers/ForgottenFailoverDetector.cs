@@ -20,12 +20,18 @@ internal sealed class ForgottenFailoverDetector(Func<int> countSentinels, IClock
     {
         var now = clock.MonotonicMs;
         foreach (var silent in _behind.Where(entry => now - entry.Value.Last > SilenceMaxMs).Select(entry => entry.Key).ToList())
+        {
             _behind.Remove(silent);
+        }
+
         _behind[sentinel] = (_behind.TryGetValue(sentinel, out var known) ? known.Since : now, now);
 
         var lasting = _behind.Values.Count(entry => now - entry.Since >= MasterTracker.ForgottenAfterMs);
         if (countSentinels() is var all && (all == 0 || lasting <= all / 2))
+        {
             return false;
+        }
+
         _behind.Clear();
         return true;
     }

@@ -51,7 +51,9 @@ internal sealed class NodeAnnouncer(NodeAnnouncement self, LocalRoles local, Clu
     {
         messenger.Tell(sentinel, Announcement);
         if (_status is not null)
+        {
             messenger.Tell(sentinel, _status);
+        }
     }
 
     /// <summary>This node's keyspace has reported its status.</summary>
@@ -73,13 +75,21 @@ internal sealed class NodeAnnouncer(NodeAnnouncement self, LocalRoles local, Clu
 
             // The answer gives a data node the cluster id, or shows it that it is in the wrong cluster. Sentinels announce themselves to each other anyway.
             if (local.Sentinel is not null && !memory.IsPending && !announcement.Roles.Contains(RoleNames.Sentinel) && !ClusterIds.Match(memory.Record.ClusterId, announcement.ClusterId))
+            {
                 sender.Post(Announcement);
+            }
+
             if (messenger.IsForeign(node))
+            {
                 return false;
+            }
         }
 
         if (announcement.ViewDigest is not null)
+        {
             members.SetShard(node, announcement.MasterName);
+        }
+
         return true;
     }
 
@@ -103,7 +113,9 @@ internal sealed class NodeAnnouncer(NodeAnnouncement self, LocalRoles local, Clu
 
         // A sentinel in this process must know its data node's shard too. Its answer repeats the slot map, which it may have sent before this node's actor existed.
         if (self.ViewDigest is not null && (local.Keyspace ?? local.Router) is not null)
+        {
             local.Sentinel?.Post(announcement);
+        }
     }
 
     /// <summary>Sends a changed cluster record to this node's keyspace and sentinel. A sentinel announces a new id to all nodes at once, because they refuse its orders until then.</summary>
@@ -111,15 +123,23 @@ internal sealed class NodeAnnouncer(NodeAnnouncement self, LocalRoles local, Clu
     {
         var before = _remembered;
         if (memory?.Update is not { } now || now == before)
+        {
             return;
+        }
+
         _remembered = now;
         local.Keyspace?.Post(now);
         local.Sentinel?.Post(now);
         if (before is null || before.ClusterId == now.ClusterId || local.Sentinel is null)
+        {
             return;
+        }
+
         var announcement = Announcement;
         foreach (var node in members.With(RoleNames.Sentinel).Union(members.With(RoleNames.Data)))
+        {
             messenger.Tell(node, announcement);
+        }
     }
 
     /// <summary>A killed node becomes a member again only when all members agree that its former process is gone, which one broken link can prevent. Its clients reconnect earlier, so it gets the shards from the seed nodes meanwhile. A spare has no clients, and must not be assigned a shard before it is a member.</summary>
@@ -127,6 +147,8 @@ internal sealed class NodeAnnouncer(NodeAnnouncement self, LocalRoles local, Clu
     {
         var isSpare = self.ViewDigest is not null && self.MasterName.Length == 0 && local.Router is null && local.Sentinel is null;
         if (!isSpare && !IsLeaving && !members.With(RoleNames.Sentinel).Any())
+        {
             messenger.TellSeeds(message);
+        }
     }
 }

@@ -20,14 +20,18 @@ internal sealed class NodeMessenger(IClusterLinks links, ClusterNodes members, C
     public void Tell(HostPort node, NodeMessage message)
     {
         if (message is NodeAnnouncement || !IsForeign(node))
+        {
             links.At(node, ActorNames.Node).Post(message is SentinelNotice news && memory is not null ? news with { ClusterId = memory.Record.ClusterId } : message);
+        }
     }
 
     /// <summary>Sends a message to the members that have the given role.</summary>
     public void TellRole(string role, NodeMessage message)
     {
         foreach (var node in members.With(role))
+        {
             Tell(node, message);
+        }
     }
 
     /// <summary>Sends a message to the data nodes, except those known to belong to another shard.</summary>
@@ -36,7 +40,9 @@ internal sealed class NodeMessenger(IClusterLinks links, ClusterNodes members, C
         foreach (var node in members.With(RoleNames.Data))
         {
             if ((members.ShardOf(node) ?? shardName) == shardName)
+            {
                 Tell(node, message);
+            }
         }
     }
 
@@ -49,6 +55,8 @@ internal sealed class NodeMessenger(IClusterLinks links, ClusterNodes members, C
     public void TellSeeds(NodeMessage message)
     {
         foreach (var seed in links.Seeds.Where(seed => seed != links.Self))
+        {
             Tell(seed, message);
+        }
     }
 }

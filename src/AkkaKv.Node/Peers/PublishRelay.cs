@@ -20,7 +20,9 @@ internal sealed class PublishRelay(IClusterLinks links, ClusterNodes members, No
         foreach (var node in members.With(RoleNames.Data))
         {
             if (message.AtReplica || members.ShardOf(node) != message.ShardName)
+            {
                 Send(node, message);
+            }
         }
     }
 
@@ -28,7 +30,9 @@ internal sealed class PublishRelay(IClusterLinks links, ClusterNodes members, No
     public void Confirm(HostPort node, long position)
     {
         if (_targets.TryGetValue(node, out var target))
+        {
             target.Window.Confirm(position);
+        }
     }
 
     /// <summary>A node has left.</summary>
@@ -41,24 +45,37 @@ internal sealed class PublishRelay(IClusterLinks links, ClusterNodes members, No
         {
             Probe(window, mailbox, again: true);
             if (window.TakeDropped() is > 0 and var dropped)
+            {
                 warnOfDrops(node, dropped);
+            }
         }
     }
 
     private void Send(HostPort node, MessagePublished message)
     {
         if (!_targets.TryGetValue(node, out var target))
+        {
             _targets[node] = target = (new PublishWindow(), links.At(node, ActorNames.Node));
+        }
+
         if (!target.Window.TrySend(message.Channel.Length + message.Payload.Length))
+        {
             return;
+        }
+
         if (!messenger.IsForeign(node))
+        {
             target.Mailbox.Post(message);
+        }
+
         Probe(target.Window, target.Mailbox, again: false);
     }
 
     private void Probe(PublishWindow window, IMailbox mailbox, bool again)
     {
         if (window.TakeProbe(again) is { } position)
+        {
             mailbox.Post(createProbe(position));
+        }
     }
 }

@@ -28,12 +28,17 @@ internal sealed class SettingsExchange(IMailbox keyspace, NodeAnnouncer announce
     {
         turns.StartTimer(nameof(SettingsExchange), Interval, Fetch);
         if (rejoin.Shards.Map is null)
+        {
             return;
+        }
+
         HostPort[] others = [.. members.With(RoleNames.Data)];
         machine.Random.Shuffle(others.AsSpan());
         var question = announcer.Announcement with { AsksForSettings = true };
         foreach (var node in others.Take(AskedNodesMax))
+        {
             messenger.Tell(node, question);
+        }
     }
 
     private sealed record CheckSettingsNeeded(IClock Clock, Action WhenWanted) : IKeyspaceWork
@@ -41,7 +46,9 @@ internal sealed class SettingsExchange(IMailbox keyspace, NodeAnnouncer announce
         public void Execute(KeyspaceTurn turn)
         {
             if (turn.Engine.Cluster?.SettingsWait?.Poll(turn.Engine, Clock.MonotonicMs) == true)
+            {
                 WhenWanted();
+            }
         }
     }
 
@@ -51,7 +58,9 @@ internal sealed class SettingsExchange(IMailbox keyspace, NodeAnnouncer announce
         public void Execute(KeyspaceTurn turn)
         {
             if (ClusterSettingsWait.IsSource(turn.Engine) && !turn.Engine.Replication.IsFenced)
+            {
                 Asker.Post(new SettingsUpdate([.. turn.Engine.Definitions.GetShardSettings()]));
+            }
         }
     }
 

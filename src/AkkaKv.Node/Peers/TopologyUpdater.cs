@@ -24,33 +24,53 @@ internal sealed class TopologyUpdater(NodeAnnouncement self, LocalRoles local, C
         var known = rejoin.Shards;
         var view = (told.Map is { } map && memory?.Accept(map) != false ? known.With(map) : known).With(told.Shards);
         if (told.IsWhole)
+        {
             view = view.Only(told.Shards);
+        }
+
         if (told.IsWhole && view.NewerThan(told.Shards).Count > 0 && forgotten.OnOlderEpoch(node))
+        {
             view = view.Replace(told.Shards);
+        }
+
         if (view != known)
         {
             rejoin.Shards = view;
             local.Keyspace?.Post(view);
             if (known.Map is null && view.Map is not null)
+            {
                 settings?.Fetch();
+            }
+
             local.Router?.Post(view);
         }
 
         // A sentinel that lost its state restarts its epochs at 0, and this node would ignore all its updates. Send it the newer shards.
         if (told.IsWhole && view.NewerThan(told.Shards) is { Count: > 0 } newer)
+        {
             sentinel.Post(new ShardsUpdate(null, newer));
+        }
     }
 
     /// <summary>Notifies the keyspace of its shard's master, and of whether that is this node under any of its names or addresses.</summary>
     public void OnMasterChanged(MasterChanged change)
     {
         if (local.Keyspace is not { } keyspace || (self.ViewDigest is not null && change.MasterName != self.MasterName))
+        {
             return;
+        }
+
         if (change.Port != self.Port)
+        {
             keyspace.Post(new MasterNotice(change, IsSelf: false));
+        }
         else if (change.Host == self.Host)
+        {
             keyspace.Post(new MasterNotice(change, IsSelf: true));
+        }
         else
+        {
             network.AreSameHost(change.Host, self.Host, LookupTimeout, same => keyspace.Post(new MasterNotice(change, same)));
+        }
     }
 }

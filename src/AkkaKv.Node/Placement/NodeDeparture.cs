@@ -56,7 +56,9 @@ internal sealed class NodeDeparture(
     public void OnAskedByDataNode(LeavePermissionRequest asked, IMailbox asker)
     {
         if (_wait is null && asked.ShardName != settings.Replication.MasterName)
+        {
             asker.Post(new LeavePermissionResponse(LeaveVerdict.Stay));
+        }
     }
 
     /// <summary>A node of another shard has answered that it keeps running.</summary>
@@ -66,7 +68,10 @@ internal sealed class NodeDeparture(
     public void OnSentinelAnswered(LeaveVerdict verdict)
     {
         if (_wait is not { } wait)
+        {
             return;
+        }
+
         wait.HearSentinel(Now);
         if (verdict == LeaveVerdict.GoAndRelease)
         {
@@ -105,7 +110,9 @@ internal sealed class NodeDeparture(
         var asked = new LeavePermissionRequest(settings.Gateway.ReachableHost, settings.Gateway.ReachablePort, settings.Replication.MasterName, wait.WaitedMs(Now));
         sentinels.TellAll(asked);
         if (step != LeaveStep.AskSentinels)
+        {
             AskOtherDataNodes(asked);
+        }
     }
 
     private void AskOtherDataNodes(LeavePermissionRequest asked)
@@ -113,6 +120,8 @@ internal sealed class NodeDeparture(
         HostPort[] others = [.. links.OthersWith(RoleNames.Data)];
         machine.Random.Shuffle(others.AsSpan());
         foreach (var node in others.Take(AskedNodesMax))
+        {
             links.At(node, ActorNames.Assignment).Post(asked);
+        }
     }
 }

@@ -24,7 +24,9 @@ internal sealed class ShardAssignment(bool isSpare, NodeDeparture departure, IMa
     public void OnNotice(ShardAssignmentNotice told)
     {
         if (!departure.IsWaiting && (told.ShardName.Length > 0) == isSpare)
+        {
             Take(told, isWanted: false);
+        }
     }
 
     /// <summary>An operator assigns or releases the node with a command.</summary>
@@ -34,22 +36,35 @@ internal sealed class ShardAssignment(bool isSpare, NodeDeparture departure, IMa
     public void OnReleased(ReleaseAssignmentResult answer)
     {
         if (answer.IsDone && departure.IsWaiting)
+        {
             departure.End(LeaveVerdict.GoAndRelease);
+        }
         else if (answer.IsDone && _assignment is { } told)
+        {
             Change(told);
+        }
         else
+        {
             _assignment = null;
+        }
     }
 
     private void Take(ShardAssignmentNotice told, bool isWanted)
     {
         if (_assignment is not null)
+        {
             return;
+        }
+
         (_assignment, _isWanted) = (told, isWanted);
         if (isSpare)
+        {
             Change(told);
+        }
         else
+        {
             keyspace.Post(new ReleaseAssignment(isWanted, told is { ShardName: "", Nodes: [var master, ..] } ? master : null));
+        }
     }
 
     private void Change(ShardAssignmentNotice told) =>

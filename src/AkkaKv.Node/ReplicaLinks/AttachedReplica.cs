@@ -19,7 +19,9 @@ internal sealed class AttachedReplica(ReplicaFeed feed, IReplicaMailbox actor)
     public void Wake()
     {
         if (feed.TryWake())
+        {
             actor.Post(ReplicaMessage.Wake.Instance);
+        }
     }
 
     /// <summary>Sends the new part of the stream to a replica that clients wait for. If it is small, the socket thread sends it itself, once for all requests of its round.</summary>
@@ -41,6 +43,8 @@ internal sealed class AttachedReplica(ReplicaFeed feed, IReplicaMailbox actor)
     {
         Interlocked.Exchange(ref _isSendPlanned, 0);
         if (feed.Streamer?.TrySendHere(SentHereBytesMax) != true)
+        {
             Wake();
+        }
     }
 }

@@ -59,7 +59,9 @@ internal sealed class AttachedReplicas
         {
             _settings = value;
             foreach (var replica in _replicas.Values)
+            {
                 replica.Feed.Change(value);
+            }
         }
     }
 
@@ -130,7 +132,9 @@ internal sealed class AttachedReplicas
         connection.CountMemoryIn(Traffic);
         connection.Send(session.Output);
         if (_quorum is not { IsOn: true })
+        {
             _history.StartBacklog(_context.NewId());
+        }
 
         session.Kind = SessionKind.Replica;
         var feed = new ReplicaFeed(
@@ -150,9 +154,13 @@ internal sealed class AttachedReplicas
         }
 
         if (dialect is null)
+        {
             AskForDialect(feed, asked, offset, isTakeover);
+        }
         else
+        {
             Serve(replica, asked, offset);
+        }
     }
 
     /// <summary>Resumes the PSYNC of a Redis replica after its dialect was probed.</summary>
@@ -162,7 +170,10 @@ internal sealed class AttachedReplicas
     public void BeginInDialect(ReplicaFeed feed, Dialect? dialect, PendingPsync request)
     {
         if (Find(feed.Number) is not { } replica)
+        {
             return;
+        }
+
         if (!_history.Buffer.IsActive)
         {
             feed.Connection.Close();
@@ -171,7 +182,10 @@ internal sealed class AttachedReplicas
 
         feed.Dialect = dialect ?? feed.Dialect;
         if (dialect is null && !AssumesNewestRedis)
+        {
             Refusals.LogAssumedDialect(feed);
+        }
+
         if (Refusal(feed.Name, feed.Session.Handshake, feed.Dialect, request.Asked, request.Offset) is { } refusal && !request.IsTakeover)
         {
             replica.Actor.Post(new ReplicaMessage.Refuse(dialect is null ? $"{refusal}. The master cannot ask this replica for its version on its own port" : refusal));
@@ -198,14 +212,21 @@ internal sealed class AttachedReplicas
     public void Acknowledge(ClientSession session, long offset)
     {
         if (!_replicas.TryGetValue(session.Id, out var replica))
+        {
             return;
+        }
+
         var now = Now;
         Roster.Acknowledge(session.Id, offset, now);
         _quorum?.Acknowledged(session.Id, offset);
         if (replica.Feed.Streamer is null)
+        {
             replica.Actor.Post(new ReplicaMessage.Acked(offset));
+        }
         else
+        {
             replica.Feed.NoteAck(now);
+        }
     }
 
     /// <summary>REPLCONF ACK … FACK.</summary>
@@ -216,11 +237,18 @@ internal sealed class AttachedReplicas
     {
         Roster.Change(feed.Number, state, Now);
         if (state == ReplicaState.Online)
+        {
             _context.Engine.Events.ReplicaAttached();
+        }
+
         if (state == ReplicaState.Online && feed.Session.Handshake.IsObserver)
+        {
             _context.Log.Info("A backup or copy at {0} reads the replication stream", feed.Connection.PeerName);
+        }
         else if (state == ReplicaState.Online)
+        {
             _context.Log.Info("Synchronization with replica {0} succeeded", new HostPort(Address(feed.Session.Handshake, feed.Connection), feed.Session.Handshake.ListeningPort));
+        }
     }
 
     /// <summary>The connection of a replica is gone.</summary>
@@ -231,21 +259,27 @@ internal sealed class AttachedReplicas
         FullSyncs.Leave(session.Id);
         ObserverSyncs.Leave(session.Id);
         if (_replicas.Remove(session.Id, out var replica))
+        {
             replica.Actor.Stop();
+        }
     }
 
     /// <summary>Disconnects all replicas, so that they learn of a new replication history when they reconnect.</summary>
     public void DropAll()
     {
         foreach (var replica in _replicas.Values)
+        {
             replica.Feed.Connection.Close();
+        }
     }
 
     /// <summary>Releases the cursor of a feed whose actor has stopped.</summary>
     public void Release(ReplicaFeed feed)
     {
         if (feed.Cursor is { } cursor)
+        {
             _history.Buffer.Release(cursor);
+        }
     }
 
     /// <summary>Starts sending the replicas the bytes appended since the last call.</summary>
@@ -253,9 +287,15 @@ internal sealed class AttachedReplicas
     {
         var unsentBytes = _history.Offset - _observersWoken.Offset;
         if (ObserverCount > 0 && unsentBytes != 0 && (unsentBytes >= ObserverBatchBytes || Now - _observersWoken.AtMs >= ObserverDelayMs))
+        {
             WakeObservers();
+        }
+
         if (_wokenAt == _history.Offset)
+        {
             return;
+        }
+
         _wokenAt = _history.Offset;
         Wake(observers: false);
     }
@@ -272,11 +312,18 @@ internal sealed class AttachedReplicas
         foreach (var replica in _replicas.Values)
         {
             if (replica.Feed.Session.Handshake.IsObserver != observers)
+            {
                 continue;
+            }
+
             if (replica.Feed.Session.Handshake.Member is null)
+            {
                 replica.Wake();
+            }
             else
+            {
                 replica.SendSoon(_context.Machine.Network, _history.Offset);
+            }
         }
     }
 
@@ -318,9 +365,13 @@ internal sealed class AttachedReplicas
         Count(decision, asked);
         Log(feed.Name, decision);
         if (decision.IsContinue)
+        {
             BeginFeed(replica, new ReplicaInput.Decided(decision, _history.Id, _history.Offset), decision.Offset);
+        }
         else
+        {
             SyncsOf(feed).Ask(feed);
+        }
     }
 
     private void Count(SyncDecision decision, ReplicationId asked)
@@ -333,15 +384,21 @@ internal sealed class AttachedReplicas
 
         FullSyncCount++;
         if (!asked.IsNone)
+        {
             RefusedPartialSyncs++;
+        }
     }
 
     private void Log(string replica, SyncDecision decision)
     {
         if (decision.IsContinue)
+        {
             _context.Log.Info("Partial resynchronization request from {0} accepted. Sending {1} bytes of backlog starting from offset {2}.", replica, _history.Offset - decision.Offset, decision.Offset + 1);
+        }
         else
+        {
             _context.Log.Info("Full resync requested by replica {0} ({1})", replica, decision.Reason);
+        }
     }
 
     private string Name(ClientSession session)
@@ -358,7 +415,10 @@ internal sealed class AttachedReplicas
     private static string SourceAddress(IReplicaConnection connection)
     {
         if (connection.IsUnix)
+        {
             return IReplicaConnection.UnixName;
+        }
+
         var address = connection.RemoteEndPoint.Address;
         return (address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address).ToString();
     }

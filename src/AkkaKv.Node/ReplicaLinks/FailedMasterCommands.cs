@@ -25,7 +25,10 @@ internal sealed class FailedMasterCommands(ReplicationContext context)
         _unsaid++;
         context.Engine.Statistics.UnexpectedErrorReplies++;
         if (Math.Abs(nowMs - _saidAtMs) < LineIntervalMs)
+        {
             return;
+        }
+
         var name = Encoding.Latin1.GetString(request[0][..Math.Min(request[0].Length, NameLengthMax)]);
         context.Log.Warning(
             "The master's command '{0}' {1}; failed commands since the last such line: {2}. The data here may differ from the master's until the next full resynchronisation",

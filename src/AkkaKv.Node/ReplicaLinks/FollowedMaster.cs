@@ -66,14 +66,18 @@ internal sealed class FollowedMaster
     public void SetKept(long? offset)
     {
         if (Offsets.SetKept(offset) && offset is { } reached && IsLinkUp)
+        {
             _upstream.Post(new UpstreamMessage.Fsynced(_generation, reached));
+        }
     }
 
     /// <summary>Sets the fsynced offset (null: no append-only file), and confirms it if the master is waiting for it.</summary>
     public void SetFsynced(long? offset)
     {
         if (Offsets.SetFsynced(offset))
+        {
             _upstream.Post(new UpstreamMessage.Fsynced(_generation, _history.Offset));
+        }
     }
 
     /// <summary>Lets the link connect, once the node has loaded its data and their replication position.</summary>
@@ -81,7 +85,9 @@ internal sealed class FollowedMaster
     {
         _isHeld = false;
         if (_settings is { } settings)
+        {
             _upstream.Post(new UpstreamMessage.Follow(_generation, _settings = WithIdentity(settings)));
+        }
     }
 
     /// <summary>Starts following a master, instead of any previous one.</summary>
@@ -94,14 +100,19 @@ internal sealed class FollowedMaster
         Session.IsFromRedis8 = false;
         RenewSession(nowMs, Session.Database);
         if (!_isHeld)
+        {
             _upstream.Post(new UpstreamMessage.Follow(_generation, _settings));
+        }
     }
 
     /// <summary>Changes the link's settings. Does nothing on a master.</summary>
     public void Change(Func<UpstreamSettings, UpstreamSettings> change)
     {
         if (_settings is null)
+        {
             return;
+        }
+
         _settings = change(_settings);
         _upstream.Post(new UpstreamMessage.Change(_generation, _settings));
     }
@@ -117,7 +128,9 @@ internal sealed class FollowedMaster
     public void EndBackOff()
     {
         if (!IsLinkUp)
+        {
             _upstream.Post(new UpstreamMessage.EndBackOff(_generation));
+        }
     }
 
     /// <summary>Stops following the master.</summary>
@@ -134,7 +147,10 @@ internal sealed class FollowedMaster
     public UpstreamView? View()
     {
         if (_settings is null)
+        {
             return null;
+        }
+
         var shown = Volatile.Read(ref _view);
         var view = Volatile.Read(ref _viewGeneration) == _generation && shown is not null
             ? shown
@@ -142,7 +158,10 @@ internal sealed class FollowedMaster
 
         // The keyspace decides whether the link is up, because only it knows when its data match the master's.
         if (IsLinkUp)
+        {
             return view with { State = UpstreamState.Streaming, DownSince = null };
+        }
+
         return view.State == UpstreamState.Streaming ? view with { State = UpstreamState.Loading } : view;
     }
 
@@ -157,16 +176,24 @@ internal sealed class FollowedMaster
     public void SendPosition(int generation)
     {
         if (generation == _generation)
+        {
             _upstream.Post(new UpstreamMessage.Position(generation, _history.Id, _history.Offset, _quorum.Introduce() is { } member ? member with { HasKeys = _quorum.HasKeys } : null));
+        }
     }
 
     /// <summary>The master has accepted a partial resynchronisation.</summary>
     public void Continue(int generation, ReplicationId id)
     {
         if (generation != _generation)
+        {
             return;
+        }
+
         if (_history.AdoptContinue(id))
+        {
             _replicas.DropAll();
+        }
+
         _quorum.MemberState.Continue();
     }
 
@@ -174,7 +201,9 @@ internal sealed class FollowedMaster
     public void AnswerFailover(int generation, bool accepted)
     {
         if (generation == _generation)
+        {
             FailoverAnswered?.Invoke(accepted);
+        }
     }
 
     /// <summary>Creates a store for the master's snapshot, configured like the node's own. It keeps the node's hash seed unless the snapshot has one. Called by the link's actor.</summary>
@@ -212,7 +241,10 @@ internal sealed class FollowedMaster
         var old = _context.Engine.Store.AdoptDetached(load.Store);
         _context.Engine.Definitions.ReplaceIndexes(load.Indexes);
         foreach (var module in load.SkippedModules.Distinct())
+        {
             _context.Log.Warning("The master's snapshot holds data of the module {0}, which are not loaded", module);
+        }
+
         Change(WithIdentity);
         _replicas.DropAll();
         _history.AdoptFullSync(load.Id, load.Offset);
@@ -230,11 +262,17 @@ internal sealed class FollowedMaster
     public void ChangeLink(int generation, bool isUp, long nowMs)
     {
         if (generation != _generation)
+        {
             return;
+        }
+
         IsLinkUp = isUp;
         WasLinkUp |= isUp;
         if (!isUp)
+        {
             RenewSession(nowMs, Session.Database);
+        }
+
         _listener.StatusChanged();
     }
 
@@ -242,7 +280,9 @@ internal sealed class FollowedMaster
     public void Apply(MasterCommandBatch commands, long nowMs)
     {
         if (commands.Generation == _generation && Session.Apply(commands, nowMs))
+        {
             _upstream.Post(new UpstreamMessage.Applied(commands));
+        }
     }
 
     /// <summary>Adds this node's hash seed fingerprint and shard name, which the handshake sends to the master.</summary>

@@ -53,7 +53,10 @@ internal sealed class FullSyncs(ReplicationContext context, AttachedReplicas rep
     public void Cron()
     {
         if (_queue.WaitingCount == 0 && _queue.TakingCount == 0)
+        {
             return;
+        }
+
         _queue.Tick(Now, context.Engine.Store.SnapshotMemory, _outbox);
         Perform();
     }
@@ -62,20 +65,31 @@ internal sealed class FullSyncs(ReplicationContext context, AttachedReplicas rep
     public void Clear(SnapshotDump snapshot)
     {
         if (!snapshot.Clear())
+        {
             context.Machine.Workers.Run(() => context.Actors.Keyspace.Post(new ReplicaWork.ClearSnapshot(replicas, snapshot)));
+        }
     }
 
     /// <summary>Performs the effects in order. Effects that these cause are queued after those already due.</summary>
     private void Perform()
     {
         foreach (var effect in _outbox)
+        {
             _due.Enqueue(effect);
+        }
+
         _outbox.Clear();
         if (_isPerforming)
+        {
             return;
+        }
+
         _isPerforming = true;
         while (_due.TryDequeue(out var effect))
+        {
             Perform(effect);
+        }
+
         _isPerforming = false;
     }
 
@@ -115,7 +129,10 @@ internal sealed class FullSyncs(ReplicationContext context, AttachedReplicas rep
         var handshake = replicas.Find(numbers[0])?.Feed.Session.Handshake;
         var isForValkey = numbers.Any(number => replicas.Find(number)?.Feed.Dialect == Dialect.Valkey9);
         if (handshake is { ExcludesData: true })
+        {
             snapshot.Abandon();
+        }
+
         engine.Propagation.ForgetSelectedDatabase();
         var preamble = new RdbPreamble(
             RdbPreamble.CompatibleVersion,
@@ -134,7 +151,10 @@ internal sealed class FullSyncs(ReplicationContext context, AttachedReplicas rep
         foreach (var number in numbers)
         {
             if (replicas.Find(number) is not { } replica)
+            {
                 continue;
+            }
+
             replicas.Refusals.SnapshotBegins(replica.Feed);
             replicas.BeginFeed(replica, decided, history.Offset);
         }
@@ -152,7 +172,9 @@ internal sealed class FullSyncs(ReplicationContext context, AttachedReplicas rep
         }
 
         if (readers.Count == 0)
+        {
             piece.Clear();
+        }
 
         if (snapshot.IsComplete)
         {
@@ -168,7 +190,10 @@ internal sealed class FullSyncs(ReplicationContext context, AttachedReplicas rep
     private bool DropIfUnable(long number, SnapshotDump snapshot)
     {
         if (replicas.Find(number)?.Feed is not { } feed || snapshot.NewerKeys.FirstOrDefault(key => !feed.Dialect.Holds(key.Feature)) is not { } obstacle)
+        {
             return false;
+        }
+
         replicas.Refusals.Disconnected(feed, obstacle, streamEnd: null);
         feed.Connection.Close();
         return true;
@@ -178,7 +203,10 @@ internal sealed class FullSyncs(ReplicationContext context, AttachedReplicas rep
     {
         var copy = new OutputBuffer();
         foreach (var segment in piece)
+        {
             copy.Write(segment.Span);
+        }
+
         return copy;
     }
 }

@@ -24,7 +24,10 @@ internal sealed class IncompatibleReplicas(ReplicationContext context, Replicati
     {
         var incident = Note(feed.Name, feed.Dialect, obstacle);
         if (streamEnd is { } end)
+        {
             (incident.History, incident.StreamEnd) = (history.Id, end);
+        }
+
         incident.SaidAtMs = Now;
         context.Log.Warning("Replica {0} is disconnected: {1}. It needs a full resynchronisation, and gets one when it can hold every key", feed.Name, obstacle.Reason);
     }
@@ -33,7 +36,10 @@ internal sealed class IncompatibleReplicas(ReplicationContext context, Replicati
     public void LogAssumedDialect(ReplicaFeed feed)
     {
         if (_incidents.TryGetValue((feed.Name, feed.Dialect), out var incident) && Now - incident.SaidAtMs < LineIntervalMs)
+        {
             return;
+        }
+
         context.Log.Warning(
             "Replica {0} cannot be asked on its own port which commands it supports, and is assumed to be Redis {1}. It is refused if a key needs a newer server. "
             + "If it is newer, let this node reach its announced port at the address that it connects from, or set repl-assume-newest-redis",
@@ -45,7 +51,9 @@ internal sealed class IncompatibleReplicas(ReplicationContext context, Replicati
     public void SnapshotBegins(ReplicaFeed feed)
     {
         if (_incidents.TryGetValue((feed.Name, feed.Dialect), out var incident) && Now - incident.NotedAtMs <= ForgetAfterMs)
+        {
             incident.NoSnapshotBeforeMs = Now + SnapshotIntervalMs;
+        }
     }
 
     /// <summary>Returns <paramref name="byHistory"/>, or a full resynchronisation if the backlog holds a command that the replica does not understand.</summary>
@@ -61,7 +69,10 @@ internal sealed class IncompatibleReplicas(ReplicationContext context, Replicati
         // An earlier release that has loaded our files has our offset, but not the search indexes. A Redis that resyncs partially may be the master that the indexes came from.
         var lacksIndexes = dialect.Core() == Dialect.Current && context.Engine.Indexes.All.Count > 0;
         if ((decision.IsContinue && !lacksIndexes) || dialect == Dialect.Current)
+        {
             return null;
+        }
+
         _incidents.TryGetValue((replica, dialect), out var incident);
         if (FindObstacle(dialect, incident?.Obstacle) is { } obstacle)
         {
@@ -85,17 +96,28 @@ internal sealed class IncompatibleReplicas(ReplicationContext context, Replicati
     private IncompatibleKey? FindObstacle(Dialect dialect, IncompatibleKey? last)
     {
         if (IncompatibleKey.OfIndexes(context.Engine.Indexes.GetDefinitionRequests()) is { } definition)
+        {
             return definition;
+        }
+
         if (!dialect.Holds(ValueFeature.ValkeyLibrary) && IncompatibleKey.OfLibraries(context.Engine.Definitions.GetFunctionLibraries()) is { } library)
+        {
             return library;
+        }
+
         var store = context.Engine.Store;
         for (var index = 0; index < store.DatabaseCount; index++)
         {
             var database = store[index];
             if (!dialect.Holds(ValueFeature.FieldExpiry) && database.ExpiringHashCount > 0)
+            {
                 return new IncompatibleKey(database.NextExpiringHash.ToArray(), ValueFeature.FieldExpiry);
+            }
+
             if (last is not null && !dialect.Holds(last.Feature) && Has(database, last))
+            {
                 return last;
+            }
         }
 
         return null;
@@ -114,7 +136,10 @@ internal sealed class IncompatibleReplicas(ReplicationContext context, Replicati
         if (!_incidents.TryGetValue((replica, dialect), out var incident))
         {
             foreach (var old in _incidents.Where(pair => Now - pair.Value.NotedAtMs > ForgetAfterMs).ToList())
+            {
                 _incidents.Remove(old.Key);
+            }
+
             _incidents[(replica, dialect)] = incident = new Rejection(obstacle);
         }
 

@@ -33,7 +33,10 @@ internal sealed class MasterConnectOptions(NodeSettings settings, ServerSettings
     public string? UseTls(bool isOn)
     {
         if (isOn && !tls.Settings.HasAuthorities)
+        {
             return "Unable to update TLS configuration: no authority is given that the master could be verified by (tls-ca-cert-file)";
+        }
+
         _gateway = _gateway with { AnnouncesTlsPort = isOn };
         return null;
     }
@@ -42,7 +45,10 @@ internal sealed class MasterConnectOptions(NodeSettings settings, ServerSettings
     public UpstreamSettings BeginLink(string host, int port, TakeoverRequest takeover)
     {
         if (ChosenByOperator != (host, port))
+        {
             ChosenByOperator = null;
+        }
+
         return Introduce(new UpstreamSettings(
             host,
             port,

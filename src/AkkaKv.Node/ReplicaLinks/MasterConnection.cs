@@ -52,14 +52,19 @@ internal sealed class MasterConnection : TcpConnection
 
         // Input that has arrived meanwhile is reported on this thread.
         if (Interlocked.Exchange(ref _isResuming, 0) == 0)
+        {
             _announce();
+        }
     }
 
     /// <inheritdoc/>
     protected override bool OnInput()
     {
         if (Interlocked.Exchange(ref _isResuming, 0) == 0 && !(_isStreaming && _machine.Network.TryAtEndOfRound(_announce)))
+        {
             _machine.Workers.Run(_announce);
+        }
+
         return false;
     }
 

@@ -39,7 +39,9 @@ internal sealed class MasterSession(ReplicationContext context, ReplicationHisto
     {
         _lastDatabase = database;
         if (_session is not null)
+        {
             _session.DatabaseIndex = database;
+        }
     }
 
     /// <summary>Begins a new session. An open transaction is dropped: the master sends it again.</summary>
@@ -60,7 +62,10 @@ internal sealed class MasterSession(ReplicationContext context, ReplicationHisto
         _lastDatabase = Database;
         _openTransaction.ResetWrittenCount();
         if (_session is not null)
+        {
             context.Engine.Disconnect(_session);
+        }
+
         _session = null;
     }
 
@@ -68,7 +73,10 @@ internal sealed class MasterSession(ReplicationContext context, ReplicationHisto
     public bool Apply(MasterCommandBatch commands, long nowMs)
     {
         if (_session is not { } session)
+        {
             return false;
+        }
+
         commands.AckRequestedAt = -1;
         var engine = context.Engine;
         var batch = commands.Connection.Commands;
@@ -87,9 +95,15 @@ internal sealed class MasterSession(ReplicationContext context, ReplicationHisto
             engine.Execute(session, request, nowMs);
             _isExecuting = false;
             if (session.Reply.ErrorCount != errors)
+            {
                 Failed.Add(request, session.Reply, nowMs);
+            }
+
             if (session.IsClosing || session != _session || _hasDiverged)
+            {
                 return false;
+            }
+
             if (_ackRequested)
             {
                 commands.AckRequestedAt = history.Offset;

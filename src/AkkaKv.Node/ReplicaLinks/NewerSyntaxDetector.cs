@@ -81,7 +81,10 @@ internal sealed class NewerSyntaxDetector(Dialect dialect)
     {
         var word = Upper(argument, stackalloc char[WordLengthMax]);
         if (!Knows(word))
+        {
             UnknownOption = _expected == Expected.OptionAfterFields ? "with an option after its fields" : word.ToString();
+        }
+
         (_expected, var skipped) = _expected switch
         {
             Expected.SetOption when word.StartsWith("IF") => (_expected, 1L),

@@ -29,19 +29,26 @@ internal sealed class OutgoingReplicationStream(ReplicationContext context, Repl
     {
         _acksWanted = false;
         if (!master.IsFollowing && quorum.MayAppend)
+        {
             history.Buffer.Append(ReplicationStreamCommands.GetAck);
+        }
     }
 
     /// <summary>The node is about to stop: nothing moves the offset from now on. To be called before the data are saved, so that the file and the replicas agree on it.</summary>
     public void End()
     {
         if (_end is not null)
+        {
             return;
+        }
+
         _end = history.Offset;
 
         // Asking is faster than waiting for the replicas' periodic confirmations.
         if (HasLaggingReplica && quorum.MayAppend)
+        {
             history.Buffer.Append(ReplicationStreamCommands.GetAck);
+        }
     }
 
     /// <summary>Undoes <see cref="End"/> when the shutdown is aborted.</summary>
@@ -52,14 +59,19 @@ internal sealed class OutgoingReplicationStream(ReplicationContext context, Repl
     {
         _hasDiverged = true;
         if (master.IsFollowing)
+        {
             master.Session.Diverge();
+        }
     }
 
     /// <summary>After a divergence, begins a new history: this node's replicas need a full resynchronisation, and so does the node itself if it has a master.</summary>
     public void ResetHistoryIfDiverged()
     {
         if (!_hasDiverged)
+        {
             return;
+        }
+
         _hasDiverged = false;
         context.Log.Warning("A command ran out of memory and may be partly applied: the replicas get a full resynchronisation");
         history.Reset(context.NewId());
@@ -72,7 +84,10 @@ internal sealed class OutgoingReplicationStream(ReplicationContext context, Repl
     {
         var now = context.MonotonicMs;
         if (now - _upkeptAt < CronPeriodMs || _end is not null)
+        {
             return;
+        }
+
         _upkeptAt = now;
         history.Buffer.Trim();
         _effects.Clear();
@@ -80,9 +95,13 @@ internal sealed class OutgoingReplicationStream(ReplicationContext context, Repl
         foreach (var effect in _effects)
         {
             if (effect == StreamMaintenanceEffect.AppendPing)
+            {
                 history.Buffer.Append(ReplicationStreamCommands.Ping);
+            }
             else if (!quorum.IsOn)
+            {
                 history.StopBacklog(context.NewId());
+            }
         }
     }
 }

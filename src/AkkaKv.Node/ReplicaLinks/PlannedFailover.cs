@@ -52,7 +52,10 @@ internal sealed class PlannedFailover(ReplicationContext context, ReplicationHis
     public void Watch()
     {
         if (_core.State != PlannedFailoverState.WaitsForSync)
+        {
             return;
+        }
+
         _core.Watch(Now, history.Offset, roster, listener.OwesAnswers, _outbox);
         Perform();
     }
@@ -61,7 +64,10 @@ internal sealed class PlannedFailover(ReplicationContext context, ReplicationHis
     public bool MayAskForConfirmation()
     {
         if (!IsUnderWay)
+        {
             return true;
+        }
+
         var may = _mayAskOnce;
         _mayAskOnce = false;
         return may;

@@ -43,7 +43,10 @@ internal static class ReplicaDialect
     public static Dialect Guess(ReplicaHandshake handshake, bool assumeNewest)
     {
         if (assumeNewest)
+        {
             return handshake.OffersRdbChannel ? Dialect.Redis88 : Dialect.Redis74;
+        }
+
         return handshake.OffersRdbChannel ? Dialect.Redis74 : Dialect.Redis70;
     }
 
@@ -84,7 +87,10 @@ internal static class ReplicaDialect
     private static bool? Knows(ReadOnlySpan<byte> reply)
     {
         if (reply.StartsWith("-ERR unknown command"u8))
+        {
             return false;
+        }
+
         return reply.StartsWith("-ERR wrong number of arguments"u8) ? true : null;
     }
 }

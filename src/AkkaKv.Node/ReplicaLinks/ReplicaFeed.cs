@@ -49,7 +49,9 @@ internal sealed class ReplicaFeed(long number, IReplicaConnection connection, Re
     {
         Session.Settings = settings;
         if (Cursor is { } cursor)
+        {
             cursor.LagMax = settings.LagHardMax;
+        }
     }
 
     /// <summary>Called when the stream has grown. Returns whether the actor must be woken, which is true only once until it calls <see cref="ClearWakeFlag"/>.</summary>
@@ -59,7 +61,10 @@ internal sealed class ReplicaFeed(long number, IReplicaConnection connection, Re
     public void Send(OutputBuffer output)
     {
         for (var left = output.Length; left > 0; left -= int.MaxValue)
+        {
             traffic.AddSent((int)Math.Min(left, int.MaxValue));
+        }
+
         Connection.Send(output);
     }
 

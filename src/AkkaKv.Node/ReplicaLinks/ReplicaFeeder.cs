@@ -55,7 +55,10 @@ internal sealed class ReplicaFeeder
     public void Stop()
     {
         lock (_gate)
+        {
             _streams = false;
+        }
+
         _feed.Connection.Drained -= PostDrained;
         _feed.Connection.Close();
         _spool?.Dispose();
@@ -66,11 +69,17 @@ internal sealed class ReplicaFeeder
     public bool TrySendHere(int bytesMax)
     {
         if (!_gate.TryEnter())
+        {
             return false;
+        }
+
         try
         {
             if (!_streams || _screen is not null || _cursor is not { IsOverrun: false } cursor || _feed.Connection.UnsentBytes > 0 || cursor.CountUnread() > bytesMax)
+            {
                 return false;
+            }
+
             SendPiece(cursor);
             return true;
         }
@@ -115,7 +124,9 @@ internal sealed class ReplicaFeeder
     private void PostDrained()
     {
         if (Interlocked.Exchange(ref _awaitsDrain, 0) == 1)
+        {
             _actor.Mailbox.Post(ReplicaMessage.Drained.Instance);
+        }
     }
 
     private void OnBegin(ReplicaMessage.Begin begin)
@@ -124,7 +135,10 @@ internal sealed class ReplicaFeeder
         _screen = _feed.Dialect == Dialect.Current ? null : new StreamCompatibilityFilter(_feed.Dialect);
         Step(begin.Decided);
         if (!begin.Decided.Decision.IsContinue)
+        {
             BeginSnapshot();
+        }
+
         ArmTimer();
     }
 
@@ -137,7 +151,10 @@ internal sealed class ReplicaFeeder
     private void OnDrained()
     {
         if (_sendsSnapshot)
+        {
             ContinueSnapshot();
+        }
+
         Pump();
     }
 
@@ -151,7 +168,9 @@ internal sealed class ReplicaFeeder
         }
 
         if (TrySpool(() => _spool = new SnapshotSpool(_machine.Disk, _directory, _feed.Number)))
+        {
             AskForPiece();
+        }
     }
 
     private void OnPiece(ReplicaMessage.Piece piece)
@@ -162,11 +181,19 @@ internal sealed class ReplicaFeeder
         if (_spool is { } spool)
         {
             if (!TrySpool(() => spool.Write(piece.Bytes)))
+            {
                 return;
+            }
+
             if (_hasLastPiece)
+            {
                 Step(new ReplicaInput.SnapshotReady(spool.Length, _feed.EndMark));
+            }
             else
+            {
                 AskForPiece();
+            }
+
             return;
         }
 
@@ -177,23 +204,35 @@ internal sealed class ReplicaFeeder
     private void ContinueSnapshot()
     {
         if (_awaitsPiece)
+        {
             return;
+        }
+
         if (!_hasLastPiece)
         {
             if (TakesMore())
+            {
                 AskForPiece();
+            }
+
             return;
         }
 
         while (_spool is { IsAtEnd: false } spool)
         {
             if (!TakesMore() || !TrySpool(() => spool.ReadTo(_output)))
+            {
                 return;
+            }
+
             _feed.Send(_output);
         }
 
         if (WaitsForNetwork())
+        {
             return;
+        }
+
         _sendsSnapshot = false;
         Step(ReplicaInput.SnapshotSent.Instance);
     }
@@ -229,10 +268,16 @@ internal sealed class ReplicaFeeder
     private void OnTick()
     {
         if (_feed.TakeAck() is { } ackedAtMs)
+        {
             _feed.Session.Step(ackedAtMs, ReplicaInput.Alive.Instance, []);
+        }
+
         var taken = _snapshotBytes - _feed.Connection.UnsentBytes;
         if (_sendsSnapshot && taken > _takenBefore)
+        {
             Step(ReplicaInput.Progressed.Instance);
+        }
+
         _takenBefore = taken;
         Step(new ReplicaInput.Tick(_cursor?.CountUnread() ?? 0, _cursor is { IsOverrun: true }));
         Pump();
@@ -243,7 +288,9 @@ internal sealed class ReplicaFeeder
     {
         var delayMs = Math.Max(1, _feed.Session.NextDeadline - _machine.Clock.MonotonicMs);
         if (_feed.Session.State != ReplicaState.Closed)
+        {
             _actor.StartTimer(ReplicaMessage.Tick.Instance, TimeSpan.FromMilliseconds(delayMs));
+        }
     }
 
     private void Step(ReplicaInput input)
@@ -251,7 +298,9 @@ internal sealed class ReplicaFeeder
         List<ReplicaEffect> outbox = [];
         _feed.Session.Step(_machine.Clock.MonotonicMs, input, outbox);
         foreach (var effect in outbox)
+        {
             Perform(effect);
+        }
     }
 
     private void Perform(ReplicaEffect effect)
@@ -288,12 +337,19 @@ internal sealed class ReplicaFeeder
     {
         // A refused replica comes back every second, and the keyspace has logged why.
         if (!_isRefused)
+        {
             _actor.Log.Info("Connection with replica {0} closed: {1}", _feed.Connection.PeerName, close.Reason);
+        }
+
         _streams = false;
         if (close.AfterSending)
+        {
             _feed.Connection.CloseWhenSent();
+        }
         else
+        {
             _feed.Connection.Close();
+        }
     }
 
     private void Pump()
@@ -307,7 +363,10 @@ internal sealed class ReplicaFeeder
             }
 
             if (!SendPiece(cursor))
+            {
                 return;
+            }
+
             if (_screen?.Obstacle is { } obstacle)
             {
                 _keyspace.Post(new ReplicaWork.UnsupportedCommandFound(_replicas, _feed, obstacle, cursor.Offset));
@@ -322,12 +381,21 @@ internal sealed class ReplicaFeeder
     {
         _segments.Clear();
         if (cursor.Peek(_segments, PieceMax) == 0)
+        {
             return false;
+        }
+
         foreach (var segment in _segments)
+        {
             _output.Write(segment.Span[..(_screen?.Pass(segment.Span) ?? segment.Length)]);
+        }
+
         cursor.Advance((int)_output.Length);
         if (!_output.IsEmpty)
+        {
             _feed.Send(_output);
+        }
+
         return true;
     }
 
@@ -335,7 +403,10 @@ internal sealed class ReplicaFeeder
     private bool WaitsForNetwork()
     {
         if (_feed.Connection.UnsentBytes == 0)
+        {
             return false;
+        }
+
         Volatile.Write(ref _awaitsDrain, 1);
 
         // The connection may have drained before the flag was set.

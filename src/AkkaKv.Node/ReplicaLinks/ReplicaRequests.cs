@@ -27,7 +27,10 @@ internal sealed class ReplicaRequests(
     public void Synchronize(ClientSession session, in Arguments request)
     {
         if (session.Kind == SessionKind.Replica)
+        {
             return;
+        }
+
         if ((guard.Refusal("replica", session.Address, replicas.Handshake(session).ClusterId, context.MonotonicMs) ?? TakeOver(session, request)) is { } refusal)
         {
             session.Reply.Error(refusal);
@@ -80,21 +83,30 @@ internal sealed class ReplicaRequests(
             {
                 Acknowledge(session, value);
                 if (request.Count > index + 3 && Ascii.EqualsIgnoreCase(request[index + 2], "fack"u8))
+                {
                     AcknowledgeFsync(session, request[index + 3]);
+                }
+
                 return;
             }
 
             if (Ascii.EqualsIgnoreCase(option, "getack"u8))
             {
                 if (session.Kind == SessionKind.Master)
+                {
                     master.Session.RequestAck();
+                }
+
                 return;
             }
 
             if (session.Kind == SessionKind.Master)
             {
                 if (QuorumMark.TryRead(value) is { } mark)
+                {
                     quorum.BeginMark(mark);
+                }
+
                 return;
             }
 
@@ -107,7 +119,10 @@ internal sealed class ReplicaRequests(
 
         var handshake = replicas.Handshake(session);
         if (ClusterIds.Match(guard.ClusterId, handshake.ClusterId))
+        {
             quorum.StampHandshake(handshake);
+        }
+
         session.Reply.SimpleString(Encoding.ASCII.GetBytes(handshake.Answer));
     }
 
@@ -118,23 +133,38 @@ internal sealed class ReplicaRequests(
     private string? TakeOver(ClientSession session, in Arguments request)
     {
         if (request.Count < 4 || !Ascii.EqualsIgnoreCase(request[3], "failover"u8))
+        {
             return null;
+        }
+
         context.Log.Info("Failover request received");
         var asked = ReplicationId.TryParse(request[1], out var id) ? id : ReplicationId.None;
         if (!TryRead(request[2], out var next))
+        {
             return "ERR value is not an integer or out of range";
+        }
+
         if (master.MayDiffer)
+        {
             return "ERR This replica could not execute all commands of its master, so a failover would lose those writes. REPLICAOF NO ONE promotes it anyway.";
+        }
+
         var refusal = TakeoverRules.Refusal(!master.IsFollowing, master.WasLinkUp, history, asked, next - 1, replicas.Handshake(session));
         if (refusal is null)
+        {
             role.Promote();
+        }
+
         return refusal;
     }
 
     private void Acknowledge(ClientSession session, ReadOnlySpan<byte> value)
     {
         if (session.Kind != SessionKind.Replica || !TryRead(value, out var offset))
+        {
             return;
+        }
+
         replicas.Acknowledge(session, offset);
         _hasAcknowledgements = true;
     }
@@ -142,6 +172,8 @@ internal sealed class ReplicaRequests(
     private void AcknowledgeFsync(ClientSession session, ReadOnlySpan<byte> value)
     {
         if (session.Kind == SessionKind.Replica && TryRead(value, out var offset))
+        {
             replicas.AcknowledgeFsync(session, offset);
+        }
     }
 }

@@ -74,11 +74,16 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
         set
         {
             if (value == _guard.ClusterId)
+            {
                 return;
+            }
+
             _guard.ClusterId = value;
             _fence?.ClusterId = value;
             if (IsReplica)
+            {
                 _master.ChangeAccess(_access.Introduce);
+            }
         }
     }
 
@@ -147,7 +152,9 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
             for (var index = 0; index < store.DatabaseCount; index++)
             {
                 if (store[index].Count > 0)
+                {
                     return true;
+                }
             }
 
             return false;
@@ -187,15 +194,27 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
     public void EndTurn(long nowMs)
     {
         if (_stream.WantsAcknowledgements && _failover.MayAskForConfirmation())
+        {
             _stream.AskReplicas();
+        }
+
         _stream.ResetHistoryIfDiverged();
         _failover.Watch();
         if (_role.TakeChange())
+        {
             _context.Engine.Events.RoleChanged(nowMs);
+        }
+
         if (_right.TakeChange())
+        {
             _context.Engine.Events.WriteRightChanged(nowMs);
+        }
+
         if (_requests.TakeAcknowledgements())
+        {
             _context.Engine.Events.AcknowledgementsChanged(nowMs);
+        }
+
         Quorum.Advance();
         _replicas.WakeAll();
     }
@@ -207,7 +226,10 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
     public void SetKept((long? Offset, DurabilityLevel By) kept)
     {
         if (!Quorum.IsOn)
+        {
             return;
+        }
+
         Quorum.SetKept(kept.Offset, kept.By);
         _master.SetKept(kept.Offset);
     }
@@ -224,7 +246,9 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
 
         // During a failover the offset must not move, or the target could not catch up. A PING would move it.
         if (!_failover.IsUnderWay && _right.IsGranted)
+        {
             _stream.Cron();
+        }
     }
 
     /// <inheritdoc cref="OutgoingReplicationStream.End"/>

@@ -31,7 +31,10 @@ internal sealed class ReplicationParameters(ReplicationHistory history, StreamMa
         {
             var problem = access.UseTls(isOn);
             if (problem is null)
+            {
                 master.ChangeAccess(access.Introduce);
+            }
+
             return problem;
         });
     }

@@ -23,9 +23,13 @@ internal sealed class ReplicationRole(
     public void Start()
     {
         if (access.ConfiguredMaster is { } configured)
+        {
             BecomeReplica(configured.Host, configured.Port, TakeoverRequest.None);
+        }
         else
+        {
             right.RoleChanged(isMaster: true);
+        }
     }
 
     /// <summary>The node has loaded its data: the link to the master may begin.</summary>
@@ -41,7 +45,10 @@ internal sealed class ReplicationRole(
         history.Restore(id ?? context.NewId(), offset);
         master.Session.RestoreDatabase(streamDatabase);
         if (IsReplica)
+        {
             history.Follow();
+        }
+
         _isRestored = !IsReplica;
     }
 
@@ -49,7 +56,10 @@ internal sealed class ReplicationRole(
     public void ConfirmMaster()
     {
         if (!_isRestored || IsReplica)
+        {
             return;
+        }
+
         _isRestored = false;
         history.Follow();
         history.Promote(context.NewId());
@@ -65,7 +75,9 @@ internal sealed class ReplicationRole(
         if (host is not null)
         {
             if (master.Settings is not { } current || current.Host != host || current.Port != port)
+            {
                 Follow(host, port, TakeoverRequest.None);
+            }
         }
         else if (IsReplica)
         {
@@ -84,7 +96,10 @@ internal sealed class ReplicationRole(
     public void Promote()
     {
         if (master.Settings is { } former)
+        {
             listener.PromotedFrom(former.Host, former.Port);
+        }
+
         master.Leave();
         access.ChosenByOperator = null;
         history.Promote(context.NewId());

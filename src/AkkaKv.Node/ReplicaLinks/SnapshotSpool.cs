@@ -22,7 +22,9 @@ internal sealed class SnapshotSpool : IDisposable
         var path = Path.Combine(directory, $"replica-{number}.rdb.tmp");
         _file = disk.Open(path, FileMode.Create, FileAccess.ReadWrite, FileShare.Delete, FileOptions.DeleteOnClose);
         if (!OperatingSystem.IsWindows())
+        {
             disk.Delete(path);
+        }
     }
 
     /// <summary>Bytes of the snapshot so far.</summary>

@@ -57,7 +57,10 @@ internal sealed class StreamCompatibilityFilter(Dialect dialect)
             }
 
             if (_lineKind == 0 && bytes[at] == '*')
+            {
                 commandAt = at;
+            }
+
             ReadLine(bytes[at++]);
         }
 
@@ -69,9 +72,14 @@ internal sealed class StreamCompatibilityFilter(Dialect dialect)
         if (next == '\n')
         {
             if (_lineKind == '*')
+            {
                 (_index, _nameLength, _keyLength) = (0, 0, 0);
+            }
             else if (_lineKind == '$')
+            {
                 (_length, _left) = (_number, _number + LineEndLength);
+            }
+
             (_lineKind, _number) = (0, 0);
         }
         else if (_lineKind == 0)
@@ -89,31 +97,56 @@ internal sealed class StreamCompatibilityFilter(Dialect dialect)
         var taken = (int)Math.Min(_left, bytes.Length);
         var content = bytes[..(int)Math.Clamp(_left - LineEndLength, 0, taken)];
         if (_index == 0)
+        {
             _nameLength += Keep(content, _name.AsSpan(_nameLength));
+        }
         else if (_index == _forms.KeyIndex)
+        {
             _keyLength += Keep(content, _key.AsSpan(_keyLength));
+        }
         else if (_forms.Wants(_index))
+        {
             _wordLength += Keep(content, _word.AsSpan(_wordLength));
+        }
         else if (_index == PayloadIndex && !content.IsEmpty && (Is("RESTORE"u8) || Is("RESTORE-ASKING"u8)))
+        {
             ReadPayload(content, _length + LineEndLength - _left);
+        }
+
         _left -= taken;
         if (_index > 1 && Is("FUNCTION"u8))
+        {
             ReadLibraries(content);
+        }
+
         if (_left == 0)
+        {
             EndArgument();
+        }
+
         return taken;
     }
 
     private void EndArgument()
     {
         if (_index == 0)
+        {
             _forms.Begin(Name);
+        }
         else if (_forms.Wants(_index))
+        {
             _forms.Read(_word.AsSpan(0, _wordLength));
+        }
+
         if (_index == 1 && FeatureOfCommand() is var feature && !dialect.Holds(feature))
+        {
             Stop(feature);
+        }
         else if (_index >= _forms.KeyIndex && _forms.UnknownOption is { } option)
+        {
             Stop(ValueFeature.None, $"{Encoding.ASCII.GetString(Name).ToUpperInvariant()} {option}".TrimEnd());
+        }
+
         (_index, _wordLength) = (_index + 1, 0);
     }
 
@@ -139,26 +172,45 @@ internal sealed class StreamCompatibilityFilter(Dialect dialect)
     {
         (_libraries ??= []).AddRange(content);
         if (_left > 0)
+        {
             return;
+        }
+
         byte[] argument = [.. _libraries];
         _libraries = null;
         List<byte[]> sources = [];
         if (!DumpPayload.IsIntact(argument) || !FunctionPayload.TryRead(argument, sources))
+        {
             sources = [argument];
+        }
         else if (!dialect.ReadsVersion(argument[^FooterLength]))
+        {
             Obstacle = new IncompatibleKey([.. "functions"u8], ValueFeature.None) { Form = $"FUNCTION RESTORE with RDB version {argument[^FooterLength]}" };
+        }
+
         if (!dialect.Holds(ValueFeature.ValkeyLibrary))
+        {
             Obstacle ??= IncompatibleKey.OfLibraries(sources);
+        }
     }
 
     private ValueFeature FeatureOfCommand()
     {
         if (ReplicatedSearchCommands.IsCommand(Name))
+        {
             return ValueFeature.SearchIndex;
+        }
+
         if (CommandTable.Default.Find(Name)?.Module is { } module)
+        {
             return module == BuiltInModule.VectorSets ? ValueFeature.VectorSet : ValueFeature.ModuleType;
+        }
+
         if (Is("HPEXPIREAT"u8) || Is("HPERSIST"u8))
+        {
             return ValueFeature.FieldExpiry;
+        }
+
         return Is("XIDMPRECORD"u8) || Is("XCFGSET"u8) || Is("XNACK"u8) ? ValueFeature.StreamState : ValueFeature.None;
     }
 

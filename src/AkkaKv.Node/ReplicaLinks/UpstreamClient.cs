@@ -102,7 +102,10 @@ internal sealed class UpstreamClient(FollowedMaster master, MasterConnectOptions
     private void Leave()
     {
         if (_link is not null)
+        {
             Step(UpstreamInput.Stop.Instance);
+        }
+
         _link = null;
         _attempt++;
     }
@@ -118,7 +121,10 @@ internal sealed class UpstreamClient(FollowedMaster master, MasterConnectOptions
     private void OnChange(UpstreamMessage.Change change)
     {
         if (change.Generation != _generation || _link is null)
+        {
             return;
+        }
+
         _link.Settings = change.Settings;
         ArmTimer();
     }
@@ -148,7 +154,10 @@ internal sealed class UpstreamClient(FollowedMaster master, MasterConnectOptions
     private void OnReceived(MasterConnection connection)
     {
         if (connection != _connection)
+        {
             return;
+        }
+
         _isReceiving = false;
         Advance(connection);
     }
@@ -156,13 +165,21 @@ internal sealed class UpstreamClient(FollowedMaster master, MasterConnectOptions
     private void OnApplied(MasterCommandBatch commands)
     {
         if (commands.Connection != _connection)
+        {
             return;
+        }
+
         _keyspaceHasBuffer = false;
         Step(new UpstreamInput.Applied(commands.Offset));
         if (commands.AckRequestedAt >= 0)
+        {
             Step(new UpstreamInput.AckRequested(commands.AckRequestedAt));
+        }
+
         if (_connection is { } connection)
+        {
             Resume(connection);
+        }
     }
 
     private void OnAdopted(UpstreamMessage.Adopted adopted)
@@ -170,12 +187,17 @@ internal sealed class UpstreamClient(FollowedMaster master, MasterConnectOptions
         // Free the old data on a worker, because this thread may serve clients.
         _machine.Workers.Run(adopted.Old.Dispose);
         if (adopted.Generation != _generation || _link?.State != UpstreamState.Loading)
+        {
             return;
+        }
+
         Step(UpstreamInput.LoadCompleted.Instance);
 
         // During a receive, the buffer belongs to the socket's thread.
         if (_connection is { } connection && !_isReceiving)
+        {
             Advance(connection);
+        }
     }
 
     private void OnTick()
@@ -194,21 +216,34 @@ internal sealed class UpstreamClient(FollowedMaster master, MasterConnectOptions
             Perform(outbox);
             connection.Consume(used);
             if (used > 0)
+            {
                 continue;
+            }
+
             if (_link.State != UpstreamState.Streaming)
+            {
                 return;
+            }
+
             if (!GiveCommands(connection))
+            {
                 break;
+            }
         }
 
         if (connection == _connection && !_keyspaceHasBuffer)
+        {
             Resume(connection);
+        }
     }
 
     private void Resume(MasterConnection connection)
     {
         if (_isReceiving)
+        {
             return;
+        }
+
         _isReceiving = true;
         connection.Resume(_link?.State == UpstreamState.Streaming);
     }
@@ -223,7 +258,10 @@ internal sealed class UpstreamClient(FollowedMaster master, MasterConnectOptions
         }
 
         if (connection.Commands.Count == 0)
+        {
             return false;
+        }
+
         _keyspaceHasBuffer = true;
         _keyspace.Post(_commands!);
         return true;
@@ -232,7 +270,10 @@ internal sealed class UpstreamClient(FollowedMaster master, MasterConnectOptions
     private void Step(UpstreamInput input)
     {
         if (_link is null)
+        {
             return;
+        }
+
         var outbox = TakeOutbox();
         _link.FsyncedOffset = master.Offsets.Fsynced;
         _link.KeptOffset = master.Offsets.Kept;
@@ -252,12 +293,18 @@ internal sealed class UpstreamClient(FollowedMaster master, MasterConnectOptions
     private void Perform(List<UpstreamEffect> outbox)
     {
         foreach (var effect in outbox)
+        {
             Perform(effect);
+        }
+
         var hasChanged = outbox.Count > 0;
         outbox.Clear();
         _spareOutbox = outbox;
         if (_link is null)
+        {
             return;
+        }
+
         ArmTimer();
         ShowView(hasChanged);
     }
@@ -335,7 +382,10 @@ internal sealed class UpstreamClient(FollowedMaster master, MasterConnectOptions
     private void EndLoad()
     {
         if (_load is null || Check(_load.Complete()))
+        {
             return;
+        }
+
         _keyspace.Post(new UpstreamWork.Adopt(master, _generation, _load));
         _load = null;
     }
@@ -344,7 +394,10 @@ internal sealed class UpstreamClient(FollowedMaster master, MasterConnectOptions
     private bool Check(string? problem)
     {
         if (problem is null)
+        {
             return false;
+        }
+
         Step(new UpstreamInput.LoadFailed(problem, _load is { HasUnsupportedType: true }));
         return true;
     }
@@ -354,7 +407,10 @@ internal sealed class UpstreamClient(FollowedMaster master, MasterConnectOptions
     {
         var deadline = _link!.NextDeadline;
         if (deadline >= _timerAt)
+        {
             return;
+        }
+
         _timerAt = deadline;
         actor.StartTimer(UpstreamMessage.Tick.Instance, TimeSpan.FromMilliseconds(Math.Max(0, deadline - Now)));
     }
@@ -363,7 +419,10 @@ internal sealed class UpstreamClient(FollowedMaster master, MasterConnectOptions
     private void ShowView(bool hasChanged)
     {
         if (!hasChanged && Now - _viewedAt < ViewPeriod.TotalMilliseconds)
+        {
             return;
+        }
+
         _viewedAt = Now;
         master.PublishView(_generation, _link!.View());
     }

@@ -13,7 +13,10 @@ internal sealed class LingeringSockets
     public bool TryAdd(RouterSocket socket, long lastBytes)
     {
         if (lastBytes <= BurstBytes && socket.IsAllDelivered)
+        {
             return false;
+        }
+
         _sockets.Add(socket);
         return true;
     }
@@ -22,7 +25,10 @@ internal sealed class LingeringSockets
     public void CloseDelivered() => _sockets.RemoveAll(socket =>
     {
         if (socket.IsAllDelivered)
+        {
             socket.Close();
+        }
+
         return socket.IsClosed;
     });
 

@@ -69,7 +69,10 @@ internal sealed class RouterCore
         _listener = _context.Machine.Network.Listen(_settings.Host, _settings.Port, _settings.TlsPort, Backlog, _tls, Accept);
         _listener.Start();
         foreach (var endPoint in _listener.EndPoints)
+        {
             _log.Info("Router for {0} listens on {1}", HasShards ? "all shards" : _settings.MasterName, endPoint);
+        }
+
         return new Listening(_listener.EndPoints[0]);
     }
 
@@ -85,7 +88,10 @@ internal sealed class RouterCore
         bool IsWaiting()
         {
             foreach (var host in _loops)
+            {
                 host.Run(host.Lingering.CloseDelivered);
+            }
+
             if (!isDone && (clock.MonotonicMs >= deadlineMs || (Volatile.Read(ref _clientCount) == 0 && _loops.All(host => host.Ask(() => host.Loop.ClientCount) == 0))))
             {
                 isDone = true;
@@ -102,18 +108,25 @@ internal sealed class RouterCore
         _listener?.Dispose();
         OnEachLoop(loop => loop.Close());
         foreach (var host in _loops)
+        {
             host.Run(host.Lingering.Close);
+        }
     }
 
     /// <summary>The shards or their masters have changed.</summary>
     public void OnShards(ClusterView view)
     {
         if (!HasShards)
+        {
             return;
+        }
+
         foreach (var shard in view.Shards)
         {
             if (_shards.Find(shard.Name)?.Master.Id != shard.Master.Id)
+            {
                 _log.Info("Forwarding for {0} to the master {1}, epoch {2}", shard.Name, shard.Master, shard.Epoch);
+            }
         }
 
         _shards = view;
@@ -124,14 +137,21 @@ internal sealed class RouterCore
     public void OnMasterChanged(MasterChanged change)
     {
         if (HasShards || change.MasterName != _settings.MasterName)
+        {
             return;
+        }
+
         var named = new MasterAddress(change.Host, change.Port, change.ConfigEpoch);
 
         // Sentinels may call the same node by its name over Akka.Cluster and by its address over RESP.
         if (_choice.Current is { } known && known != named && known with { Host = named.Host } == named)
+        {
             _context.Machine.Network.AreSameHost(known.Host, named.Host, retryFor: TimeSpan.Zero, areSame => _self.Post(new HostsCompared(known, named, areSame)));
+        }
         else
+        {
             Hear(named);
+        }
     }
 
     /// <summary>The lookup that <see cref="OnMasterChanged"/> began has ended.</summary>
@@ -141,7 +161,9 @@ internal sealed class RouterCore
     public void OnMasterLeaves(HandoverNotice leaves)
     {
         if (HasShards || leaves.MasterName == _settings.MasterName)
+        {
             OnEachLoop(loop => loop.MasterLeaves(leaves.MasterName));
+        }
     }
 
     /// <summary>The router's state, for operators.</summary>
@@ -193,7 +215,10 @@ internal sealed class RouterCore
     private void Hear(MasterAddress named)
     {
         if (!_choice.OnReport(named, _context.Machine.Clock.MonotonicMs))
+        {
             return;
+        }
+
         _log.Info("Forwarding to the master {0}, epoch {1}", new HostPort(named.Host, named.Port), named.ConfigEpoch);
         OnEachLoop(loop => loop.SetMaster(named));
     }
@@ -201,7 +226,9 @@ internal sealed class RouterCore
     private void OnEachLoop(Action<RouterLoop> work)
     {
         foreach (var host in _loops)
+        {
             host.Run(() => work(host.Loop));
+        }
     }
 }
 

@@ -172,11 +172,17 @@ internal sealed class RouterLoopHost : IRouterHost
             while (_deferred.Count > 0 || (Loop.NeedsFlush && !_isFlushDue))
             {
                 if (_deferred.TryDequeue(out var work))
+                {
                     Guarded(work);
+                }
                 else if (_context.Machine.Network.TryAtEndOfRound(_flush))
+                {
                     _isFlushDue = true;
+                }
                 else
+                {
                     Flush();
+                }
             }
         }
         finally

@@ -16,12 +16,16 @@ internal sealed class RouterSocket(ConnectedSocket socket, TrafficCounters traff
     {
         Send(bytes);
         if (UnsentBytes == 0)
+        {
             return;
+        }
 
         // Check again after setting the flag, because the rest may have been sent in between.
         _wantsDrained = true;
         if (UnsentBytes == 0)
+        {
             OnDrained();
+        }
     }
 
     void IRouterSocket.ResumeInput()
@@ -74,7 +78,10 @@ internal sealed class RouterSocket(ConnectedSocket socket, TrafficCounters traff
     protected override void OnDrained()
     {
         if (!_wantsDrained)
+        {
             return;
+        }
+
         _wantsDrained = false;
         host.Run(endpoint.OnDrained);
     }

@@ -35,7 +35,10 @@ internal sealed class SentinelLink(HostPort sentinel, string masterName, TlsCont
     public void OnLost(SentinelLost lost)
     {
         if (_wasReachable)
+        {
             log.Info("Sentinel {0} is not reachable: {1}", sentinel, lost.Reason);
+        }
+
         _wasReachable = lost.WasConnected;
     }
 
@@ -43,7 +46,10 @@ internal sealed class SentinelLink(HostPort sentinel, string masterName, TlsCont
     public void Close()
     {
         lock (_gate)
+        {
             _isClosed = true;
+        }
+
         _subscription?.Close();
     }
 

@@ -36,13 +36,20 @@ internal sealed class SentinelSubscription(ConnectedSocket socket, string master
         while ((status = _reader.Read(Buffer.AsSpan(InputStart, InputEnd - InputStart), ref position, out var reply)) == ParseStatus.Ok)
         {
             if (reply.Kind == RespKind.Push && reply.Items.Count == 3 && reply[0].Text == "message")
+            {
                 Ask();
+            }
             else
+            {
                 Hear(reply);
+            }
         }
         InputStart += position;
         if (status != ParseStatus.Error && InputEnd - InputStart < ReplyBytesMax)
+        {
             return true;
+        }
+
         _closeReason = status == ParseStatus.Error ? _reader.ErrorMessage : "the sentinel's reply is too long";
         Close();
         return false;
@@ -55,7 +62,10 @@ internal sealed class SentinelSubscription(ConnectedSocket socket, string master
     {
         var output = new OutputBuffer();
         foreach (var request in requests)
+        {
             RequestWriter.Write(output, request);
+        }
+
         Send(output);
     }
 
@@ -63,9 +73,15 @@ internal sealed class SentinelSubscription(ConnectedSocket socket, string master
     private void Hear(RespValue reply)
     {
         if (reply.Items.Count > 2)
+        {
             _description = reply;
+        }
+
         if (reply.Items is not [var host, var port] || !BelongsToEpoch(host.Text, port.Text))
+        {
             return;
+        }
+
         if (long.TryParse(FindField("config-epoch"), NumberStyles.None, CultureInfo.InvariantCulture, out var epoch)
             && int.TryParse(port.Text, NumberStyles.None, CultureInfo.InvariantCulture, out var number))
         {

@@ -15,19 +15,27 @@ internal sealed class Ticker(IMailbox router, TimeSpan interval, Func<bool> work
     public void Request()
     {
         if (Volatile.Read(ref _isRunning) == 0 && Interlocked.Exchange(ref _isRunning, 1) == 0)
+        {
             router.Post(new StartTicker(this));
+        }
     }
 
     /// <summary>Runs the work. Returns false if the timer is to be cancelled.</summary>
     public bool Tick()
     {
         if (work())
+        {
             return true;
+        }
+
         Interlocked.Exchange(ref _isRunning, 0);
 
         // Run the work once more: a request made during the first run saw the timer as still running.
         if (work())
+        {
             Request();
+        }
+
         return false;
     }
 }

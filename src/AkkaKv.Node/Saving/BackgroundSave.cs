@@ -62,10 +62,16 @@ internal sealed class BackgroundSave : IKeyspaceWork
     public void Cancel()
     {
         if (IsCancelled)
+        {
             return;
+        }
+
         IsCancelled = true;
         if (!_isAbandoned && !_dump.IsComplete)
+        {
             Abandon();
+        }
+
         _writer.Cancel();
     }
 
@@ -74,18 +80,26 @@ internal sealed class BackgroundSave : IKeyspaceWork
     {
         // If the save was abandoned while its message was queued, the message arrives twice.
         if (_isCleared)
+        {
             return;
+        }
+
         if (_isAbandoned || _dump.IsComplete)
         {
             _isCleared = _dump.Clear();
             if (!_isCleared)
+            {
                 GoOn();
+            }
+
             return;
         }
 
         var piece = _dump.WritePiece();
         if (_writer.Add(piece, _dump.IsComplete, _dump.NeedsNewestVersion) || _dump.IsComplete)
+        {
             GoOn();
+        }
     }
 
     private void GoOn() => _keyspace.Post(this);
@@ -103,7 +117,10 @@ internal sealed class BackgroundSave : IKeyspaceWork
         {
             // After an error the rest of the snapshot is useless.
             if (error is not null && !save._isAbandoned && !save._dump.IsComplete)
+            {
                 save.Abandon();
+            }
+
             save._finished(save, error);
         }
     }

@@ -100,9 +100,15 @@ internal sealed class NodePersistence
     public SaveResult Save(SaveKind kind)
     {
         if (Running is not null)
+        {
             return SaveResult.Failed("ERR Background save already in progress");
+        }
+
         if (kind == SaveKind.Foreground)
+        {
             return SaveNow() is { } error ? SaveResult.Failed($"ERR saving failed: {error}") : SaveResult.Done;
+        }
+
         if (kind == SaveKind.Later)
         {
             _isScheduled = true;
@@ -143,7 +149,10 @@ internal sealed class NodePersistence
         try
         {
             if (Files.Keep(reason, _clock.UtcNow, keepsAppending) is { } kept)
+            {
                 _log.Warning("The data files of this node are kept in {0}, because {1}. Delete that directory when it is no longer needed.", kept, reason);
+            }
+
             return null;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
@@ -158,10 +167,16 @@ internal sealed class NodePersistence
     public string? SaveAtEnd(bool? save)
     {
         if (!IsReady)
+        {
             return null;
+        }
+
         Running?.Cancel();
         if (!(save ?? _savePoints.Count > 0))
+        {
             return null;
+        }
+
         _log.Info("Saving the final RDB snapshot before exiting.");
         return SaveNow();
     }
@@ -170,11 +185,20 @@ internal sealed class NodePersistence
     public string? Reload(ReloadOptions options)
     {
         if (Running is not null)
+        {
             return "ERR Background save already in progress";
+        }
+
         if (!options.Saves && _context.Host.HasQuorum)
+        {
             return "ERR NOSAVE is not allowed in a shard with a quorum: the node would lose writes that it has confirmed";
+        }
+
         if (options.Saves && SaveNow(isInCommand: true) is { } error)
+        {
             return $"ERR saving failed: {error}";
+        }
+
         using var load = new RdbFileLoad(_context.Machine, _file, NewStore(), KeyUse, _checksum, dropExpired: false);
         return RdbReload.Run(load, Engine, options);
     }
@@ -192,14 +216,18 @@ internal sealed class NodePersistence
     {
         Running?.Cancel();
         if (IsReady && _savePoints.Count > 0)
+        {
             SaveNow(isInCommand: true);
+        }
     }
 
     /// <summary>To be called several times a second: saves when a save point or a client wants it.</summary>
     public void Cron()
     {
         if (Running is not null || IsRewriting || !IsReady || (!_lastSaveOk && _clock.Since(_lastTryAt) < RetryDelay))
+        {
             return;
+        }
 
         // While writes are refused, the next save point may be an hour away, or never come.
         if (_isScheduled || RefusesWrites)
@@ -213,7 +241,10 @@ internal sealed class NodePersistence
         foreach (var point in _savePoints)
         {
             if (changes < point.Changes || changes == 0 || seconds <= point.Seconds)
+            {
                 continue;
+            }
+
             _log.Info("{0} changes in {1} seconds. Saving...", point.Changes, point.Seconds);
             Begin();
             return;
@@ -234,7 +265,10 @@ internal sealed class NodePersistence
     {
         var directory = Path.GetFullPath(path, _directory);
         if (!_context.Machine.Disk.DirectoryExists(directory))
+        {
             return "No such file or directory";
+        }
+
         SetFilePath(directory, _fileName);
         Engine.Settings.Set(Setting.Dir, directory);
         return null;
@@ -268,13 +302,20 @@ internal sealed class NodePersistence
     private void OnFinished(BackgroundSave save, string? error)
     {
         if (save != Running)
+        {
             return;
+        }
+
         Running = null;
         _lastDurationSeconds = (long)save.Elapsed.TotalSeconds;
         if (error is null)
+        {
             Saved(save.Changes);
+        }
         else if (!save.IsCancelled)
+        {
             Failed(error);
+        }
     }
 
     /// <summary>Saves while the keyspace waits; returns what went wrong, or null.</summary>
@@ -282,12 +323,18 @@ internal sealed class NodePersistence
     {
         _lastTryAt = _clock.Nanoseconds;
         if (Engine.Store.TryBeginSnapshot() is not { } snapshot)
+        {
             return "too many snapshots are being taken at this moment";
+        }
+
         var changes = Engine.Propagation.Changes;
         try
         {
             using (snapshot)
+            {
                 _file.WriteAll(Dump(snapshot, isInCommand));
+            }
+
             Saved(changes);
             return null;
         }

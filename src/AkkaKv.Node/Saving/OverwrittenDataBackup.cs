@@ -15,17 +15,25 @@ internal static class OverwrittenDataBackup
     public static string? Keep(IDisk disk, NodePersistence persistence, NodeAof aof, string reason)
     {
         if (aof.IsComplete && aof.Flush() is null)
+        {
             return persistence.KeepFilesAside(reason);
+        }
 
         var path = persistence.File.FilePath;
         var hadSnapshot = disk.FileExists(path);
         if ((persistence.Save(SaveKind.Foreground).Error ?? persistence.KeepFilesAside(reason)) is { } problem)
+        {
             return problem;
+        }
+
         try
         {
             // A node that saves no snapshots must not load this one at its next start.
             if (!hadSnapshot)
+            {
                 disk.Delete(path);
+            }
+
             return null;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)

@@ -81,7 +81,10 @@ internal sealed class RdbFileLoad : IDataLoad
                 cancellation.ThrowIfCancellationRequested();
                 var length = handle.Read(chunk, at);
                 if (length == 0)
+                {
                     break;
+                }
+
                 var used = _reader.Feed(chunk.AsSpan(0, length));
                 at += length;
                 Interlocked.Exchange(ref _loadedBytes, at);

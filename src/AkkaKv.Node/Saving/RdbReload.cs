@@ -12,11 +12,20 @@ internal static class RdbReload
     public static string? Run(RdbFileLoad load, CommandEngine engine, ReloadOptions options)
     {
         if (load.Load() is { } problem)
+        {
             return $"ERR Error trying to load the RDB dump: {problem}";
+        }
+
         if (!options.Flushes && !TryKeepData(engine.Store, load.Store, options.Merges))
+        {
             return "ERR Error trying to load the RDB dump: a key of the file is there already, and MERGE was not given";
+        }
+
         if (engine.Definitions.LoadFunctionLibraries(load.FunctionLibraries, keepsOthers: !options.Flushes, replaces: options.Merges) is { } wrong)
+        {
             return $"ERR Error trying to load the RDB dump: {wrong}";
+        }
+
         engine.KeyChanges.DataReplaced(engine.Server.UnixTimeMicroseconds / 1000);
         engine.Store.AdoptDetached(load.Store).Dispose();
         engine.Definitions.ReplaceIndexes(options.Flushes ? load.Indexes : load.Indexes.Union(IndexSet.Of(engine.Indexes.GetDefinitionRequests())));
@@ -36,14 +45,20 @@ internal static class RdbReload
                 cursor = source.Scan(cursor, ref state, static (ref (Database Source, Database Target, bool Merges, bool Failed) it, Entry entry) =>
                 {
                     if (!it.Target.Find(entry.Key).Exists)
+                    {
                         it.Source.CopyTo(entry.Key, it.Target, entry.Key);
+                    }
                     else if (!it.Merges)
+                    {
                         it.Failed = true;
+                    }
                 });
             }
             while (cursor != 0 && !state.Failed);
             if (state.Failed)
+            {
                 return false;
+            }
         }
 
         return true;

@@ -25,11 +25,19 @@ internal static class ShardCompletenessCheck
             // The address may belong to another shard by now.
             var standing = Array.Find(lines, line => line.StartsWith("quorum_standing:", StringComparison.Ordinal))?.Split(',') ?? [];
             if (Array.Find(standing, field => field.StartsWith("members=", StringComparison.Ordinal)) is not { } members || !members["members=".Length..].Split(' ').Contains(self))
+            {
                 continue;
+            }
+
             if (lines.Contains("quorum_serving:1"))
+            {
                 return true;
+            }
+
             if (standing.Contains("whole=1"))
+            {
                 whole++;
+            }
         }
 
         return whole > memberCount / 2;

@@ -34,14 +34,19 @@ internal sealed class ShardCompletenessProbe(Machine machine, QuorumReport own, 
         var answers = new string[asked.Count];
         var missing = asked.Count;
         if (missing == 0)
+        {
             Judge(known, answers, members.Count);
+        }
+
         foreach (var (index, member) in asked.Index())
         {
             others.Ask(member, answer =>
             {
                 answers[index] = answer;
                 if (Interlocked.Decrement(ref missing) == 0)
+                {
                     Judge(known, answers, members.Count);
+                }
             });
         }
     }
@@ -50,8 +55,12 @@ internal sealed class ShardCompletenessProbe(Machine machine, QuorumReport own, 
     {
         var isComplete = ShardCompletenessCheck.IsComplete(own.Name, own.Members.Count, answers.Take(fromMembers)) || answers.Any(answer => ShardCompletenessCheck.IsServedBy(known, answer));
         if (isComplete || machine.Clock.Since(_startedAt) >= WaitTimeMax)
+        {
             done(isComplete);
+        }
         else
+        {
             machine.Workers.RunAfter(AskInterval, Ask);
+        }
     }
 }

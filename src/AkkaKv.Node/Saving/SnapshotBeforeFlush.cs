@@ -21,13 +21,22 @@ internal sealed class SnapshotBeforeFlush(Machine machine, ILog log)
         try
         {
             if (!disk.FileExists(rdbPath))
+            {
                 return;
+            }
+
             var source = disk.ResolveLinks(rdbPath);
             if (2 * disk.GetStatus(source)?.Length < disk.GetStatus(path)?.Length && machine.Clock.MonotonicMs - _keptAtMs < ProtectedMs)
+            {
                 return;
+            }
+
             disk.Delete(temporary);
             if (!disk.TryLink(source, temporary))
+            {
                 throw new IOException("the file system has refused a hard link");
+            }
+
             disk.Move(temporary, path, overwrite: true);
 
             // A rename does nothing if both names are links to one file.

@@ -61,17 +61,25 @@ internal sealed class StartupLoad(SavingContext context, NodePersistence persist
         {
             var error = LoadUnlessAbandoned(load);
             if (error is not null && load.IsDamaged)
+            {
                 damaged.MoveAside(error, OnDamageHandled, _abandoned.Token);
+            }
             else
+            {
                 Report(error);
+            }
         });
 
         void OnDamageHandled(string? error)
         {
             if (error is null)
+            {
                 context.Keyspace.Post(new MovedAside(this, dropExpired));
+            }
             else
+            {
                 Report(error);
+            }
         }
 
         void Report(string? error) => context.Keyspace.Post(new Loaded(this, error, _clock.Since(start)));
@@ -81,11 +89,20 @@ internal sealed class StartupLoad(SavingContext context, NodePersistence persist
     public string? Reload()
     {
         if (!aof.IsLoadable)
+        {
             return "ERR the append-only file is off, or not complete yet";
+        }
+
         if (replication.Quorum.IsOn && aof.Kept.By == DurabilityLevel.Memory)
+        {
             return "ERR the append-only file may lack writes that this node has confirmed to its quorum";
+        }
+
         if (aof.Flush() is { } problem)
+        {
             return $"ERR {problem}";
+        }
+
         using var load = LoadOfAof(persistence.NewStore(), rdb: null, isLive: true);
         if ((load.Load() ?? context.Engine.Definitions.ReplaceFunctionLibraries(load.FunctionLibraries)) is { } error)
         {
@@ -103,9 +120,13 @@ internal sealed class StartupLoad(SavingContext context, NodePersistence persist
     public void Await(Action<Exception?> answer)
     {
         if (_hasEnded)
+        {
             answer(_failure);
+        }
         else
+        {
             _awaiting.Add(answer);
+        }
     }
 
     /// <summary>Cancels the load because the node is stopping. <see cref="Facts"/> becomes null when the files are released.</summary>
@@ -155,11 +176,20 @@ internal sealed class StartupLoad(SavingContext context, NodePersistence persist
         context.Engine.Store.AdoptDetached(load.Store).Dispose();
         context.Engine.Definitions.ReplaceIndexes(load.Indexes);
         foreach (var module in load.SkippedModules)
+        {
             _log.Warning("The file holds data of the module {0}, which are not loaded", module);
+        }
+
         if (load is AofLoad file)
+        {
             aof.Continue(file.TakeIncrement());
+        }
+
         if (place is { } history)
+        {
             replication.Restore(keepsHistory ? history.Id : null, history.Offset, history.StreamDatabase);
+        }
+
         _log.Info("Done loading data, keys loaded: {0}, keys expired: {1}.", persistence.Loaded.Keys, persistence.Loaded.Expired);
         _log.Info("DB loaded from disk: {0:0.000} seconds", elapsed.TotalSeconds);
         End(failure: null);
@@ -200,7 +230,10 @@ internal sealed class StartupLoad(SavingContext context, NodePersistence persist
 
         ended();
         foreach (var answer in _awaiting)
+        {
             answer(failure);
+        }
+
         _awaiting.Clear();
     }
 

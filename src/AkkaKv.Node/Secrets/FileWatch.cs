@@ -40,7 +40,9 @@ public sealed class FileWatch : IDisposable
             _equalReads = contents.IsSameAs(_lastRead) ? _equalReads + 1 : 1;
             _lastRead = contents;
             if (_equalReads == 2 || (HasFailed && _equalReads % PollsPerRetry == 0))
+            {
                 Report(_apply(contents));
+            }
         }
         catch (Exception e)
         {
@@ -52,11 +54,18 @@ public sealed class FileWatch : IDisposable
     private void Report(string? problem)
     {
         if (problem == _problem)
+        {
             return;
+        }
+
         _problem = problem;
         if (problem is null)
+        {
             _log.Info("Reloading {0} works again", _what);
+        }
         else
+        {
             _log.Warning("Cannot reload {0}: {1}. The last good value stays in use; correct the file before this process restarts", _what, problem.TrimEnd('.'));
+        }
     }
 }

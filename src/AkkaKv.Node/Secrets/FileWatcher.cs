@@ -26,7 +26,9 @@ public sealed class FileWatcher(IDisk disk, IWorkers workers) : IDisposable
         {
             _watches.Add(watch);
             if (_worker is null)
+            {
                 (_worker = workers.StartWorker("file watcher", Poll)).Wake();
+            }
         }
 
         return watch;
@@ -48,13 +50,19 @@ public sealed class FileWatcher(IDisk disk, IWorkers workers) : IDisposable
         lock (_lock)
         {
             if (_isDisposed)
+            {
                 return WorkerNextStep.Never;
+            }
+
             _watches.RemoveAll(watch => watch.IsDisposed);
             watches = [.. _watches];
         }
 
         foreach (var watch in watches)
+        {
             watch.Poll();
+        }
+
         return new WorkerNextStep(watches.Any(watch => watch.AwaitsSecondRead) ? SecondReadAfterMs : PeriodMs);
     }
 }

@@ -19,9 +19,15 @@ public sealed class SecretReloader(IEnumerable<SecretFile> files, FileWatcher wa
     private static string? Apply(SecretFile file, FileContents contents, ILog log)
     {
         if (file.TryRead(contents, out var secret) is { } problem)
+        {
             return problem;
+        }
+
         if (file.Secret.Change(secret))
+        {
             log.Info("Reloaded {0} from {1}, {2} a previous secret", file.Setting, file.Path, secret.Accepted.Count > 1 ? "with" : "without");
+        }
+
         return null;
     }
 }

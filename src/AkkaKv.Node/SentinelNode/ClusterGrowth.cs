@@ -34,16 +34,24 @@ internal sealed class ClusterGrowth(NodeSettings settings, SentinelProfile profi
 
         // An operator has given up a shard whose nodes were lost, and new nodes now take it over.
         if (assignments is not null && masters.Find(name) is null)
+        {
             _joined.Remove(name);
+        }
+
         var isNamed = announcement.ViewDigest is not null && name.Length > 0 && announcement.Roles.Contains(RoleNames.Data) && !(assignments is not null && ShardAssigner.IsOver(name, view));
         var candidates = assignments is not null ? masters.Masters : masters.SummaryOf(name) is { } named ? [named] : [];
         List<MasterSummary> joining =
             [.. candidates.Where(master => !HasShard(master.Name) && ((isNamed && master.Name == name) || (assignments is not null && WasCreatedBySentinels(master, announcement, view))))];
         _joined.UnionWith(joining.Select(master => master.Name));
         if (isNamed && !HasShard(name))
+        {
             _newcomers[(announcement.Host, announcement.Port)] = name;
+        }
         else
+        {
             _newcomers.Remove((announcement.Host, announcement.Port));
+        }
+
         return joining;
     }
 
@@ -57,14 +65,19 @@ internal sealed class ClusterGrowth(NodeSettings settings, SentinelProfile profi
         }
 
         if (!_newcomers.Remove((status.Host, status.Port), out var name) || masters.Find(name) is not null)
+        {
             return;
+        }
+
         log.Info("{0} has joined with {1}:{2} as its master, and is watched from now on", name, status.Host, status.Port);
         var address = new HostPort(status.Host, status.Port);
         Watch(name, address);
 
         // A recreated shard continues from the lost shard's epoch. Otherwise all nodes would treat the lost master as the newer one.
         if (view.Find(name) is { Epoch: > 0 } lost)
+        {
             masters.Find(name)?.Post(new NewerConfigurationReported(address, lost.Epoch + 1));
+        }
     }
 
     /// <summary>Handles a master's load report. Returns the move to request now, or null.</summary>
@@ -72,11 +85,16 @@ internal sealed class ClusterGrowth(NodeSettings settings, SentinelProfile profi
     {
         TakeOptions();
         if (_sharing.Hear(load, view, now) is not { } share)
+        {
             return null;
+        }
 
         // Throttle the log: a master that cannot move the slots is asked again with each report.
         if (_repeated.IsDue($"{share.From} {share.To} {view.Map!.Version}", now))
+        {
             log.Info("{0} is asked to give {1:P0} of its {2} to {3}", share.From, share.Fraction, share.Weights is null ? "slots" : "load", share.To);
+        }
+
         return new RebalanceRequest(share, view.Map.Version);
     }
 
@@ -104,16 +122,28 @@ internal sealed class ClusterGrowth(NodeSettings settings, SentinelProfile profi
     private void HearReplica(DataNodeStatus status, ClusterView view, long now)
     {
         if (!_newcomers.TryGetValue((status.Host, status.Port), out var name) || status.MasterHost.Length == 0)
+        {
             return;
+        }
+
         if (masters.Find(name) is not null || view.Find(name) is not null || view.Map?.RangesOf(name) is not { Count: > 0 })
+        {
             return;
+        }
+
         var followed = new HostPort(status.MasterHost, status.MasterPort);
         var (since, smallest) = _masterless.GetValueOrDefault(name, (now, followed));
         if (string.CompareOrdinal(followed.ToString(), smallest.ToString()) < 0)
+        {
             smallest = followed;
+        }
+
         _masterless[name] = (since, smallest);
         if (now - since < MasterlessMaxMs)
+        {
             return;
+        }
+
         log.Warning("{0} owns slots, but none of its nodes is a master. {1} is watched as its master until a failover replaces it", name, smallest);
         Watch(name, smallest);
     }

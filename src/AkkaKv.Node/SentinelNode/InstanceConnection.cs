@@ -49,11 +49,17 @@ internal sealed class InstanceConnection : TcpConnection
             var status = _reader.Read(Buffer.AsSpan(0, InputEnd), ref position, out var value);
             InputStart = position;
             if (status == ParseStatus.NeedMore && InputEnd - InputStart <= UnreadMax)
+            {
                 return true;
+            }
+
             if (status == ParseStatus.Ok && IsMessage(value))
             {
                 if (!_isDropped)
+                {
                     _monitor.Post(new RedisHelloArrived(value[2].Text));
+                }
+
                 continue;
             }
             // An unsolicited reply would misalign all later ones, so it closes the link like any other protocol error.
@@ -63,7 +69,9 @@ internal sealed class InstanceConnection : TcpConnection
                 return false;
             }
             if (!_isDropped)
+            {
                 _monitor.Post(new LinkReply(_link, tag, value));
+            }
         }
     }
 
@@ -75,6 +83,8 @@ internal sealed class InstanceConnection : TcpConnection
     protected override void OnClosed()
     {
         if (!_isDropped)
+        {
             _monitor.Post(new LinkEnded(_link));
+        }
     }
 }

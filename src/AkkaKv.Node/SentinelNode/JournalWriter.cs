@@ -14,7 +14,10 @@ internal sealed class JournalWriter(SentinelStateJournal journal, ITurnScheduler
     public void Schedule()
     {
         if (_isScheduled)
+        {
             return;
+        }
+
         _isScheduled = true;
         turns.Post(Write);
     }
@@ -23,7 +26,9 @@ internal sealed class JournalWriter(SentinelStateJournal journal, ITurnScheduler
     {
         _isScheduled = journal.IsDirty;
         if (journal.IsDirty)
+        {
             journal.BeginWrite(() => turns.Post(OnWriteEnded));
+        }
     }
 
     private void OnWriteEnded()

@@ -53,7 +53,10 @@ internal sealed class MonitorDriver(MasterMonitor monitor, MonitorLinks links, I
     public void OnLeaseMessage(LeaseMessageForwarded forwarded)
     {
         if (forwarded.Message is LeaseRequest request)
+        {
             _masters[request.Address] = forwarded.Master;
+        }
+
         Step(new LeaseMessageArrived(forwarded.Message));
     }
 
@@ -61,7 +64,10 @@ internal sealed class MonitorDriver(MasterMonitor monitor, MonitorLinks links, I
     public void OnPersisted(StatePersisted persisted)
     {
         if (persisted.Ticket == _awaitedTicket)
+        {
             (_awaitedTicket, _isDiskLate) = (0, false);
+        }
+
         Perform();
     }
 
@@ -69,15 +75,22 @@ internal sealed class MonitorDriver(MasterMonitor monitor, MonitorLinks links, I
     public void OnNotPersisted(StateNotPersisted failed)
     {
         if (_awaitedTicket == 0)
+        {
             return;
+        }
+
         _isDiskLate = true;
         for (var count = _todo.Count; count > 0; count--)
         {
             var effect = _todo.Dequeue();
             if (effect is HeldAnswer { IsChange: true, IsVote: false } answer)
+            {
                 sentinel.Post(answer.Answered with { Reply = Encoding.UTF8.GetBytes($"-{SentinelCommands.NotSaved(failed.Problem)}\r\n") });
+            }
             else
+            {
                 PerformOrKeep(effect);
+            }
         }
     }
 
@@ -95,19 +108,28 @@ internal sealed class MonitorDriver(MasterMonitor monitor, MonitorLinks links, I
             _isDiskLate = true;
             // Queued effects go first, because a PING is refused before AUTH.
             for (var count = _todo.Count; count > 0; count--)
+            {
                 PerformOrKeep(_todo.Dequeue());
+            }
         }
         foreach (var effect in _outbox)
+        {
             PerformOrKeep(effect);
+        }
+
         _outbox.Clear();
     }
 
     private void PerformOrKeep(object effect)
     {
         if (_isDiskLate && IsSafeBeforeSave(effect))
+        {
             Perform(effect);
+        }
         else
+        {
             _todo.Enqueue(effect);
+        }
     }
 
     /// <summary>Whether an effect may run before the monitor's latest decisions are saved, because it reveals nothing that a restart could lose.</summary>
@@ -127,7 +149,9 @@ internal sealed class MonitorDriver(MasterMonitor monitor, MonitorLinks links, I
     private void Perform()
     {
         while (_awaitedTicket == 0 && _todo.TryDequeue(out var effect))
+        {
             Perform(effect);
+        }
     }
 
     private void Perform(object effect)
@@ -169,9 +193,13 @@ internal sealed class MonitorDriver(MasterMonitor monitor, MonitorLinks links, I
         {
             var effect = _todo.Dequeue();
             if (effect is Persist later)
+            {
                 newest = later;
+            }
             else
+            {
                 _todo.Enqueue(effect);
+            }
         }
 
         return newest;
@@ -181,7 +209,10 @@ internal sealed class MonitorDriver(MasterMonitor monitor, MonitorLinks links, I
     private void ScheduleDeadline()
     {
         if (monitor.NextDeadline >= _timerAt)
+        {
             return;
+        }
+
         _timerAt = monitor.NextDeadline;
         turns.SetDeadline(nameof(MonitorDriver), _timerAt, clock.SentinelMs(), OnDeadline);
     }

@@ -58,7 +58,10 @@ internal sealed class MonitorLinks(IMailbox monitor, INetwork network, TlsContex
         }
 
         if (result.Socket is not { } socket)
+        {
             return [new LinkLost(link, result.Error is SocketException { SocketErrorCode: SocketError.ConnectionRefused } ? LinkFailure.Refused : LinkFailure.Unreachable)];
+        }
+
         var opened = new LinkOpened(link) { LocalHost = socket.LocalEndPoint.Address.ToString() };
         SentinelInput[] inputs = IPAddress.TryParse(host, out _) ? [opened] : [new HostReached(host, socket.RemoteEndPoint.Address.ToString()), opened];
         var connection = new InstanceConnection(socket, traffic, link, monitor);
@@ -78,7 +81,9 @@ internal sealed class MonitorLinks(IMailbox monitor, INetwork network, TlsContex
     {
         _connecting.Remove(link);
         if (_links.Remove(link, out var connection))
+        {
             connection.Drop();
+        }
     }
 
     /// <summary>Closes all connections, including those still being opened.</summary>
@@ -86,6 +91,8 @@ internal sealed class MonitorLinks(IMailbox monitor, INetwork network, TlsContex
     {
         _connects.Close();
         foreach (var connection in _links.Values)
+        {
             connection.Drop();
+        }
     }
 }

@@ -17,11 +17,16 @@ internal sealed class NodeReportRouter(WatchedMasters masters, SentinelPeers pee
     {
         shards?.Hear(announcement, node, sender);
         if (peers.Meet(announcement, node) is { } found)
+        {
             masters.TellAll(found);
+        }
+
         if (announcement.ViewDigest is null)
         {
             foreach (var master in masters.Announcements)
+            {
                 sender.Post(Translate(master));
+            }
         }
         else if (masters.AnnouncementOf(announcement.MasterName) is { } own)
         {
@@ -29,7 +34,9 @@ internal sealed class NodeReportRouter(WatchedMasters masters, SentinelPeers pee
         }
 
         if (announcement.ViewDigest is { } knows && shards?.Slots.UpdateFor(knows) is { } news)
+        {
             sender.Post(news);
+        }
     }
 
     /// <summary>A data node reports its status.</summary>
@@ -44,7 +51,9 @@ internal sealed class NodeReportRouter(WatchedMasters masters, SentinelPeers pee
     public void OnShardsRecalled(ShardsUpdate told)
     {
         foreach (var shard in told.Shards)
+        {
             masters.Find(shard.Name)?.Post(new NewerConfigurationReported(shard.Master.Address, shard.Epoch));
+        }
     }
 
     /// <summary>A data node is alive, but too busy to answer PING.</summary>
@@ -58,7 +67,9 @@ internal sealed class NodeReportRouter(WatchedMasters masters, SentinelPeers pee
     public void OnLoad(ShardLoadReport told)
     {
         if (shards?.Hear(told) is { } share)
+        {
             ownNode.Post(share);
+        }
     }
 
     /// <summary>A monitor's summary has changed.</summary>

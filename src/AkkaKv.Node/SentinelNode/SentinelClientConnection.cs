@@ -42,10 +42,16 @@ internal sealed class SentinelClientConnection : TcpConnection
         var status = _parser.Parse(Buffer, InputStart, InputEnd, _batch, out var consumed);
         var requests = new List<SentinelArguments>(_batch.Count);
         for (var index = 0; index < _batch.Count; index++)
+        {
             requests.Add(new SentinelArguments(_batch[index]));
+        }
+
         InputStart = consumed;
         if (requests.Count == 0 && status != ParseStatus.Error)
+        {
             return true;
+        }
+
         _sentinel.Post(new RequestsArrived(this, requests, status == ParseStatus.Error ? _parser.ErrorMessage : null));
         return false;
     }

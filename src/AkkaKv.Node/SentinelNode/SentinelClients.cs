@@ -65,19 +65,30 @@ internal sealed class SentinelClients(
     public void Close()
     {
         foreach (var connection in _clients.Keys)
+        {
             connection.Close();
+        }
     }
 
     /// <summary>Handles new requests; those that need no monitor are executed at once.</summary>
     public void OnRequests(RequestsArrived arrived)
     {
         if (!_clients.TryGetValue(arrived.Connection, out var client))
+        {
             return;
+        }
+
         if (!client.HasSentRequests && client.Connection.CertifiedNames is { Count: > 0 } names)
+        {
             client.Session.LogInByCertificate(names, clock.SentinelMs());
+        }
+
         client.HasSentRequests = true;
         foreach (var request in arrived.Requests)
+        {
             client.Waiting.Enqueue(request);
+        }
+
         client.ProtocolError = arrived.ProtocolError;
         Continue(client);
     }
@@ -86,7 +97,10 @@ internal sealed class SentinelClients(
     public void OnAnswer(CommandAnswered answer)
     {
         if (!_tickets.TryGetValue(answer.Ticket, out var ticket))
+        {
             return;
+        }
+
         ticket.Answers[answer.MasterName] = answer.Reply;
         CloseIfComplete(answer.Ticket, ticket);
     }
@@ -108,7 +122,9 @@ internal sealed class SentinelClients(
         foreach (var client in _clients.Values.ToList())
         {
             if (client.Session.Publish(channel, message))
+            {
                 client.Connection.SendOrDisconnect(client.Session.Reply.Output);
+            }
         }
     }
 
@@ -119,7 +135,10 @@ internal sealed class SentinelClients(
             RequestsReceived++;
             var result = request.Count == 0 ? SessionResult.Replied : client.Session.Execute(request, clock.SentinelMs());
             if (request.Count > 0 && request.Is(0, "acl") && EndRefused(client))
+            {
                 return;
+            }
+
             if (result == SessionResult.Forward)
             {
                 Forward(client, request);
@@ -152,7 +171,10 @@ internal sealed class SentinelClients(
     {
         var refused = _clients.Values.Where(other => !other.Session.MayStay).ToList();
         foreach (var other in refused)
+        {
             End(other, client);
+        }
+
         return refused.Contains(client);
     }
 
@@ -173,24 +195,35 @@ internal sealed class SentinelClients(
                 var names = masters.Masters;
                 reply.Array(names.Count);
                 foreach (var master in names)
+                {
                     reply.Bulk(master.Name);
+                }
+
                 break;
             case "shutdown":
                 shutdown();
                 break;
             case "publish":
                 if (RedisSentinelHello.Parse(request[2]) is { } greeting)
+                {
                     masters.Find(greeting.MasterName)?.Post(new RedisHelloArrived(request[2]));
+                }
+
                 // Redis Sentinel always answers 1.
                 reply.Integer(1);
                 break;
             case "client" when request.Is(1, "list"):
                 if (SentinelClientFilter.ForList(request, out var isListed) is { } mistake)
+                {
                     reply.Error(mistake);
+                }
                 else
+                {
                     reply.Bulk(string.Concat(_clients.Values
                         .Select(listed => listed.Session).Where(isListed).OrderBy(session => session.Id)
                         .Select(session => session.Describe(clock.SentinelMs()) + "\n")));
+                }
+
                 break;
             case "client":
                 Kill(client, request);
@@ -204,7 +237,10 @@ internal sealed class SentinelClients(
     private void Route(Client client, SentinelArguments request)
     {
         if (SentinelCommands.ExecuteOrRoute(directory, request, client.Session.Reply) is not { } route)
+        {
             return;
+        }
+
         if (route.MasterNames.Count == 0)
         {
             client.Session.Reply.Array(0);
@@ -224,16 +260,28 @@ internal sealed class SentinelClients(
     private void CloseIfComplete(long number, Ticket ticket)
     {
         if (ticket.Answers.Count < ticket.Route.MasterNames.Count)
+        {
             return;
+        }
+
         _tickets.Remove(number);
         var client = ticket.Client;
         client.IsAwaiting = false;
         if (!_clients.ContainsKey(client.Connection))
+        {
             return;
+        }
+
         if (ticket.Route.IsJoined)
+        {
             client.Session.Reply.Array(ticket.Route.ArrayLength);
+        }
+
         foreach (var name in ticket.Route.MasterNames)
+        {
             client.Session.Reply.Literal(ticket.Answers[name]);
+        }
+
         Continue(client);
     }
 
@@ -261,7 +309,9 @@ internal sealed class SentinelClients(
         var victims = _clients.Values.Where(client => isMeant(client.Session)).ToList();
         reply.Integer(victims.Count);
         foreach (var victim in victims)
+        {
             End(victim, killer);
+        }
     }
 
     /// <summary>A client that kills its own connection still gets the reply.</summary>

@@ -26,7 +26,9 @@ internal sealed class SentinelConfFile(IDisk disk, NodeSettings settings, string
     public void Keep(SentinelState state)
     {
         if (Interlocked.Exchange(ref _latest, state) is null)
+        {
             workers.RunAfter(Delay, Write);
+        }
     }
 
     /// <summary>Writes the pending state, if there is one.</summary>
@@ -35,18 +37,26 @@ internal sealed class SentinelConfFile(IDisk disk, NodeSettings settings, string
         lock (_gate)
         {
             if (Interlocked.Exchange(ref _latest, null) is not { } state)
+            {
                 return;
+            }
+
             try
             {
                 byte[] old = disk.ReadAllBytes(path);
                 byte[] next = RedisConfRewriter.Rewrite(old, Lines(state));
                 if (!old.AsSpan().SequenceEqual(next))
+                {
                     DurableFiles.Rewrite(disk, path, next);
+                }
             }
             catch (Exception problem) when (problem is IOException or UnauthorizedAccessException)
             {
                 if (!_hasFailed)
+                {
                     log.Info("{0} cannot be written: this sentinel saves its state only in its own directory ({1})", path, problem.Message);
+                }
+
                 _hasFailed = true;
             }
         }
@@ -62,7 +72,10 @@ internal sealed class SentinelConfFile(IDisk disk, NodeSettings settings, string
             Add(lines, known?.RunTimeSettings ?? new SentinelLogins(settings).AtMaster(declared.Name).ApplyTo(declared), known);
         }
         foreach (var (option, of) in lines)
+        {
             yield return new RedisConfParameter($"sentinel {option}", of);
+        }
+
         yield return new RedisConfParameter("sentinel current-epoch", [new RedisConfLine(Text(state.Masters.Select(master => master.CurrentEpoch).DefaultIfEmpty().Max()))]);
     }
 
@@ -92,7 +105,10 @@ internal sealed class SentinelConfFile(IDisk disk, NodeSettings settings, string
         void Put(string option, IEnumerable<RedisConfLine> more)
         {
             if (!lines.TryGetValue(option, out var of))
+            {
                 lines.Add(option, of = []);
+            }
+
             of.AddRange(more);
         }
 

@@ -31,7 +31,10 @@ internal static class SentinelConfiguration
     public static SlotMapConsensus? Agreement(NodeSettings settings, SentinelProfile profile, SentinelState state, Machine machine)
     {
         if (!settings.HasShards || profile.Voters is not { } voters)
+        {
             return null;
+        }
+
         var seed = (ulong)machine.Random.Next(int.MaxValue);
         return new SlotMapConsensus(profile.MyId, voters, state.Slots ?? SlotConsensusState.Empty, [.. settings.Shards.Select(shard => shard.Name)], machine.Clock.SentinelMs(), seed)
         {
@@ -43,7 +46,10 @@ internal static class SentinelConfiguration
     public static MasterState? Known(SentinelSettings settings, string masterName)
     {
         if (settings.Masters.FirstOrDefault(declared => declared.Name == masterName) is not { } master || (!master.Known.IsAny && settings.CurrentEpoch == 0))
+        {
             return null;
+        }
+
         var known = master.Known;
         return new MasterState(
             masterName,
@@ -108,11 +114,16 @@ internal static class SentinelConfiguration
     {
         var declared = settings.Sentinel.Masters.Select(Master).ToList();
         foreach (var master in declared.Where(master => !state.Removed.Contains(master.Name)))
+        {
             yield return master;
+        }
+
         foreach (var remembered in state.Masters)
         {
             if (remembered.RunTimeSettings is { } added && declared.TrueForAll(master => master.Name != remembered.Name))
+            {
                 yield return added;
+            }
         }
     }
 }

@@ -58,7 +58,9 @@ internal sealed class SentinelDirectory(SentinelProfile profile, WatchedMasters 
             profile.Options = profile.Options with { AwaitsRestore = false };
             journal.Change(journal.State with { AwaitsRestore = false });
             if (options == profile.Options)
+            {
                 return;
+            }
         }
 
         profile.Options = options;

@@ -23,13 +23,24 @@ internal sealed class SentinelEvents(IClock clock, ILog log)
     {
         Log(happened.Level, $"{happened.Channel} {happened.Message}");
         if (happened.Channel == "+tilt")
+        {
             _tiltSinceMs = clock.SentinelMs();
+        }
         else if (happened.Channel == "-tilt")
+        {
             _tiltSinceMs = null;
+        }
+
         if (happened.Level == EventLevel.Debug)
+        {
             return false;
+        }
+
         if (_latest.Count == CountMax)
+        {
             _latest.Dequeue();
+        }
+
         _latest.Enqueue(new SentinelEvent(clock.UtcNow, happened.Channel, happened.Message));
         return true;
     }
@@ -45,10 +56,16 @@ internal sealed class SentinelEvents(IClock clock, ILog log)
     public void Log(EventLevel level, string line)
     {
         if (level == EventLevel.Warning)
+        {
             log.Warning("{0}", line);
+        }
         else if (level == EventLevel.Notice)
+        {
             log.Info("{0}", line);
+        }
         else
+        {
             log.Debug("{0}", line);
+        }
     }
 }

@@ -13,13 +13,19 @@ internal sealed class SentinelLeases(SentinelProfile profile, WatchedMasters mas
     public void OnMessage(LeaseMessage message, IMailbox master)
     {
         if (message is LeaseRequest request && ClusterIds.Conflict(profile.ClusterId, request.ClusterId))
+        {
             return;
+        }
 
         // Until the port is open, the sentinel has not started the monitors of the masters that it does watch.
         if (masters.Find(message.MasterName) is { } monitor)
+        {
             monitor.Post(new LeaseMessageForwarded(message, master));
+        }
         else if (profile.ListeningPort is not null && !IsOfNewShard(message) && _unwatched?.On(message, clock.SentinelMs()) is { } grant)
+        {
             master.Post(grant);
+        }
     }
 
     /// <summary>A new shard will be watched in a moment, and only its monitor can confirm to the master that its quorum has never acknowledged a write.</summary>

@@ -21,7 +21,10 @@ internal sealed class SentinelLogins(NodeSettings settings)
     public Credentials AtPeers(SentinelOptions options)
     {
         if (options.SentinelPassword.Length > 0)
+        {
             return new Credentials(options.SentinelUser, new SecretPair(options.SentinelPassword));
+        }
+
         return settings.IsFromFile(settings.Sentinel.PeerPassword) ? new Credentials(options.SentinelUser, settings.Sentinel.PeerPassword.Value) : new Credentials("", settings.Sentinel.Password.Value);
     }
 
@@ -45,10 +48,16 @@ internal sealed class SentinelLogins(NodeSettings settings)
     private MasterState Refresh(MasterState master, ILog log)
     {
         if (master.RunTimeSettings is not { } remembered)
+        {
             return master;
+        }
+
         var current = AtMaster(master.Name).ApplyTo(remembered);
         if (!remembered.IsPasswordFromFile && current.AuthPassword != remembered.AuthPassword)
+        {
             log.Info("The password for the master {0} was changed in the configuration, and replaces the remembered one", master.Name);
+        }
+
         return master with { RunTimeSettings = current };
     }
 }

@@ -16,7 +16,10 @@ internal sealed class SentinelPasswordFiles(SentinelProfile profile, WatchedMast
         var sentinel = settings.Sentinel;
         var users = sentinel.UserPasswords.ToDictionary();
         if (settings.IsFromFile(sentinel.Password))
+        {
             users.TryAdd("default", sentinel.Password);
+        }
+
         foreach (var (user, secret) in users)
         {
             OnChange(secret, () => port.SetFromFile(user, secret.Value));
@@ -25,7 +28,9 @@ internal sealed class SentinelPasswordFiles(SentinelProfile profile, WatchedMast
 
         RotatingSecret[] outgoing = [sentinel.Password, sentinel.PeerPassword, sentinel.MasterDefaults.Password, .. sentinel.Masters.Select(master => master.Password)];
         foreach (var secret in outgoing.Where(settings.IsFromFile).Distinct())
+        {
             OnChange(secret, RefreshLogins);
+        }
     }
 
     /// <summary>Stops watching the files.</summary>
@@ -38,9 +43,14 @@ internal sealed class SentinelPasswordFiles(SentinelProfile profile, WatchedMast
         // No need to save now, because the next start computes the same result.
         journal.Change(profile.Logins.Refresh(journal.State, log));
         if (journal.State.Options is { } options)
+        {
             profile.Options = profile.Options with { SentinelPassword = options.SentinelPassword };
+        }
+
         masters.TellAll(new IdentityChanged(profile.Identity));
         foreach (var master in masters.Masters)
+        {
             masters.Find(master.Name)?.Post(profile.Logins.AtMaster(master.Name));
+        }
     }
 }

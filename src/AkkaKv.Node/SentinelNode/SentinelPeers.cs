@@ -18,15 +18,24 @@ internal sealed class SentinelPeers(string myId, IClusterLinks links)
     public PeerFound? Meet(NodeAnnouncement announcement, HostPort node)
     {
         if (!announcement.Roles.Contains(RoleNames.Sentinel) || announcement.Id == myId)
+        {
             return null;
+        }
+
         _peers[announcement.Id] = links.At(node, ActorNames.Sentinel);
 
         // A node with several roles announces its data port. Its sentinel's first message names the sentinel's port.
         if (announcement.Roles.Contains(RoleNames.Data))
+        {
             return null;
+        }
+
         var address = new HostPort(announcement.Host, announcement.Port);
         if (_addresses.TryGetValue(announcement.Id, out var known) && known == address)
+        {
             return null;
+        }
+
         _addresses[announcement.Id] = address;
         return new PeerFound(announcement.Id, address);
     }
@@ -35,7 +44,9 @@ internal sealed class SentinelPeers(string myId, IClusterLinks links)
     public void Heard(string id, IMailbox sentinel)
     {
         if (id != myId)
+        {
             _peers[id] = sentinel;
+        }
     }
 
     /// <summary>Sends a message to one sentinel, if it is known.</summary>
@@ -45,6 +56,8 @@ internal sealed class SentinelPeers(string myId, IClusterLinks links)
     public void TellAll(object message)
     {
         foreach (var peer in _peers.Values)
+        {
             peer.Post(message);
+        }
     }
 }

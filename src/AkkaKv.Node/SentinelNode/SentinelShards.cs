@@ -21,7 +21,10 @@ internal sealed class SentinelShards
     {
         (_profile, Slots, _turns, _clock) = (profile, slots, turns, clock);
         if (settings.AutoShards is { } found)
+        {
             _assignments = new ShardAssignerHost(settings, found, profile, masters, slots, links, log);
+        }
+
         _growth = new ClusterGrowth(settings, profile, masters, _assignments, log);
     }
 
@@ -62,7 +65,10 @@ internal sealed class SentinelShards
     {
         Slots.Hear(announcement, sender, _profile.ClusterId);
         foreach (var master in _growth.Hear(announcement, Slots.View))
+        {
             Slots.Learn(master);
+        }
+
         _assignments?.Hear(announcement, node, Now);
         ScheduleStep();
     }
@@ -79,7 +85,9 @@ internal sealed class SentinelShards
     public void Hear(MasterSummary summary)
     {
         if (_growth.HasShard(summary.Name))
+        {
             Slots.Learn(summary);
+        }
     }
 
     /// <summary>Handles a master's load report. Returns the move to request now, if any.</summary>

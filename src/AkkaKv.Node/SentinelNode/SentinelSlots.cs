@@ -43,11 +43,17 @@ internal sealed class SentinelSlots(
         // Publish the version before any message reports the map as accepted.
         Volatile.Write(ref _acceptedVersion, agreement.AcceptedVersion);
         foreach (var effect in _outbox)
+        {
             _todo.Enqueue(effect);
+        }
+
         _outbox.Clear();
         Perform();
         if (clock.SentinelMs() < _explainAt || agreement.Obstacle is not { } obstacle)
+        {
             return;
+        }
+
         _explainAt = clock.SentinelMs() + ExplainEveryMs;
         log.Warning("The cluster waits for its slot map: {0}. Start the missing processes", obstacle);
     }
@@ -59,11 +65,17 @@ internal sealed class SentinelSlots(
     public void Hear(NodeAnnouncement announcement, IMailbox node, string clusterId)
     {
         if (announcement.EffectiveWitness is not { } witness || agreement.Witnesses is not { } witnesses)
+        {
             return;
+        }
+
         witnesses.Hear(new ShardNode(announcement.Host, announcement.Port), witness, clock.SentinelMs());
         var isOwn = announcement.ClusterId == clusterId || announcement.ClusterId == ClusterIds.Pending;
         if (isOwn && witness.MapVersion > Math.Max(agreement.AcceptedVersion, witnesses.Newest?.Version ?? 0))
+        {
             node.Post(new SlotMapRequest());
+        }
+
         agreement.WitnessesChanged(clock.SentinelMs());
     }
 
@@ -71,7 +83,10 @@ internal sealed class SentinelSlots(
     public void Hear(SlotMapResponse recalled)
     {
         if (agreement.Chosen is null && recalled.Map.Version > Math.Max(agreement.AcceptedVersion, agreement.Witnesses?.Newest?.Version ?? 0))
+        {
             log.Info("A data node remembers slot map version {0}, which this sentinel does not have", recalled.Map.Version);
+        }
+
         agreement.Witnesses?.Hear(recalled.Map);
         agreement.WitnessesChanged(clock.SentinelMs());
     }
@@ -80,7 +95,10 @@ internal sealed class SentinelSlots(
     public void Change(SlotChange change)
     {
         if (!agreement.MayPropose || agreement.IsBehindDataNodes || agreement.Chosen is not { } map || change.ApplyTo(map) is not { } next)
+        {
             return;
+        }
+
         agreement.Propose(next);
         Step(null);
     }
@@ -96,10 +114,15 @@ internal sealed class SentinelSlots(
     public void Learn(DataNodeStatus status)
     {
         if (_hostnames.GetValueOrDefault((status.Host, status.Port), "") == status.Hostname)
+        {
             return;
+        }
+
         _hostnames[(status.Host, status.Port)] = status.Hostname;
         if (View.Shards.FirstOrDefault(shard => shard.Has(status.Host, status.Port)) is { } own)
+        {
             Learn(own);
+        }
     }
 
     /// <summary>The update for a node whose view has this digest; null if it is up to date.</summary>
@@ -112,7 +135,10 @@ internal sealed class SentinelSlots(
     public void Bootstrap(SlotMap first)
     {
         if (!agreement.MayPropose || !agreement.HasNone || agreement.IsProposing)
+        {
             return;
+        }
+
         agreement.Propose(first);
         Step(null);
     }
@@ -138,7 +164,10 @@ internal sealed class SentinelSlots(
     private void Learn(ClusterView view, ShardsUpdate news)
     {
         if (view == View)
+        {
             return;
+        }
+
         View = view;
         ownNode.Post(news);
     }
@@ -173,7 +202,9 @@ internal sealed class SentinelSlots(
     private static void WarmUp(SlotMap map)
     {
         if (map.Moves is [var move, ..])
+        {
             _ = map.Complete(move.Id)?.ToString();
+        }
     }
 
     private void OnWritten()

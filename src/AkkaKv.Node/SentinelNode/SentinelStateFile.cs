@@ -19,7 +19,10 @@ internal sealed class SentinelStateFile(IDisk disk, string directory)
     public SentinelState? Read()
     {
         if (_file.Read() is not { } bytes)
+        {
             return null;
+        }
+
         try
         {
             return SentinelStateCodec.Decode(bytes);

@@ -34,7 +34,9 @@ internal sealed class SentinelStateJournal(SentinelStateFile file, SentinelConfF
         State = next;
         IsDirty = true;
         if (whenDurable is not null)
+        {
             _whenDurable.Add(whenDurable);
+        }
     }
 
     /// <summary>Starts to write the state, unless a write is running.</summary>
@@ -42,7 +44,10 @@ internal sealed class SentinelStateJournal(SentinelStateFile file, SentinelConfF
     public void BeginWrite(Action ended)
     {
         if (_running is not null)
+        {
             return;
+        }
+
         var write = TakeChanges();
         workers.Run(() =>
         {
@@ -55,24 +60,36 @@ internal sealed class SentinelStateJournal(SentinelStateFile file, SentinelConfF
     public string? EndWrite()
     {
         if (_running is not { } write)
+        {
             return null;
+        }
+
         workers.WaitUntil(() => write.Outcome.IsKnown, Timeout.InfiniteTimeSpan);
         _running = null;
         if (write.Outcome.Problem is { } problem)
         {
             if (!_isFailing)
+            {
                 log.Error("Cannot write {0}; votes are withheld until it can be written: {1}", file.FilePath, problem);
+            }
+
             _isFailing = IsDirty = true;
             return problem;
         }
 
         if (_isFailing)
+        {
             log.Warning("{0} can be written again", file.FilePath);
+        }
+
         _isFailing = false;
         var durable = _whenDurable[..write.CallbackCount];
         _whenDurable.RemoveRange(0, write.CallbackCount);
         foreach (var tell in durable)
+        {
             tell();
+        }
+
         confFile?.Keep(write.State);
         return null;
     }

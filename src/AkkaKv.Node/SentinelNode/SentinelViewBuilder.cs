@@ -14,7 +14,9 @@ internal sealed class SentinelViewBuilder(NodeSettings settings, SentinelProfile
     public void Hear(NodeAnnouncement node)
     {
         if (profile.Voters?.Includes(node.Id) == true)
+        {
             _voters[node.Id] = node;
+        }
     }
 
     public SentinelOutlook Describe() => new([], [])

@@ -56,12 +56,20 @@ internal sealed class ShardAssignerHost(NodeSettings settings, AutoShardSettings
         var source = status.IsMaster ? node : status is { LinkUp: true, MayDiffer: false } ? new ShardNode(status.MasterHost, status.MasterPort) : null;
         Assigner.HearCondition(node, new NodeReplicationStatus(status.Zone, source, quorum?.Members ?? []));
         if (quorum is null)
+        {
             return;
+        }
+
         Assigner.HearMemberState(node, quorum.IsWhole, quorum.Epoch > 0 ? quorum.Members : []);
         if (quorum.Epoch == 0)
+        {
             Assigner.HearConfiguredMembers(node, quorum.Members);
+        }
+
         if (status.IsMaster)
+        {
             Assigner.Hear(node, quorum.Members, view, now);
+        }
     }
 
     /// <summary>Answers a stopping node's request to leave; null if this sentinel cannot decide.</summary>
@@ -77,9 +85,13 @@ internal sealed class ShardAssignerHost(NodeSettings settings, AutoShardSettings
     void IAssignmentEffects.Bootstrap(IReadOnlyList<string> shards)
     {
         if (settings.Membership?.Cluster.Shards is not { } declared)
+        {
             slots.Bootstrap(SlotMap.Even(shards));
+        }
         else if (declared.All(shard => shards.Contains(shard.Name)))
+        {
             slots.Bootstrap(SlotMap.Of(1, [.. declared.Select(shard => (shard.Name, (IReadOnlyList<SlotSpan>)[.. shard.Slots.Select(range => new SlotSpan(range, 1))]))]));
+        }
     }
 
     bool IAssignmentEffects.IsWatched(string shardName) => masters.Find(shardName) is not null;
@@ -103,6 +115,8 @@ internal sealed class ShardAssignerHost(NodeSettings settings, AutoShardSettings
     private void Tell(ShardNode node, string actor, NodeMessage message)
     {
         if (_nodes.TryGetValue(node, out var address))
+        {
             links.At(address, actor).Post(message);
+        }
     }
 }

@@ -80,7 +80,10 @@ internal sealed class WatchedMasters(SentinelProfile profile, SentinelPeers peer
     public void Unwatch(string masterName)
     {
         if (!_entries.Remove(masterName, out var entry))
+        {
             return;
+        }
+
         _namesByNode = null;
         entry.Monitor.Post(new WatchEnded(IsRemoved: true));
         host.Stop(entry.Monitor);
@@ -91,7 +94,9 @@ internal sealed class WatchedMasters(SentinelProfile profile, SentinelPeers peer
     public void TellAll(object message)
     {
         foreach (var entry in _entries.Values)
+        {
             entry.Monitor.Post(message);
+        }
     }
 
     /// <summary>Sends a message to the monitors that know a data node. If none does, it goes to all, because the node may be known under another address.</summary>
@@ -115,7 +120,9 @@ internal sealed class WatchedMasters(SentinelProfile profile, SentinelPeers peer
         }
 
         if (!isKnown)
+        {
             TellAll(news);
+        }
     }
 
     /// <summary>Records a data node's shard, and notifies the monitors of other shards that it is no longer their replica or master.</summary>
@@ -129,9 +136,15 @@ internal sealed class WatchedMasters(SentinelProfile profile, SentinelPeers peer
         {
             var entry = _entries[name];
             if (name != masterName && entry.Summary.ReplicaAddresses.Contains(node))
+            {
                 entry.Monitor.Post(new ReplicaRemoved(node, IsElsewhere: true));
+            }
+
             if (entry.Summary.NodeAddress != node)
+            {
                 continue;
+            }
+
             if (name != masterName && view.HasOrAwaitsSlots(name))
             {
                 _withoutMaster.Add(name);
@@ -151,7 +164,10 @@ internal sealed class WatchedMasters(SentinelProfile profile, SentinelPeers peer
     public void Update(MasterSummary summary)
     {
         if (_entries.GetValueOrDefault(summary.Name) is { } entry)
+        {
             _entries[summary.Name] = entry with { Summary = summary };
+        }
+
         _namesByNode = null;
     }
 
@@ -159,7 +175,9 @@ internal sealed class WatchedMasters(SentinelProfile profile, SentinelPeers peer
     public void Update(AnnounceMaster announcement)
     {
         if (_entries.GetValueOrDefault(announcement.MasterName) is { } entry)
+        {
             _entries[announcement.MasterName] = entry with { Announcement = announcement };
+        }
     }
 
     /// <summary>Replaces a monitor that has failed. Returns false if it was stopped on purpose.</summary>
@@ -167,7 +185,10 @@ internal sealed class WatchedMasters(SentinelProfile profile, SentinelPeers peer
     {
         var entry = _entries.Values.FirstOrDefault(watched => watched.Monitor.Equals(dead));
         if (entry is null)
+        {
             return false;
+        }
+
         _entries[entry.Settings.Name] = entry with { Monitor = Start(entry.Settings) };
         return true;
     }
@@ -185,12 +206,18 @@ internal sealed class WatchedMasters(SentinelProfile profile, SentinelPeers peer
         var login = profile.Logins.AtMaster(master.Name);
         master = login.ApplyTo(master);
         if (remembered?.RunTimeSettings is { } changed)
+        {
             remembered = remembered with { RunTimeSettings = login.ApplyTo(changed) };
+        }
+
         var seed = (ulong)machine.Random.Next(int.MaxValue);
         var monitor = host.Start(
             master.Name, () => new MasterMonitor(identity, master, timings, profile.Voters, remembered, machine.Clock.SentinelMs(), seed) { Beacons = machine.Beacons });
         foreach (var peer in peers.Found)
+        {
             monitor.Post(peer);
+        }
+
         return monitor;
     }
 

@@ -32,9 +32,15 @@ public readonly record struct AofChecksum(long Length, uint Crc)
     {
         checksum = default;
         if (!Begins(line) || !Utf8Parser.TryParse(line[Prefix.Length..], out long length, out var digits) || length < 0)
+        {
             return false;
+        }
+
         if (line[(Prefix.Length + digits)..] is not [(byte)':', .. var rest] || !Utf8Parser.TryParse(rest, out uint crc, out _, 'x'))
+        {
             return false;
+        }
+
         checksum = new AofChecksum(length, crc);
         Span<byte> expected = stackalloc byte[LineLengthMax];
         return line.SequenceEqual(expected[..checksum.Write(expected, offset)]);
@@ -45,9 +51,15 @@ public readonly record struct AofChecksum(long Length, uint Crc)
     {
         var (crc, length) = (~Crc, Length + bytes.Length);
         for (; bytes.Length >= sizeof(ulong); bytes = bytes[sizeof(ulong)..])
+        {
             crc = BitOperations.Crc32C(crc, BinaryPrimitives.ReadUInt64LittleEndian(bytes));
+        }
+
         foreach (var last in bytes)
+        {
             crc = BitOperations.Crc32C(crc, last);
+        }
+
         return new AofChecksum(length, ~crc);
     }
 

@@ -30,22 +30,43 @@ public static class AofCommandScanner
     {
         var position = 0;
         if (!bytes.IsEmpty && bytes[0] == '#')
+        {
             return TryLine(bytes, ref position, out _) ? Found(AofItem.Annotation, position, out length) : Incomplete(bytes.Length + 1, out length);
+        }
+
         if (!TryLength(bytes, ref position, (byte)'*', out var count))
+        {
             return Incomplete(bytes.Length + 1, out length);
+        }
+
         if (count is < 1 or > RequestLimits.MultibulkMax)
+        {
             throw new AofFormatException(string.Create(CultureInfo.InvariantCulture, $"a command of {count} arguments"));
+        }
+
         for (; count > 0; count--)
         {
             if (!TryLength(bytes, ref position, (byte)'$', out var size))
+            {
                 return Incomplete(Math.Max(bytes.Length + 1, position + (count * RequestLimits.ItemBytesMin)), out length);
+            }
+
             if (size is < 0 or > RequestLimits.BulkLengthDefaultMax)
+            {
                 throw new AofFormatException(string.Create(CultureInfo.InvariantCulture, $"an argument of {size} bytes"));
+            }
+
             var end = position + size + 2;
             if (end > bytes.Length)
+            {
                 return Incomplete(end, out length);
+            }
+
             if (bytes[(int)end - 2] != '\r' || bytes[(int)end - 1] != '\n')
+            {
                 throw new AofFormatException("an argument does not end where its length says");
+            }
+
             position = (int)end;
         }
 
@@ -61,7 +82,10 @@ public static class AofCommandScanner
         {
             rest = rest[(at + 2)..];
             if (BeginsLikeCommand(rest))
+            {
                 return false;
+            }
+
             at = rest.IndexOf("\r\n*"u8);
         }
 
@@ -98,11 +122,20 @@ public static class AofCommandScanner
     {
         value = 0;
         if (position < bytes.Length && bytes[position] != kind)
+        {
             throw new AofFormatException(string.Create(CultureInfo.InvariantCulture, $"'{(char)kind}' expected, found the byte 0x{bytes[position]:x2}"));
+        }
+
         if (!TryLine(bytes, ref position, out var line))
+        {
             return false;
+        }
+
         if (!DecimalNumber.TryParse(line[1..], out value))
+        {
             throw new AofFormatException("a length is not a number");
+        }
+
         return true;
     }
 
@@ -110,13 +143,22 @@ public static class AofCommandScanner
     {
         line = default;
         if (position >= bytes.Length)
+        {
             return false;
+        }
+
         var rest = bytes[position..];
         var end = rest[..Math.Min(rest.Length, LineMax)].IndexOf((byte)'\n');
         if (end < 0 && rest.Length < LineMax)
+        {
             return false;
+        }
+
         if (end < 1 || rest[end - 1] != '\r')
+        {
             throw new AofFormatException("a length line or annotation does not end with CRLF");
+        }
+
         line = rest[..(end - 1)];
         position += end + 1;
         return true;

@@ -59,7 +59,9 @@ public sealed class AofDirectory(IDisk disk, string nodeDirectory, string direct
             foreach (var file in _manifest.Loaded)
             {
                 if (!disk.FileExists(PathOf(file.Name)))
+                {
                     throw new AofFormatException($"the manifest names {file.Name}, which is not there");
+                }
             }
 
             SyncFiles();
@@ -73,9 +75,14 @@ public sealed class AofDirectory(IDisk disk, string nodeDirectory, string direct
         {
             RemoveHistory();
             if (!disk.DirectoryExists(DirectoryPath))
+            {
                 return;
+            }
+
             foreach (var path in disk.ListFiles(DirectoryPath).Where(path => Names.IsLeftover(Path.GetFileName(path))))
+            {
                 DurableFiles.TryDelete(disk, path);
+            }
         }
     }
 
@@ -85,7 +92,9 @@ public sealed class AofDirectory(IDisk disk, string nodeDirectory, string direct
     public IAofFile Continue()
     {
         lock (_gate)
+        {
             return _manifest.Increments.Count > 0 ? AofFile.Open(disk, PathOf(_manifest.Increments[^1].Name)) : AddIncrement();
+        }
     }
 
     /// <summary>Begins a new increment for the stream that has been writing the last one. On failure the last increment stays the last. On a slow disk a stream may get here after it has ended and another base has begun. This then fails, because its commands must not follow that base.</summary>
@@ -97,7 +106,10 @@ public sealed class AofDirectory(IDisk disk, string nodeDirectory, string direct
         lock (_gate)
         {
             if (_manifest.Increments is not [.., var current] || current != last)
+            {
                 throw new IOException("the append-only file was replaced meanwhile");
+            }
+
             return AddIncrement();
         }
     }
@@ -141,7 +153,10 @@ public sealed class AofDirectory(IDisk disk, string nodeDirectory, string direct
             try
             {
                 if (kind == RewriteKind.Fresh)
+                {
                     DurableFiles.Replace(disk, PathOf(Names.TemporaryIncrement), PathOf(next.Increments[^1].Name));
+                }
+
                 Persist(next);
             }
             catch
@@ -185,15 +200,23 @@ public sealed class AofDirectory(IDisk disk, string nodeDirectory, string direct
     private void SyncFiles()
     {
         if (_manifest.IsEmpty)
+        {
             return;
+        }
 
         // A node fsyncs the other files before it adds them to the manifest, but an operator who copies them does not.
         var last = _manifest.Increments is [.., var increment] ? increment : null;
         DurableFiles.Sync(disk, ManifestPath);
         foreach (var file in _manifest.Loaded.Where(file => file != last))
+        {
             DurableFiles.Sync(disk, PathOf(file.Name));
+        }
+
         if (last is null)
+        {
             return;
+        }
+
         using var appended = disk.Open(PathOf(last.Name), FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete);
         DurableFiles.SyncFound(appended);
     }
@@ -202,7 +225,10 @@ public sealed class AofDirectory(IDisk disk, string nodeDirectory, string direct
     {
         var old = Path.Combine(_nodeDirectory, Names.Single);
         if (!disk.FileExists(old))
+        {
             return;
+        }
+
         if (_manifest.IsEmpty)
         {
             Ensure();
@@ -237,9 +263,14 @@ public sealed class AofDirectory(IDisk disk, string nodeDirectory, string direct
         try
         {
             if (disk.FileExists(ManifestPath) && disk.ReadAllBytes(ManifestPath).AsSpan().SequenceEqual(failed.ToBytes()))
+            {
                 RestoreManifest();
+            }
+
             foreach (var file in failed.Loaded.Except(_manifest.Loaded))
+            {
                 DurableFiles.TryDelete(disk, PathOf(file.Name));
+            }
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -250,17 +281,27 @@ public sealed class AofDirectory(IDisk disk, string nodeDirectory, string direct
     private void RestoreManifest()
     {
         if (_manifest.IsEmpty)
+        {
             disk.Delete(ManifestPath);
+        }
         else
+        {
             Persist(_manifest);
+        }
     }
 
     private void RemoveHistory()
     {
         if (_manifest.History.Count == 0)
+        {
             return;
+        }
+
         foreach (var file in _manifest.History)
+        {
             DurableFiles.TryDelete(disk, PathOf(file.Name));
+        }
+
         try
         {
             Persist(_manifest.WithoutHistory());

@@ -37,7 +37,10 @@ public sealed class AofFile : IAofFile
     {
         // First remove the remains of a failed write: bytes after half a command would be read as a part of it.
         if (_isTorn)
+        {
             Truncate(_length);
+        }
+
         try
         {
             _file.Write(bytes, _length);

@@ -74,7 +74,10 @@ public sealed record AofManifest
     public static AofManifest Parse(ReadOnlySpan<byte> text)
     {
         if (text.IsEmpty)
+        {
             throw new AofFormatException("the manifest is empty");
+        }
+
         Verify(text);
         AofFileInfo? found = null;
         List<AofFileInfo> increments = [], history = [];
@@ -82,11 +85,17 @@ public sealed record AofManifest
         {
             var end = text.IndexOf((byte)'\n');
             if (end < 0 || end >= LineMax - 1)
+            {
                 throw Wrong(number, end < 0 && text.Length < LineMax ? "it has no end" : "it is too long");
+            }
+
             var line = Encoding.UTF8.GetString(text[..end]);
             text = text[(end + 1)..];
             if (line.StartsWith('#'))
+            {
                 continue;
+            }
+
             var file = ParseLine(number, line.Trim());
             switch (file.Kind)
             {
@@ -121,7 +130,10 @@ public sealed record AofManifest
     {
         var text = new StringBuilder();
         foreach (var file in (IEnumerable<AofFileInfo>)[.. Base is null ? [] : (AofFileInfo[])[Base], .. History, .. Increments])
+        {
             text.Append(CultureInfo.InvariantCulture, $"file {ManifestTokenizer.Quote(file.Name)} seq {file.Sequence} type {file.Letter}\n");
+        }
+
         return text.ToString();
     }
 
@@ -136,7 +148,10 @@ public sealed record AofManifest
     private static void Verify(ReadOnlySpan<byte> text)
     {
         if (!AofChecksum.Begins(text))
+        {
             return;
+        }
+
         var start = text.IndexOf((byte)'\n') + 1;
         if (!AofChecksum.TryRead(text[..start], offset: 0, out var expected) || expected.Length > text.Length - start
             || default(AofChecksum).With(text.Slice(start, (int)expected.Length)) != expected)
@@ -161,7 +176,10 @@ public sealed record AofManifest
     private static AofFileInfo ParseLine(int number, string line)
     {
         if (!ManifestTokenizer.TrySplit(line, out var words) || words.Count < 6 || words.Count % 2 != 0)
+        {
             throw Wrong(number, "expected 'file NAME seq NUMBER type b|i|h'");
+        }
+
         string? name = null;
         long sequence = 0;
         char? letter = null;
@@ -172,12 +190,18 @@ public sealed record AofManifest
             {
                 case "file":
                     if (value.Contains('/') || value.Contains('\\') || value.Contains('\0') || value is "." or "..")
+                    {
                         throw Wrong(number, "a file is named without a path");
+                    }
+
                     name = value;
                     break;
                 case "seq":
                     if (!long.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out sequence) || sequence == long.MaxValue)
+                    {
                         throw Wrong(number, $"'{value}' is not a sequence number");
+                    }
+
                     break;
                 case "type":
                     letter = value.Length == 1 ? value[0] : '?';
@@ -186,7 +210,10 @@ public sealed record AofManifest
         }
 
         if (string.IsNullOrEmpty(name) || sequence == 0 || letter is null)
+        {
             throw Wrong(number, "expected 'file NAME seq NUMBER type b|i|h'");
+        }
+
         return new AofFileInfo(name, sequence, letter switch
         {
             'b' => AofFileKind.Base,

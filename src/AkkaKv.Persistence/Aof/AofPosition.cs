@@ -53,10 +53,16 @@ public readonly record struct AofPosition(string History, long Offset, int Datab
         }
 
         if (!line.StartsWith(Whole))
+        {
             return false;
+        }
+
         var words = Encoding.ASCII.GetString(line[Whole.Length..]).Split(':');
         if (words.Length != 3 || !long.TryParse(words[0], out offset) || !int.TryParse(words[1], out var database))
+        {
             return false;
+        }
+
         position = new AofPosition(words[2], offset, database);
         return true;
     }

@@ -12,16 +12,24 @@ public static class AofTailCheck
     public static bool IsZeroed(IDiskFile file, long offset)
     {
         if (TornBlock.IsAt(file, offset))
+        {
             return true;
+        }
+
         var size = file.Length;
         Span<byte> bytes = stackalloc byte[AofChecksum.LineLengthMax];
         if (file.Read(bytes[..1], size - 1) == 0 || bytes[0] != 0)
+        {
             return false;
+        }
 
         // Commands without a checksum line do not say how long they were meant to be.
         var rest = bytes[..file.Read(bytes, offset)];
         if (rest is not [(byte)'#' or 0, ..])
+        {
             return false;
+        }
+
         var line = rest[..(rest.IndexOf((byte)'\n') + 1)];
         return line.IsEmpty || (AofChecksum.TryRead(line, offset, out var block) && block.Length <= size - offset - line.Length);
     }

@@ -62,17 +62,32 @@ public sealed class AofWriteSchedule
         // With always, only the last block may be unsynced: that is how a start tells an interrupted write from damage.
         var isAlways = Policy == FsyncPolicy.Always && !IsFsyncSuspended;
         if (isAlways && hasUnsynced && !IsFsyncing)
+        {
             return AofStep.Fsync;
+        }
+
         var fsyncsAtOnce = isUrgent || isAlways;
         if (waitingBytes > 0 && (fsyncsAtOnce || IsAwaited || waitingBytes >= GatherBytesMax || nowMs >= _writeFrom))
+        {
             return AofStep.Write;
+        }
+
         hasUnsynced &= !IsFsyncing;
         if (hasUnsynced && (fsyncsAtOnce || (Policy == FsyncPolicy.EverySecond && !IsFsyncSuspended && nowMs >= _fsyncFrom)))
+        {
             return AofStep.Fsync;
+        }
+
         if (waitingBytes > 0)
+        {
             waitMs = _writeFrom - nowMs;
+        }
+
         if (hasUnsynced && Policy == FsyncPolicy.EverySecond && !IsFsyncSuspended)
+        {
             waitMs = waitMs < 0 ? _fsyncFrom - nowMs : Math.Min(waitMs, _fsyncFrom - nowMs);
+        }
+
         return AofStep.Wait;
     }
 

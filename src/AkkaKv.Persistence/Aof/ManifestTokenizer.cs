@@ -19,7 +19,10 @@ internal static class ManifestTokenizer
             }
 
             if (!TryWord(line, ref at, out var word))
+            {
                 return false;
+            }
+
             words.Add(word);
         }
 
@@ -30,16 +33,25 @@ internal static class ManifestTokenizer
     public static string Quote(string name)
     {
         if (name.Length > 0 && name.All(letter => letter is > ' ' and not ('"' or '\'' or '\\') and not (char)0x7f))
+        {
             return name;
+        }
+
         var quoted = new StringBuilder("\"");
         foreach (var letter in name)
         {
             if (letter is '"' or '\\')
+            {
                 quoted.Append('\\').Append(letter);
+            }
             else if (letter is < ' ' or (char)0x7f)
+            {
                 quoted.Append(CultureInfo.InvariantCulture, $"\\x{(int)letter:x2}");
+            }
             else
+            {
                 quoted.Append(letter);
+            }
         }
 
         return quoted.Append('"').ToString();
@@ -53,14 +65,20 @@ internal static class ManifestTokenizer
         {
             var letter = line[at];
             if (quote == '\0' ? char.IsWhiteSpace(letter) : letter == quote)
+            {
                 break;
+            }
+
             text.Append(letter == '\\' && quote != '\0' && at + 1 < line.Length ? Escaped(line, quote, ref at) : letter);
             at++;
         }
 
         word = text.ToString();
         if (quote == '\0')
+        {
             return true;
+        }
+
         var isClosed = at < line.Length;
         at++;
         return isClosed && (at >= line.Length || char.IsWhiteSpace(line[at]));
@@ -70,7 +88,10 @@ internal static class ManifestTokenizer
     private static char Escaped(string line, char quote, ref int at)
     {
         if (quote == '\'')
+        {
             return line[at + 1] == '\'' ? line[++at] : '\\';
+        }
+
         if (line[at + 1] == 'x' && at + 3 < line.Length
             && byte.TryParse(line.AsSpan(at + 2, 2), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var value))
         {

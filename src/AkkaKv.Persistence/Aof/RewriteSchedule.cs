@@ -49,14 +49,20 @@ public sealed class RewriteSchedule
     {
         ConsecutiveFailures++;
         if (incrementCount >= IncrementsBeforeDelay)
+        {
             _delayMs = _delayMs == 0 ? FirstDelayMs : Math.Min(_delayMs * 2, DelayMaxMs);
+        }
+
         _notBefore = nowMs + Math.Max(_delayMs, RetryMs);
     }
 
     private bool HasGrown(long currentSize, long baseSize)
     {
         if (Percentage == 0 || currentSize < MinSize)
+        {
             return false;
+        }
+
         var from = Math.Max(1, baseSize);
         return (currentSize - from) * 100.0 / from >= Percentage;
     }

@@ -28,7 +28,10 @@ public static class TornBlock
         var start = Read(file, offset, new byte[AofChecksum.LineLengthMax]);
         var line = start[..(start.IndexOf((byte)'\n') + 1)];
         if (AofChecksum.TryRead(line, offset, out var expected))
+        {
             return offset + line.Length + expected.Length == file.Length && LacksSector(file, offset + line.Length, expected);
+        }
+
         return LacksLine(file, offset, start) && !HasLineAfter(file, offset);
     }
 
@@ -53,7 +56,9 @@ public static class TornBlock
         {
             change = (change >> 1) ^ ((change & 1) * Polynomial);
             if (change == (actual.Crc ^ expected.Crc))
+            {
                 return true;
+            }
         }
 
         return false;
@@ -64,7 +69,10 @@ public static class TornBlock
     {
         var present = start.IndexOf((byte)0);
         if (present < 0 || (present > 0 && (start[0] != '#' || start[..present].Contains((byte)'\n') || (offset + present) % SectorLength != 0)))
+        {
             return false;
+        }
+
         return !RestOfSector(file, offset + present, new byte[SectorLength]).ContainsAnyExcept((byte)0);
     }
 
@@ -76,10 +84,15 @@ public static class TornBlock
             for (var index = 0; index < chunk.Length; index++)
             {
                 if (!AofChecksum.Begins(chunk[index..]))
+                {
                     continue;
+                }
+
                 var rest = chunk[index..];
                 if (AofChecksum.TryRead(rest[..(rest.IndexOf((byte)'\n') + 1)], at + index, out _))
+                {
                     return true;
+                }
             }
         }
 

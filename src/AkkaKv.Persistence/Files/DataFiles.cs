@@ -38,7 +38,9 @@ public sealed class DataFiles(IDisk disk, string nodeDirectory, string rdbPath, 
         var appendFiles = AppendFiles();
         string[] singleFiles = [.. new[] { rdbPath, Path.Combine(nodeDirectory, _names.Single) }.Where(disk.FileExists)];
         if (appendFiles.Length == 0 && singleFiles.Length == 0)
+        {
             return null;
+        }
 
         var root = Path.Combine(nodeDirectory, KeptName);
         DurableFiles.CreateDirectory(disk, root);
@@ -46,16 +48,31 @@ public sealed class DataFiles(IDisk disk, string nodeDirectory, string rdbPath, 
         // A leftover of an interrupted attempt can be deleted: it has only links to, or copies of, files that were not overwritten afterwards.
         var unfinished = Path.Combine(root, "unfinished");
         if (disk.DirectoryExists(unfinished))
+        {
             disk.DeleteDirectory(unfinished, recursive: true);
+        }
+
         disk.CreateDirectory(unfinished);
         foreach (var file in singleFiles)
+        {
             Link(file, unfinished);
+        }
+
         if (appendFiles.Length > 0)
+        {
             KeepAppendFiles(appendFiles, Path.Combine(unfinished, appendDirectoryName), keepsAppending ? LastIncrement(manifest) : null);
+        }
+
         if (!ReadManifest().AsSpan().SequenceEqual(manifest))
+        {
             throw new IOException("the append-only file was rewritten meanwhile");
+        }
+
         if (disk.FileExists(Path.Combine(nodeDirectory, QuorumName)))
+        {
             DurableFiles.Copy(disk, Path.Combine(nodeDirectory, QuorumName), Path.Combine(unfinished, QuorumName));
+        }
+
         DurableFiles.Write(disk, Path.Combine(unfinished, ReasonName), Encoding.UTF8.GetBytes($"Kept because {reason}.\n"));
 
         var kept = FreeName(root, now);
@@ -79,7 +96,10 @@ public sealed class DataFiles(IDisk disk, string nodeDirectory, string rdbPath, 
         }
 
         foreach (var path in AppendFiles().Where(path => Path.GetFileName(path).StartsWith(_names.Single, StringComparison.Ordinal)))
+        {
             disk.Delete(path);
+        }
+
         return kept;
     }
 
@@ -88,7 +108,10 @@ public sealed class DataFiles(IDisk disk, string nodeDirectory, string rdbPath, 
         var first = Path.Combine(root, now.UtcDateTime.ToString("yyyyMMdd'T'HHmmss'Z'", CultureInfo.InvariantCulture));
         var name = first;
         for (var number = 2; disk.Exists(name); number++)
+        {
             name = string.Create(CultureInfo.InvariantCulture, $"{first}-{number}");
+        }
+
         return name;
     }
 
@@ -100,9 +123,13 @@ public sealed class DataFiles(IDisk disk, string nodeDirectory, string rdbPath, 
         foreach (var file in files)
         {
             if (Path.GetFileName(file) == growing)
+            {
                 DurableFiles.Copy(disk, file, Path.Combine(directory, growing));
+            }
             else
+            {
                 Link(file, directory);
+            }
         }
 
         disk.SyncDirectory(directory);
@@ -113,7 +140,10 @@ public sealed class DataFiles(IDisk disk, string nodeDirectory, string rdbPath, 
         var target = Path.Combine(directory, Path.GetFileName(file));
         var source = disk.ResolveLinks(file);
         if (!disk.TryLink(source, target))
+        {
             disk.Copy(source, target);
+        }
+
         DurableFiles.Sync(disk, target);
     }
 

@@ -43,7 +43,10 @@ public static class DurableFiles
     public static void SyncFoundDirectory(IDisk disk, string path)
     {
         if (!disk.DirectoryExists(path))
+        {
             return;
+        }
+
         CreateDirectory(disk, path);
         SyncIfReadable(disk, path);
     }
@@ -53,7 +56,10 @@ public static class DurableFiles
     {
         path = Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
         if (Path.GetDirectoryName(path) is not { } parent)
+        {
             return;
+        }
+
         if (disk.DirectoryExists(path))
         {
             SyncIfReadable(disk, parent);
@@ -122,7 +128,9 @@ public static class DurableFiles
     {
         var buffer = new byte[64 * 1024];
         for (long at = 0; file.Read(buffer, at) is > 0 and var length; at += length)
+        {
             file.Write(buffer.AsSpan(0, length), at);
+        }
     }
 
     private static void Write(IDisk disk, string path, string temporary, ReadOnlySpan<byte> bytes, UnixFileMode permissions)

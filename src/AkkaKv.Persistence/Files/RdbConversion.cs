@@ -29,20 +29,38 @@ public sealed class RdbConversion(IDisk disk, IClock clock, IWorkers workers, in
         {
             target = Path.TrimEndingDirectorySeparator(Path.GetFullPath(target));
             if (disk.FileExists(target) || disk.DirectoryExists(target))
+            {
                 return $"{target} exists already";
+            }
+
             using var store = new Store(databaseCount, hashSeed: 0);
             var loader = new StoreLoader(store);
             Load(source, loader);
             if (loader.SkippedModules is [var module, ..])
+            {
                 return $"{source}: it holds data of the module {module}, which would be lost";
+            }
+
             if (!DropsIndexes && IncompatibleKey.OfIndexes(loader.Indexes.Requests) is { } index)
+            {
                 return $"the search index {IncompatibleKey.Quote(index.Key)} would be lost. Add --without-indexes, and create the indexes again at the other server";
+            }
+
             if (!DropsIndexes && loader.Indexes.Losses is [var loss, ..])
+            {
                 return $"{source}: {loss}. Add --without-indexes to accept that";
+            }
+
             if (FindObstacle(store, dialect) is { } obstacle)
+            {
                 return obstacle;
+            }
+
             if (!dialect.Holds(ValueFeature.ValkeyLibrary) && IncompatibleKey.OfLibraries(loader.FunctionLibraries) is { } library)
+            {
                 return library.Reason;
+            }
+
             var preamble = new RdbPreamble(RdbPreamble.CompatibleVersion, clock.UnixMs() / 1000, store.UsedMemory, Replication: null)
             {
                 FunctionLibraries = loader.FunctionLibraries,
@@ -72,7 +90,9 @@ public sealed class RdbConversion(IDisk disk, IClock clock, IWorkers workers, in
                 var entry = new Entry(entries.Current);
                 var feature = Dialects.FeatureOf(entry);
                 if (!dialect.Holds(feature))
+                {
                     return $"database {index}: {new IncompatibleKey(entry.Key.ToArray(), feature).Reason}";
+                }
             }
         }
 
@@ -87,7 +107,9 @@ public sealed class RdbConversion(IDisk disk, IClock clock, IWorkers workers, in
         for (long at = 0; handle.Read(chunk, at) is > 0 and var length; at += length)
         {
             if (reader.Feed(chunk.AsSpan(0, length)) < length)
+            {
                 throw new RdbFormatException("the file has extra bytes after the end of the data", reader.Position);
+            }
         }
 
         reader.Complete();

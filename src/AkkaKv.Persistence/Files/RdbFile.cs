@@ -44,7 +44,10 @@ public sealed class RdbFile(IDisk disk, string directory, string name, string su
         _length += bytes.Length;
         _unsynced += bytes.Length;
         if (_unsynced < SyncEveryBytes)
+        {
             return;
+        }
+
         _temporary.Sync();
         _unsynced = 0;
     }
@@ -56,13 +59,19 @@ public sealed class RdbFile(IDisk disk, string directory, string name, string su
         Span<byte> stored = stackalloc byte[sizeof(ulong)];
         var end = _length - stored.Length;
         if (_temporary!.Read(stored, end) != stored.Length)
+        {
             throw new IOException($"{TemporaryPath} is shorter than what was written to it");
+        }
+
         _temporary.Write(RdbWriter.NewestHeader, 0);
 
         // Zero stands for no checksum.
         var checksum = BinaryPrimitives.ReadUInt64LittleEndian(stored);
         if (checksum == 0)
+        {
             return;
+        }
+
         BinaryPrimitives.WriteUInt64LittleEndian(stored, Crc64.ReplaceBeginning(checksum, end, RdbWriter.UsualHeader, RdbWriter.NewestHeader));
         _temporary.Write(stored, end);
     }
@@ -91,12 +100,18 @@ public sealed class RdbFile(IDisk disk, string directory, string name, string su
             cancellation.ThrowIfCancellationRequested();
             var piece = dump.WritePiece(isUrgent: true);
             foreach (var segment in piece)
+            {
                 Write(segment.Span);
+            }
+
             piece.Clear();
         }
 
         if (dump.NeedsNewestVersion)
+        {
             RaiseVersion();
+        }
+
         Commit();
     }
 

@@ -52,7 +52,10 @@ public sealed class RdbFileWriter(IWorkers workers, RdbFile file, Action wantMor
     public void Cancel()
     {
         lock (_gate)
+        {
             _isCancelled = true;
+        }
+
         _worker?.Wake();
     }
 
@@ -74,7 +77,10 @@ public sealed class RdbFileWriter(IWorkers workers, RdbFile file, Action wantMor
             }
 
             if (!isOver)
+            {
                 return WorkerNextStep.WhenWoken;
+            }
+
             error = Finish();
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
@@ -86,7 +92,9 @@ public sealed class RdbFileWriter(IWorkers workers, RdbFile file, Action wantMor
         lock (_gate)
         {
             while (_pieces.TryDequeue(out var piece))
+            {
                 piece.Clear();
+            }
         }
 
         finished(error);
@@ -105,7 +113,10 @@ public sealed class RdbFileWriter(IWorkers workers, RdbFile file, Action wantMor
     private void Write(OutputBuffer piece)
     {
         foreach (var segment in piece)
+        {
             file.Write(segment.Span);
+        }
+
         var length = piece.Length;
         piece.Clear();
         bool wasStalled;
@@ -114,11 +125,15 @@ public sealed class RdbFileWriter(IWorkers workers, RdbFile file, Action wantMor
             _waitingBytes -= length;
             wasStalled = _isStalled && _waitingBytes < WaitingBytesMax / 2;
             if (wasStalled)
+            {
                 _isStalled = false;
+            }
         }
 
         if (wasStalled)
+        {
             wantMore();
+        }
     }
 
     private string? Finish()
@@ -129,7 +144,10 @@ public sealed class RdbFileWriter(IWorkers workers, RdbFile file, Action wantMor
             if (!_isCancelled)
             {
                 if (_needsNewestVersion)
+                {
                     file.RaiseVersion();
+                }
+
                 file.Commit();
                 return null;
             }

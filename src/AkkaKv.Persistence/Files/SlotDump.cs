@@ -69,13 +69,21 @@ public sealed class SlotDump(StoreSnapshot snapshot, Func<ReadOnlySpan<byte>, bo
     private void Write(int database, Entry entry)
     {
         if (!isWanted(entry.Key) || entry.IsExpired(nowMs))
+        {
             return;
+        }
+
         KeyCount++;
         _commands!.Select(database);
         if (GathersStrings)
+        {
             _commands.Gather(entry);
+        }
         else
+        {
             _commands.Write(entry);
+        }
+
         _commands.Attributes.AddKey(entry, ValueTypes.Of(entry.Type).IsExpanded(entry), CountsUses);
     }
 
@@ -88,10 +96,15 @@ public sealed class SlotDump(StoreSnapshot snapshot, Func<ReadOnlySpan<byte>, bo
         }
 
         if (!_isInside)
+        {
             return;
+        }
+
         _commands!.Select(database);
         _commands.Write(part);
         if (part.Kind == SnapshotPartKind.End)
+        {
             _commands.Attributes.AddKey(part.Key, isExpanded: true, CountsUses);
+        }
     }
 }

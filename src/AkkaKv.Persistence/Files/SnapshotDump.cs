@@ -69,7 +69,9 @@ public sealed class SnapshotDump(StoreSnapshot snapshot, RdbPreamble preamble, R
         while (!snapshot.Continue(StepsPerClockCheck, ref nothing, static (ref int _, int _, Entry _) => { }, static (ref int _, int _, in SnapshotPart _) => { }))
         {
             if (clock.Since(start) >= SliceTime)
+            {
                 return false;
+            }
         }
 
         // Free it on a worker, because it may hold large databases that were flushed meanwhile.

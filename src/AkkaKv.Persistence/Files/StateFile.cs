@@ -39,7 +39,10 @@ public sealed class StateFile(IDisk disk, string directory, string name)
     public void Delete()
     {
         if (!disk.DirectoryExists(directory))
+        {
             return;
+        }
+
         disk.Delete(FilePath);
         disk.SyncDirectory(directory);
     }
@@ -47,7 +50,10 @@ public sealed class StateFile(IDisk disk, string directory, string name)
     private void EnsureDirectory()
     {
         if (_isDirectoryDurable && disk.DirectoryExists(directory))
+        {
             return;
+        }
+
         _isDirectoryDurable = false;
         DurableFiles.CreateDirectory(disk, directory);
         _isDirectoryDurable = true;

@@ -20,7 +20,10 @@ public static class Crc64
     public static ulong Append(ulong crc, ReadOnlySpan<byte> data)
     {
         if (Crc64Folding.IsSupported && data.Length >= Crc64Folding.LengthMin)
+        {
             data = data[Crc64Folding.Append(ref crc, data)..];
+        }
+
         return AppendByTable(crc, data);
     }
 
@@ -34,7 +37,9 @@ public static class Crc64
         for (var following = length - before.Length; following > 0; following >>= 1, factor = Multiply(factor, factor))
         {
             if ((following & 1) != 0)
+            {
                 difference = Multiply(difference, factor);
+            }
         }
 
         return crc ^ difference;
@@ -46,7 +51,10 @@ public static class Crc64
         for (var bit = 1UL << 63; bit != 0; bit >>= 1)
         {
             if ((first & bit) != 0)
+            {
                 product ^= second;
+            }
+
             second = (second & 1) != 0 ? (second >> 1) ^ ReflectedPolynomial : second >> 1;
         }
 
@@ -72,7 +80,9 @@ public static class Crc64
         }
 
         foreach (var value in data)
+        {
             crc = tables[(int)((crc ^ value) & 0xff)] ^ (crc >> 8);
+        }
 
         return crc;
     }
@@ -84,7 +94,10 @@ public static class Crc64
         {
             var crc = (ulong)index;
             for (var bit = 0; bit < 8; bit++)
+            {
                 crc = (crc & 1) != 0 ? (crc >> 1) ^ ReflectedPolynomial : crc >> 1;
+            }
+
             tables[index] = crc;
         }
 

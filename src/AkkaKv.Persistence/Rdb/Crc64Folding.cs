@@ -58,7 +58,10 @@ internal static class Crc64Folding
     {
         var power = 1UL << 63;
         for (; exponent > 0; exponent--)
+        {
             power = (power & 1) != 0 ? (power >> 1) ^ Crc64.ReflectedPolynomial : power >> 1;
+        }
+
         return power;
     }
 }

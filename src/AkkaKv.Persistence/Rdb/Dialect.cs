@@ -110,9 +110,13 @@ public sealed record IncompatibleKey(byte[] Key, ValueFeature Feature)
         foreach (var next in key[..Math.Min(key.Length, ShownLengthMax)])
         {
             if (next is >= 0x20 and < 0x7f and not ((byte)'"' or (byte)'\\'))
+            {
                 text.Append((char)next);
+            }
             else
+            {
                 text.Append(CultureInfo.InvariantCulture, $"\\x{next:x2}");
+            }
         }
 
         return text.Append(key.Length > ShownLengthMax ? "\"..." : "\"").ToString();

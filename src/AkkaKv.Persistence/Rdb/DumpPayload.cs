@@ -86,7 +86,10 @@ public static class DumpPayload
     public static bool IsIntact(ReadOnlySpan<byte> payload, bool verifyChecksum = true)
     {
         if (payload.Length < FooterSize)
+        {
             return false;
+        }
+
         var footer = payload[^FooterSize..];
         return BinaryPrimitives.ReadUInt16LittleEndian(footer) is <= RdbWriter.NewestFormatVersion or ValkeyVersion
             && (!verifyChecksum || BinaryPrimitives.ReadUInt64LittleEndian(footer[sizeof(ushort)..]) == Crc64.Append(0, payload[..^sizeof(ulong)]));
@@ -107,7 +110,9 @@ public static class DumpPayload
         {
             if (cursor.TryByte(out var type) && reader.TryBegin(type, key, RdbKeyMetadata.Plain, ref cursor) && TryRest(reader, ref cursor)
                 && cursor.Position == payload.Length - FooterSize && database.Find(key).Exists)
+            {
                 return true;
+            }
         }
         catch (RdbRefusedException)
         {
@@ -125,7 +130,9 @@ public static class DumpPayload
         while (reader.IsInside)
         {
             if (!reader.TryContinue(ref cursor))
+            {
                 return false;
+            }
         }
 
         return true;

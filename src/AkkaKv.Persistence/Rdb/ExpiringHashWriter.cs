@@ -41,7 +41,9 @@ internal static class ExpiringHashWriter
             output.String(field.Name);
             output.String(field.Value);
             if (withExpiries)
+            {
                 output.Int64(field.ExpireAtMs);
+            }
         }
     }
 }

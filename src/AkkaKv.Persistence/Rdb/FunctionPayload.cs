@@ -42,7 +42,10 @@ public static class FunctionPayload
             while (cursor.Position < payload.Length - FooterSize)
             {
                 if (!cursor.TryByte(out var opcode) || opcode != RdbOpcode.Function2 || !reader.TryRead(ref cursor, out var source))
+                {
                     return false;
+                }
+
                 sources.Add(source.ToArray());
             }
 

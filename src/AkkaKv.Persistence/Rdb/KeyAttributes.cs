@@ -41,13 +41,22 @@ public sealed class KeyAttributes
             var kind = rest[0];
             rest = rest[1..];
             if (!TryTakeName(ref rest, out var key))
+            {
                 return false;
+            }
+
             if (kind == KeyRecord && TryTake(ref rest, KeyTailSize, out var tail))
+            {
                 ApplyToKey(database, key, tail, adoptClock);
+            }
             else if (kind == ConsumerRecord && TryTakeName(ref rest, out var group) && TryTakeName(ref rest, out var consumer) && TryTake(ref rest, sizeof(long), out var time))
+            {
                 ApplyToConsumer(database, key, group, consumer, BinaryPrimitives.ReadInt64LittleEndian(time));
+            }
             else
+            {
                 return false;
+            }
         }
 
         return true;
@@ -84,21 +93,34 @@ public sealed class KeyAttributes
     {
         var entry = database.Find(key);
         if (!entry.Exists)
+        {
             return;
+        }
+
         entry.AccessClock = adoptClock(BinaryPrimitives.ReadUInt32LittleEndian(tail[2..]), (tail[0] & CountsUses) != 0);
         if (entry.Type == DataType.String && (StringForm)tail[1] is StringForm.Raw or StringForm.Text)
+        {
             entry.Form = (StringForm)tail[1];
+        }
+
         if ((tail[0] & IsExpanded) != 0)
+        {
             ValueTypes.Of(entry.Type).Expand(database, entry);
+        }
     }
 
     private static void ApplyToConsumer(Database database, ReadOnlySpan<byte> key, ReadOnlySpan<byte> groupName, ReadOnlySpan<byte> name, long seenAtMs)
     {
         if (database.Find(key) is not { Exists: true, Type: DataType.Stream } entry)
+        {
             return;
+        }
+
         var stream = database.EditStream(entry);
         if (stream.View.FindGroup(groupName) is { Exists: true } group && group.FindConsumer(name) is { Exists: true } consumer)
+        {
             stream.Groups.SetSeen(group, consumer, seenAtMs);
+        }
     }
 
     private static bool TryTakeName(scoped ref ReadOnlySpan<byte> rest, out ReadOnlySpan<byte> name)
@@ -111,7 +133,10 @@ public sealed class KeyAttributes
     {
         taken = default;
         if ((uint)length > (uint)rest.Length)
+        {
             return false;
+        }
+
         taken = rest[..length];
         rest = rest[length..];
         return true;
@@ -120,7 +145,10 @@ public sealed class KeyAttributes
     private void Begin(byte kind, ReadOnlySpan<byte> key)
     {
         if (_batch.WrittenCount == 0)
+        {
             _batch.Write(Signature);
+        }
+
         _batch.Write([kind]);
         AddName(key);
     }

@@ -48,7 +48,10 @@ public sealed class KeyCommandWriter(OutputBuffer output) : ICommandOutput
     public void Select(int database)
     {
         if (_database == database)
+        {
             return;
+        }
+
         FlushStrings();
         _database = database;
         Begin(2);
@@ -86,7 +89,9 @@ public sealed class KeyCommandWriter(OutputBuffer output) : ICommandOutput
         RequestWriter.WriteArgument(_strings, entry.Key);
         RequestWriter.WriteArgument(_strings, entry.Block.Value);
         if (2 * ++_stringCount >= ArgumentsMax || _strings.Length >= ElementBytesMax)
+        {
             FlushStrings();
+        }
     }
 
     /// <summary>Writes the strings batched by <see cref="Gather"/>, and then the attributes of all keys so far.</summary>
@@ -101,7 +106,10 @@ public sealed class KeyCommandWriter(OutputBuffer output) : ICommandOutput
         }
 
         if (Attributes.Batch.IsEmpty)
+        {
             return;
+        }
+
         Begin(2);
         RequestWriter.WriteArgument(output, "PING"u8);
         RequestWriter.WriteArgument(output, Attributes.Batch);
@@ -117,7 +125,10 @@ public sealed class KeyCommandWriter(OutputBuffer output) : ICommandOutput
                 _key = part.Key.Key.ToArray();
                 _rewriter = ValueTypes.PartsOf(part.Key.Type).BeginRewrite(part, this);
                 if (_rewriter is not null)
+                {
                     break;
+                }
+
                 BeginPayload();
                 _rdb!.Byte(ValueWriter.TypeOf(part));
                 _values!.Write(part);
@@ -165,7 +176,10 @@ public sealed class KeyCommandWriter(OutputBuffer output) : ICommandOutput
     private void BeginPayload()
     {
         if (_payload.Capacity > PayloadKept)
+        {
             _rdb = null;
+        }
+
         if (_rdb is null)
         {
             _payload = new ArrayBufferWriter<byte>();
@@ -194,13 +208,18 @@ public sealed class KeyCommandWriter(OutputBuffer output) : ICommandOutput
     {
         RequestWriter.WriteArgument(_elements, lastArgument);
         if (++_argumentCount >= ArgumentsMax || _elements.Length >= ElementBytesMax)
+        {
             FlushBatch();
+        }
     }
 
     private void FlushBatch()
     {
         if (_argumentCount == 0)
+        {
             return;
+        }
+
         Begin(2 + _argumentCount);
         RequestWriter.WriteArgument(output, _batchCommand);
         RequestWriter.WriteArgument(output, _key);
@@ -214,7 +233,10 @@ public sealed class KeyCommandWriter(OutputBuffer output) : ICommandOutput
         FlushBatch();
         _rewriter = null;
         if (key.ExpireAtMs == Database.NoExpiry)
+        {
             return;
+        }
+
         Begin(3);
         RequestWriter.WriteArgument(output, "PEXPIREAT"u8);
         RequestWriter.WriteArgument(output, key.Key);

@@ -15,12 +15,17 @@ internal sealed class KeyLookahead(IRdbSink sink)
     public void Prefetch(ReadOnlySpan<byte> records)
     {
         if (--_seen > 0)
+        {
             return;
+        }
+
         var cursor = new RdbCursor(records);
         try
         {
             for (_seen = 0; _seen < RecordsMax && TryPass(ref cursor);)
+            {
                 _seen++;
+            }
         }
         catch (RdbRefusedException)
         {
@@ -31,7 +36,10 @@ internal sealed class KeyLookahead(IRdbSink sink)
     private bool TryPass(ref RdbCursor cursor)
     {
         if (!cursor.TryByte(out var kind))
+        {
             return false;
+        }
+
         switch (kind)
         {
             case RdbOpcode.ExpireTimeMs:
@@ -42,9 +50,15 @@ internal sealed class KeyLookahead(IRdbSink sink)
                 return cursor.TryByte(out _);
             case RdbValueType.String or RdbValueType.SetIntset or RdbValueType.HashListpack or RdbValueType.SortedSetListpack or RdbValueType.SetListpack:
                 if (!TryPassString(ref cursor, out var key))
+                {
                     return false;
+                }
+
                 if (!key.IsEmpty)
+                {
                     sink.OnKeyAhead(key);
+                }
+
                 return TryPassString(ref cursor, out _);
             default:
                 return false;
@@ -56,11 +70,20 @@ internal sealed class KeyLookahead(IRdbSink sink)
     {
         text = default;
         if (!cursor.TryLength(out var length, out var isEncoding))
+        {
             return false;
+        }
+
         if (!isEncoding)
+        {
             return length <= int.MaxValue && cursor.TryBytes((long)length, out text);
+        }
+
         if (length <= RdbStringEncoding.Int32)
+        {
             return cursor.TryBytes(1L << (int)length, out _);
+        }
+
         return length == RdbStringEncoding.Lzf && cursor.TryNumber(out length) && cursor.TryNumber(out _) && length <= int.MaxValue && cursor.TryBytes((long)length, out _);
     }
 }

@@ -24,19 +24,30 @@ internal sealed class ListpackDuplicateCheck
     {
         var size = (int)BitOperations.RoundUpToPowerOf2((uint)Math.Max(64, Listpack.Count(pack)));
         if (_buckets.Length < size)
+        {
             _buckets = new int[size];
+        }
+
         var buckets = _buckets.AsSpan(0, size);
         buckets.Clear();
         for (var at = Listpack.First(pack); at >= 0; at = Listpack.Next(pack, at))
         {
             var first = Listpack.Get(pack, at);
             if (!IsSound(first, longestFirst) || !TryAdd(buckets, pack, at, first))
+            {
                 return false;
+            }
+
             at = Listpack.Next(pack, at);
             if (!IsSound(Listpack.Get(pack, at), longestSecond))
+            {
                 return false;
+            }
+
             if (behindPair > 0)
+            {
                 at = Listpack.Next(pack, at);
+            }
         }
 
         return true;
@@ -56,7 +67,9 @@ internal sealed class ListpackDuplicateCheck
             }
 
             if (Listpack.Get(pack, buckets[position]).Equals(element))
+            {
                 return false;
+            }
         }
     }
 
@@ -64,13 +77,22 @@ internal sealed class ListpackDuplicateCheck
     {
         const ulong Factor = 0x9E3779B97F4A7C15;
         if (element.IsInteger)
+        {
             return (ulong)element.Integer * Factor;
+        }
+
         var text = element.Text;
         var hash = (ulong)text.Length;
         foreach (var part in MemoryMarshal.Cast<byte, ulong>(text))
+        {
             hash = BitOperations.RotateLeft((hash ^ part) * Factor, 29);
+        }
+
         foreach (var last in text[(text.Length & ~7)..])
+        {
             hash = (hash ^ last) * Factor;
+        }
+
         return hash * Factor;
     }
 }

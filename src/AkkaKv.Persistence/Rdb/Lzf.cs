@@ -29,7 +29,10 @@ public static class Lzf
             {
                 var literals = control + 1;
                 if (literals > source.Length - read || literals > destination.Length - written)
+                {
                     return false;
+                }
+
                 source.Slice(read, literals).CopyTo(destination[written..]);
                 read += literals;
                 written += literals;
@@ -40,16 +43,24 @@ public static class Lzf
             if (length == LongLength)
             {
                 if (read == source.Length)
+                {
                     return false;
+                }
+
                 length += source[read++];
             }
 
             length += ShortestCopy;
             if (read == source.Length)
+            {
                 return false;
+            }
+
             var from = written - (((control & 0x1f) << 8) | source[read++]) - 1;
             if (from < 0 || length > destination.Length - written)
+            {
                 return false;
+            }
 
             // The ranges may overlap: a distance shorter than the length repeats what has just been written. Each step has twice as much to repeat as the one before.
             for (var end = written + length; written < end;)

@@ -51,11 +51,16 @@ internal sealed class LzfCompressor
 
             var length = CopyLength(source, from, at);
             if (!TryPutLiterals(source[literals..at], destination, ref written) || !TryPutCopy(at - from, length, destination, ref written))
+            {
                 return 0;
+            }
+
             for (var end = at + length; ++at < end;)
             {
                 if (at + ShortestCopy < source.Length)
+                {
                     _seen[Hash(source[at..])] = _base + at;
+                }
             }
 
             literals = at;
@@ -79,7 +84,10 @@ internal sealed class LzfCompressor
         {
             var count = Math.Min(bytes.Length, LongestLiteral);
             if (count + 1 > destination.Length - written)
+            {
                 return false;
+            }
+
             destination[written++] = (byte)(count - 1);
             bytes[..count].CopyTo(destination[written..]);
             written += count;
@@ -92,12 +100,18 @@ internal sealed class LzfCompressor
     private static bool TryPutCopy(int distance, int length, Span<byte> destination, ref int written)
     {
         if (destination.Length - written < 3)
+        {
             return false;
+        }
+
         distance--;
         var control = length < LongCopyFrom ? length - 2 : 7;
         destination[written++] = (byte)((control << 5) | (distance >> 8));
         if (length >= LongCopyFrom)
+        {
             destination[written++] = (byte)(length - LongCopyFrom);
+        }
+
         destination[written++] = (byte)distance;
         return true;
     }

@@ -21,9 +21,15 @@ internal sealed class ModuleSkipper(RdbLimits limits)
     public bool TryBegin(ref RdbCursor cursor, out ulong id)
     {
         if (!cursor.TryNumber(out id) || !cursor.TryNumber(out var kind) || !cursor.TryNumber(out _))
+        {
             return false;
+        }
+
         if (kind != (ulong)ModuleFieldKind.Unsigned)
+        {
             throw new RdbRefusedException("data of a module that do not say when they were written");
+        }
+
         IsInside = true;
         return true;
     }
@@ -35,7 +41,10 @@ internal sealed class ModuleSkipper(RdbLimits limits)
     public bool TryBeginKeyMetadata(ref RdbCursor cursor)
     {
         if (!cursor.TryNumber(out _classes))
+        {
             return false;
+        }
+
         IsInside = _awaitsClass = _classes > 0;
         return true;
     }
@@ -46,13 +55,19 @@ internal sealed class ModuleSkipper(RdbLimits limits)
         if (_awaitsClass)
         {
             if (!cursor.TryBytes(ClassSize, out _))
+            {
                 return false;
+            }
+
             _awaitsClass = false;
             return true;
         }
 
         if (!ModuleValueReader.TryField(ref cursor, _strings, out var kind, out var bits, out var text))
+        {
             return false;
+        }
+
         if (kind != ModuleFieldKind.End)
         {
             Kept?.Add(kind, bits, text);
@@ -60,7 +75,10 @@ internal sealed class ModuleSkipper(RdbLimits limits)
         }
 
         if (_classes > 0)
+        {
             _classes--;
+        }
+
         IsInside = _awaitsClass = _classes > 0;
         return true;
     }

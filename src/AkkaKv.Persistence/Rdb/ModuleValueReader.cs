@@ -15,12 +15,20 @@ internal sealed class ModuleValueReader(IModuleValueSink sink, ModuleOperations 
     public bool TryContinue(ref RdbCursor cursor)
     {
         if (!TryField(ref cursor, strings, out var kind, out var bits, out var text))
+        {
             return false;
+        }
+
         IsComplete = kind == ModuleFieldKind.End;
         if (IsComplete)
+        {
             sink.OnModuleValue(type, key, _fields, facts);
+        }
         else
+        {
             _fields.Add(kind, bits, text);
+        }
+
         return true;
     }
 
@@ -32,7 +40,10 @@ internal sealed class ModuleValueReader(IModuleValueSink sink, ModuleOperations 
         var hasKind = cursor.TryNumber(out var number);
         kind = (ModuleFieldKind)number;
         if (!hasKind)
+        {
             return false;
+        }
+
         switch (kind)
         {
             case ModuleFieldKind.End:
@@ -41,7 +52,10 @@ internal sealed class ModuleValueReader(IModuleValueSink sink, ModuleOperations 
                 return cursor.TryNumber(out bits);
             case ModuleFieldKind.Float:
                 if (!cursor.TryBytes(sizeof(float), out var four))
+                {
                     return false;
+                }
+
                 bits = BinaryPrimitives.ReadUInt32LittleEndian(four);
                 return true;
             case ModuleFieldKind.Double:

@@ -25,7 +25,10 @@ internal sealed class PackedValueReader(IRdbValueSink sink)
             _ => CheckListpack(bytes),
         };
         if (count == 0)
+        {
             return false;
+        }
+
         switch (type)
         {
             case RdbValueType.HashZipmap:
@@ -79,7 +82,9 @@ internal sealed class PackedValueReader(IRdbValueSink sink)
     public void AddListpackToList(ReadOnlySpan<byte> bytes)
     {
         if (CheckListpack(bytes) > 0)
+        {
             sink.OnElements(bytes);
+        }
     }
 
     /// <summary>Validates an untrusted listpack and returns its number of entries.</summary>
@@ -89,7 +94,9 @@ internal sealed class PackedValueReader(IRdbValueSink sink)
     internal static void CheckFieldExpiry(long expireAtMs)
     {
         if (expireAtMs is <= 0 or > LatestFieldExpiryMs)
+        {
             throw new RdbRefusedException($"a field that expires at {expireAtMs}");
+        }
     }
 
     private static int Checked(int count, string what) => count >= 0 ? count : throw new RdbRefusedException($"a damaged {what}");
@@ -103,22 +110,32 @@ internal sealed class PackedValueReader(IRdbValueSink sink)
         {
             at = Listpack.Next(listpack, at);
             if (!ScoreText.TryRead(Listpack.Get(listpack, at), out _))
+            {
                 throw new RdbRefusedException("a sorted set with a score that is not a number");
+            }
         }
     }
 
     private static void CheckFieldExpiries(ReadOnlySpan<byte> listpack, int count)
     {
         if (count % 3 != 0)
+        {
             throw new RdbRefusedException("a packed value with an incomplete field");
+        }
+
         for (var at = Listpack.First(listpack); at >= 0; at = Listpack.Next(listpack, at))
         {
             at = Listpack.Next(listpack, Listpack.Next(listpack, at));
             var expiry = Listpack.Get(listpack, at);
             if (!expiry.IsInteger)
+            {
                 throw new RdbRefusedException("a field with an expiry that is not a number");
+            }
+
             if (expiry.Integer != 0)
+            {
                 CheckFieldExpiry(expiry.Integer);
+            }
         }
     }
 
@@ -126,7 +143,9 @@ internal sealed class PackedValueReader(IRdbValueSink sink)
     {
         var at = Ziplist.HeadSize;
         for (; count > 0; count--)
+        {
             sink.OnElement(Ziplist.Next(ziplist, ref at, _first));
+        }
     }
 
     private void ReadHashZiplist(ReadOnlySpan<byte> ziplist, int count)
@@ -181,7 +200,10 @@ internal sealed class PackedValueReader(IRdbValueSink sink)
         Listpack.Initialize(listpack);
         var at = Ziplist.HeadSize;
         for (; count > 0; count--)
+        {
             Listpack.Append(listpack, Ziplist.Next(ziplist, ref at, _first));
+        }
+
         return listpack.AsSpan(0, Listpack.TotalBytes(listpack));
     }
 

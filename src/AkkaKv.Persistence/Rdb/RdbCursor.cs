@@ -58,9 +58,15 @@ internal ref struct RdbCursor(ReadOnlySpan<byte> bytes)
     public bool TryNumber(out ulong number)
     {
         if (!TryLength(out number, out var isEncoding))
+        {
             return false;
+        }
+
         if (isEncoding)
+        {
             throw new RdbRefusedException("a string encoding where a length must be");
+        }
+
         return true;
     }
 
@@ -71,7 +77,10 @@ internal ref struct RdbCursor(ReadOnlySpan<byte> bytes)
         isEncoding = false;
         length = 0;
         if (!TryByte(out var first))
+        {
             return false;
+        }
+
         switch (first >> 6)
         {
             case 0:
@@ -79,7 +88,10 @@ internal ref struct RdbCursor(ReadOnlySpan<byte> bytes)
                 return true;
             case 1:
                 if (!TryByte(out var second))
+                {
                     return false;
+                }
+
                 length = ((first & 0x3fu) << 8) | second;
                 return true;
             case 3:
@@ -91,7 +103,10 @@ internal ref struct RdbCursor(ReadOnlySpan<byte> bytes)
         if (first == 0x80)
         {
             if (!TryBytes(4, out var four))
+            {
                 return false;
+            }
+
             length = BinaryPrimitives.ReadUInt32BigEndian(four);
             return true;
         }
@@ -99,7 +114,10 @@ internal ref struct RdbCursor(ReadOnlySpan<byte> bytes)
         if (first == 0x81)
         {
             if (!TryBytes(8, out var eight))
+            {
                 return false;
+            }
+
             length = BinaryPrimitives.ReadUInt64BigEndian(eight);
             return true;
         }

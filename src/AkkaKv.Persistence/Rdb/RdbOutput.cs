@@ -108,7 +108,10 @@ internal sealed class RdbOutput(IBufferWriter<byte> output, bool checksum, bool 
     public void String(ReadOnlySpan<byte> value)
     {
         if (TryInteger(value) || TryCompressed(value))
+        {
             return;
+        }
+
         Number((ulong)value.Length);
         Bytes(value);
     }
@@ -130,9 +133,15 @@ internal sealed class RdbOutput(IBufferWriter<byte> output, bool checksum, bool 
     private void HandOver(ReadOnlySpan<byte> bytes)
     {
         if (bytes.IsEmpty)
+        {
             return;
+        }
+
         if (checksum)
+        {
             _crc = Crc64.Append(_crc, bytes);
+        }
+
         output.Write(bytes);
     }
 
@@ -141,10 +150,16 @@ internal sealed class RdbOutput(IBufferWriter<byte> output, bool checksum, bool 
     {
         if (text.Length is 0 or > LongestIntegerText || text[0] is not ((>= (byte)'0' and <= (byte)'9') or (byte)'-')
             || !Utf8Parser.TryParse(text, out int value, out var used) || used != text.Length)
+        {
             return false;
+        }
+
         Span<byte> canonical = stackalloc byte[LongestIntegerText];
         if (!Utf8Formatter.TryFormat(value, canonical, out var canonicalLength) || !canonical[..canonicalLength].SequenceEqual(text))
+        {
             return false;
+        }
+
         Integer(value);
         return true;
     }
@@ -166,10 +181,16 @@ internal sealed class RdbOutput(IBufferWriter<byte> output, bool checksum, bool 
     private bool TryCompressed(ReadOnlySpan<byte> value)
     {
         if (_compressor is null || value.Length < CompressFrom)
+        {
             return false;
+        }
+
         var room = value.Length - CompressionGainMin;
         if (_compressed.Length < room)
+        {
             _compressed = new byte[room];
+        }
+
         var length = _compressor.Compress(value, _compressed.AsSpan(0, room));
         if (length > 0)
         {
@@ -180,7 +201,10 @@ internal sealed class RdbOutput(IBufferWriter<byte> output, bool checksum, bool 
         }
 
         if (_compressed.Length > LargestKept)
+        {
             _compressed = [];
+        }
+
         return length > 0;
     }
 }

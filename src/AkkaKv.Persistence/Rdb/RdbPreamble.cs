@@ -51,11 +51,19 @@ public sealed record RdbPreamble(string ServerVersion, long CreatedAtSeconds, lo
         // Redis and our older versions skip this field.
         writer.Aux(HashSeedName, Encoding.ASCII.GetBytes(hashSeed.ToString("x16", CultureInfo.InvariantCulture)));
         if (QuorumMembers.Count > 0)
+        {
             writer.Aux(QuorumMembersName, Encoding.UTF8.GetBytes(string.Join(',', QuorumMembers)));
+        }
+
         if (IndexDefinitions.Count > 0)
+        {
             writer.Aux(SavedIndexes.AuxName, IndexPayload.Create(IndexDefinitions));
+        }
+
         foreach (var library in FunctionLibraries)
+        {
             writer.FunctionLibrary(library);
+        }
     }
 }
 

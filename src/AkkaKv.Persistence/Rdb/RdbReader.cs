@@ -85,7 +85,10 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
                 var consumed = ReadRecords(bytes);
                 bytes = bytes[consumed..];
                 if (IsFinished)
+                {
                     break;
+                }
+
                 Carry(bytes);
                 return total;
             }
@@ -96,12 +99,21 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
             Carry(bytes[..taken]);
             bytes = bytes[taken..];
             if (_carryLength < _needed)
+            {
                 continue;
+            }
+
             var isSummed = _stage != Stage.Checksum;
             if (!TryReadRecord(_carry.AsSpan(0, _carryLength), out _))
+            {
                 continue;
+            }
+
             if (isSummed)
+            {
                 Sum(_carry.AsSpan(0, _carryLength));
+            }
+
             DropCarry();
         }
 
@@ -112,7 +124,9 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
     public void Complete()
     {
         if (!IsFinished)
+        {
             throw Damaged("the file ends before its end-of-file record");
+        }
     }
 
     private int ReadRecords(ReadOnlySpan<byte> bytes)
@@ -129,14 +143,23 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
             }
 
             if (LooksAhead && _stage == Stage.Records && !_values.IsInside && !_module.IsInside)
+            {
                 _lookahead.Prefetch(bytes[consumed..]);
+            }
+
             if (!TryReadRecord(bytes[consumed..], out var length))
+            {
                 break;
+            }
+
             consumed += length;
         }
 
         if (!IsFinished)
+        {
             Sum(bytes[summed..consumed]);
+        }
+
         return consumed;
     }
 
@@ -177,11 +200,16 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
     private bool TryHeader(ref RdbCursor cursor)
     {
         if (!cursor.TryBytes(MagicLength, out var magic))
+        {
             return false;
+        }
+
         var isValkey = magic.StartsWith(ValkeyName);
         var number = isValkey ? magic[ValkeyName.Length..] : magic[RedisName.Length..];
         if (!IsBegunBy(magic) || !Utf8Parser.TryParse(number, out int version, out var used) || used != number.Length || version == 0)
+        {
             throw Damaged("wrong signature, this is not an RDB file");
+        }
 
         // A type number never changes its meaning, so a newer file is read up to the first unknown type.
         (_version, _writer, _values.IsValkey) = (version, isValkey ? "Valkey" : "Redis", isValkey);
@@ -193,11 +221,20 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
     private bool TryRecord(ref RdbCursor cursor)
     {
         if (_values.IsInside)
+        {
             return _values.TryContinue(ref cursor);
+        }
+
         if (_module.IsInside)
+        {
             return TryContinueModule(ref cursor);
+        }
+
         if (!cursor.TryByte(out var kind))
+        {
             return false;
+        }
+
         switch (kind)
         {
             case RdbOpcode.EndOfFile:
@@ -220,7 +257,10 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
                 return TryModule(ref cursor);
             case RdbOpcode.KeyMetadata when !_values.IsValkey:
                 if (!_module.TryBeginKeyMetadata(ref cursor))
+                {
                     return false;
+                }
+
                 sink.OnModuleSkipped("key metadata");
                 return true;
             case RdbOpcode.KeyMetadata:
@@ -233,11 +273,20 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
     private bool TryKey(byte type, ref RdbCursor cursor)
     {
         if (!_first.TryRead(ref cursor, out var key))
+        {
             return false;
+        }
+
         if (type == RdbValueType.Module && TrySkipSuggestions(key, ref cursor))
+        {
             return true;
+        }
+
         if (!_values.TryBegin(type, key, _facts, ref cursor))
+        {
             return false;
+        }
+
         _facts = RdbKeyMetadata.Plain;
         KeyCount++;
         return true;
@@ -248,7 +297,10 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
     {
         var ahead = cursor;
         if (sink.Indexes is not { } indexes || !ahead.TryNumber(out var id) || ModuleId.NameOf(id) != SavedIndexes.SuggestionsType)
+        {
             return false;
+        }
+
         cursor = ahead;
         indexes.SkipSuggestions(key);
         _module.BeginValue();
@@ -259,9 +311,15 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
     private bool TryAux(ref RdbCursor cursor)
     {
         if (!_first.TryRead(ref cursor, out var name) || !_second.TryRead(ref cursor, out var value))
+        {
             return false;
+        }
+
         if (name.SequenceEqual(SavedIndexes.AuxName))
+        {
             sink.Indexes?.ReadAux(value);
+        }
+
         sink.OnAux(name, value);
         return true;
     }
@@ -269,7 +327,10 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
     private bool TryFunctionLibrary(ref RdbCursor cursor)
     {
         if (!_first.TryRead(ref cursor, out var source))
+        {
             return false;
+        }
+
         sink.OnFunctionLibrary(source);
         return true;
     }
@@ -277,19 +338,30 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
     private bool TryModule(ref RdbCursor cursor)
     {
         if (!_module.TryBegin(ref cursor, out var id))
+        {
             return false;
+        }
+
         _moduleType = ModuleId.NameOf(id);
         if (sink.Indexes is { } indexes && indexes.TryBeginModule(_moduleType, ModuleId.VersionOf(id), out var fields))
+        {
             _module.Kept = fields;
+        }
         else
+        {
             sink.OnModuleSkipped(_moduleType);
+        }
+
         return true;
     }
 
     private bool TryContinueModule(ref RdbCursor cursor)
     {
         if (!_module.TryContinue(ref cursor))
+        {
             return false;
+        }
+
         if (_module is { IsInside: false, Kept: { } fields })
         {
             _module.Kept = null;
@@ -302,9 +374,15 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
     private bool TrySelect(ref RdbCursor cursor)
     {
         if (!cursor.TryNumber(out var index))
+        {
             return false;
+        }
+
         if (index > int.MaxValue)
+        {
             throw Damaged($"database number {index}");
+        }
+
         sink.OnSelectDatabase((int)index);
         return true;
     }
@@ -312,7 +390,10 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
     private bool TryResize(ref RdbCursor cursor)
     {
         if (!cursor.TryNumber(out var keys) || !cursor.TryNumber(out var expiring))
+        {
             return false;
+        }
+
         sink.OnResize((long)Math.Min(keys, long.MaxValue), (long)Math.Min(expiring, long.MaxValue));
         return true;
     }
@@ -324,22 +405,34 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
         {
             case RdbOpcode.ExpireTimeMs:
                 if (!cursor.TryInt64(out var milliseconds))
+                {
                     return false;
+                }
+
                 _facts = _facts with { ExpireAtMs = Math.Max(0, milliseconds) };
                 return true;
             case RdbOpcode.ExpireTime:
                 if (!cursor.TryBytes(sizeof(int), out var seconds))
+                {
                     return false;
+                }
+
                 _facts = _facts with { ExpireAtMs = Math.Max(0, BinaryPrimitives.ReadInt32LittleEndian(seconds)) * 1000L };
                 return true;
             case RdbOpcode.Idle:
                 if (!cursor.TryNumber(out var idleSeconds))
+                {
                     return false;
+                }
+
                 _facts = _facts with { IdleSeconds = (long)Math.Min(idleSeconds, long.MaxValue) };
                 return true;
             case RdbOpcode.Frequency:
                 if (!cursor.TryByte(out var frequency))
+                {
                     return false;
+                }
+
                 _facts = _facts with { Frequency = frequency };
                 return true;
             default:
@@ -350,10 +443,16 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
     private bool TryChecksum(ref RdbCursor cursor)
     {
         if (!cursor.TryBytes(sizeof(ulong), out var stored))
+        {
             return false;
+        }
+
         var expected = BinaryPrimitives.ReadUInt64LittleEndian(stored);
         if (_limits.VerifyChecksum && expected != 0 && expected != _crc)
+        {
             throw Damaged($"wrong checksum, the file says {expected:x16} and its content gives {_crc:x16}");
+        }
+
         _stage = Stage.Finished;
         return true;
     }
@@ -361,7 +460,9 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
     private void Sum(ReadOnlySpan<byte> bytes)
     {
         if (_limits.VerifyChecksum)
+        {
             _crc = Crc64.Append(_crc, bytes);
+        }
     }
 
     private void Carry(ReadOnlySpan<byte> bytes)
@@ -383,7 +484,9 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
         _carryLength = 0;
         _needed = 0;
         if (_carry.Length > LargestKeptCarry)
+        {
             _carry = [];
+        }
     }
 
     private RdbFormatException Damaged(string problem) => new(problem, Position);

@@ -44,13 +44,19 @@ internal sealed class RdbValueReader(IRdbValueSink sink, RdbLimits limits)
     public bool TryBegin(byte type, scoped ReadOnlySpan<byte> key, in RdbKeyMetadata facts, ref RdbCursor cursor)
     {
         if (IsValkey && type > RdbValueType.StreamListpacks3)
+        {
             type = type == RdbValueType.HashMetadataOld ? RdbValueType.ValkeyHash : throw new RdbUnknownTypeException($"the key {IncompatibleKey.Quote(key)} of value type {type} cannot be loaded");
+        }
+
         _type = type;
         switch (type)
         {
             case RdbValueType.String:
                 if (!_first.TryRead(ref cursor, out var text))
+                {
                     return false;
+                }
+
                 sink.OnString(key, text, facts);
                 return true;
             case RdbValueType.List or RdbValueType.Set or RdbValueType.Hash or RdbValueType.SortedSet or RdbValueType.SortedSet2
@@ -83,25 +89,43 @@ internal sealed class RdbValueReader(IRdbValueSink sink, RdbLimits limits)
         if (_module is not null)
         {
             if (!_module.TryContinue(ref cursor))
+            {
                 return false;
+            }
+
             if (_module.IsComplete)
+            {
                 (_module, IsInside) = (null, false);
+            }
+
             return true;
         }
 
         if (_type is RdbValueType.StreamListpacks or RdbValueType.StreamListpacks2 or RdbValueType.StreamListpacks3 or RdbValueType.StreamListpacks4 or RdbValueType.StreamListpacks5)
         {
             if (!_stream.TryContinue(ref cursor))
+            {
                 return false;
+            }
+
             if (_stream.IsComplete)
+            {
                 End();
+            }
+
             return true;
         }
 
         if (!TryElement(ref cursor))
+        {
             return false;
+        }
+
         if (--_remaining == 0)
+        {
             End();
+        }
+
         return true;
     }
 
@@ -114,12 +138,21 @@ internal sealed class RdbValueReader(IRdbValueSink sink, RdbLimits limits)
     private bool TryBeginModule(scoped ReadOnlySpan<byte> key, in RdbKeyMetadata facts, ref RdbCursor cursor)
     {
         if (!cursor.TryNumber(out var id))
+        {
             return false;
+        }
+
         var (name, version) = (ModuleId.NameOf(id), ModuleId.VersionOf(id));
         if (sink is not IModuleValueSink modules || modules.FindModule(name) is not { } type)
+        {
             throw new RdbRefusedException($"{Describe(key, name)}, which cannot be loaded") { IsUnsupported = true };
+        }
+
         if (version > type.Version)
+        {
             throw new RdbRefusedException($"{Describe(key, name)} in version {version}; the latest that can be loaded is {type.Version}") { IsUnsupported = true };
+        }
+
         _module = new ModuleValueReader(modules, type, key.ToArray(), facts, version, _first);
         IsInside = true;
         return true;
@@ -130,7 +163,10 @@ internal sealed class RdbValueReader(IRdbValueSink sink, RdbLimits limits)
     private bool TryBeginCounted(scoped ReadOnlySpan<byte> key, in RdbKeyMetadata facts, ref RdbCursor cursor)
     {
         if (!cursor.TryNumber(out _remaining))
+        {
             return false;
+        }
+
         if (_remaining == 0)
         {
             EmptyCount++;
@@ -161,9 +197,15 @@ internal sealed class RdbValueReader(IRdbValueSink sink, RdbLimits limits)
     private bool TryPacked(scoped ReadOnlySpan<byte> key, in RdbKeyMetadata facts, ref RdbCursor cursor)
     {
         if (!_first.TryRead(ref cursor, out var bytes))
+        {
             return false;
+        }
+
         if (!_packed.Read(_type, bytes, key, facts))
+        {
             EmptyCount++;
+        }
+
         return true;
     }
 
@@ -173,17 +215,26 @@ internal sealed class RdbValueReader(IRdbValueSink sink, RdbLimits limits)
         {
             case RdbValueType.List:
                 if (!_first.TryRead(ref cursor, out var element))
+                {
                     return false;
+                }
+
                 sink.OnElement(element);
                 return true;
             case RdbValueType.Set:
                 if (!_first.TryRead(ref cursor, out var member))
+                {
                     return false;
+                }
+
                 sink.OnMember(member);
                 return true;
             case RdbValueType.Hash:
                 if (!_first.TryRead(ref cursor, out var field) || !_second.TryRead(ref cursor, out var value))
+                {
                     return false;
+                }
+
                 sink.OnField(field, value);
                 return true;
             case RdbValueType.HashMetadata or RdbValueType.HashMetadataOld:
@@ -192,17 +243,26 @@ internal sealed class RdbValueReader(IRdbValueSink sink, RdbLimits limits)
                 return TryValkeyField(ref cursor);
             case RdbValueType.SortedSet:
                 if (!_first.TryRead(ref cursor, out var ranked) || !TryTextScore(ref cursor, out var score))
+                {
                     return false;
+                }
+
                 sink.OnScored(ranked, score);
                 return true;
             case RdbValueType.SortedSet2:
                 if (!_first.TryRead(ref cursor, out ranked) || !TryBinaryScore(ref cursor, out score))
+                {
                     return false;
+                }
+
                 sink.OnScored(ranked, score);
                 return true;
             case RdbValueType.ListQuicklist:
                 if (!_first.TryRead(ref cursor, out var ziplist))
+                {
                     return false;
+                }
+
                 _packed.AddZiplistToList(ziplist);
                 return true;
             default:
@@ -213,17 +273,26 @@ internal sealed class RdbValueReader(IRdbValueSink sink, RdbLimits limits)
     private bool TryQuicklistNode(ref RdbCursor cursor)
     {
         if (!cursor.TryNumber(out var container))
+        {
             return false;
+        }
+
         switch (container)
         {
             case PlainNode:
                 if (!_first.TryRead(ref cursor, out var element))
+                {
                     return false;
+                }
+
                 sink.OnElement(element);
                 return true;
             case PackedNode:
                 if (!_first.TryReadNode(ref cursor, out var node))
+                {
                     return false;
+                }
+
                 _packed.AddListpackToList(node);
                 return true;
             default:
@@ -235,7 +304,10 @@ internal sealed class RdbValueReader(IRdbValueSink sink, RdbLimits limits)
     {
         // The expiry is stored relative to the value's earliest expiry, plus one. 0 means that the field does not expire.
         if (!cursor.TryNumber(out var expiry) || !_first.TryRead(ref cursor, out var field) || !_second.TryRead(ref cursor, out var value))
+        {
             return false;
+        }
+
         if (expiry == 0)
         {
             sink.OnField(field, value);
@@ -251,7 +323,9 @@ internal sealed class RdbValueReader(IRdbValueSink sink, RdbLimits limits)
     private bool TryValkeyField(ref RdbCursor cursor)
     {
         if (!_first.TryRead(ref cursor, out var field) || !_second.TryRead(ref cursor, out var value) || !cursor.TryInt64(out var expireAtMs))
+        {
             return false;
+        }
 
         // -1 means that the field does not expire.
         if (expireAtMs < 0)
@@ -269,7 +343,10 @@ internal sealed class RdbValueReader(IRdbValueSink sink, RdbLimits limits)
     {
         score = 0;
         if (!cursor.TryByte(out var length))
+        {
             return false;
+        }
+
         switch (length)
         {
             case NotANumber:
@@ -283,9 +360,15 @@ internal sealed class RdbValueReader(IRdbValueSink sink, RdbLimits limits)
         }
 
         if (!cursor.TryBytes(length, out var text))
+        {
             return false;
+        }
+
         if (!ScoreText.TryParse(text, out score))
+        {
             throw new RdbRefusedException("a sorted set with a score that is not a number");
+        }
+
         return true;
     }
 
@@ -293,10 +376,16 @@ internal sealed class RdbValueReader(IRdbValueSink sink, RdbLimits limits)
     {
         score = 0;
         if (!cursor.TryBytes(sizeof(double), out var bytes))
+        {
             return false;
+        }
+
         score = BinaryPrimitives.ReadDoubleLittleEndian(bytes);
         if (double.IsNaN(score))
+        {
             throw new RdbRefusedException("a sorted set with a score that is not a number");
+        }
+
         return true;
     }
 }

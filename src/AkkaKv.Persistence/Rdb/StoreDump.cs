@@ -36,9 +36,14 @@ public sealed class StoreDump
         preamble.WriteTo(_writer, snapshot.HashSeed, _isForValkey);
         _writer.Flush();
         if (IncompatibleKey.OfLibraries(preamble.FunctionLibraries) is { } library)
+        {
             _newerKeys.Add(library);
+        }
+
         if (IncompatibleKey.OfIndexes(preamble.IndexDefinitions) is { } index)
+        {
             _newerKeys.Add(index);
+        }
     }
 
     /// <summary>True once the end of the RDB is written.</summary>
@@ -84,7 +89,9 @@ public sealed class StoreDump
         foreach (var key in _newerKeys)
         {
             if (key.Feature == feature)
+            {
                 return true;
+            }
         }
 
         return false;
@@ -94,19 +101,30 @@ public sealed class StoreDump
     {
         BeginKey(database, ValueWriter.TypeOf(entry), entry);
         if (_isInValkeyHash)
+        {
             ExpiringHashWriter.WriteForValkey(entry, _values);
+        }
         else
+        {
             _values.Write(entry);
+        }
     }
 
     private void WritePart(int database, in SnapshotPart part)
     {
         if (part.Kind == SnapshotPartKind.Start)
+        {
             BeginKey(database, ValueWriter.TypeOf(part), part.Key);
+        }
+
         if (_isInValkeyHash)
+        {
             ExpiringHashWriter.WriteForValkey(part, _values);
+        }
         else
+        {
             _values.Write(part);
+        }
     }
 
     private void BeginKey(int database, byte type, Entry key)
@@ -117,15 +135,23 @@ public sealed class StoreDump
             _database = database;
             _writer.SelectDatabase(database);
             if (_begun.Add(database))
+            {
                 _writer.ResizeDatabase(_snapshot.KeyCount(database), _snapshot.ExpiringCount(database));
+            }
         }
 
         var feature = key.Type == DataType.VectorSet ? ValueFeature.VectorSet : Dialects.FeatureOf(type);
         if (feature != ValueFeature.None && !HasWritten(feature))
+        {
             _newerKeys.Add(new IncompatibleKey(key.Key.ToArray(), feature));
+        }
+
         _isInValkeyHash = _isForValkey && feature == ValueFeature.FieldExpiry;
         if (_isInValkeyHash)
+        {
             type = ExpiringHashWriter.ValkeyType;
+        }
+
         KeyCount++;
         _writer.Key(type, key.Key, _use?.FactsOf(key.AccessClock, key.ExpireAtMs) ?? new RdbKeyMetadata(key.ExpireAtMs, RdbKeyMetadata.None, RdbKeyMetadata.None));
     }

@@ -44,19 +44,36 @@ public sealed class StoreLoader(Store store, long? dropExpiredAtMs = null, IAcce
     public void OnAux(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value)
     {
         if (name.SequenceEqual("repl-id"u8))
+        {
             ReplicationId = Encoding.Latin1.GetString(value);
+        }
         else if (name.SequenceEqual("repl-offset"u8) && Utf8Parser.TryParse(value, out long offset, out var all) && all == value.Length)
+        {
             ReplicationOffset = offset;
+        }
         else if (name.SequenceEqual(RdbPreamble.HashSeedName) && Utf8Parser.TryParse(value, out ulong seed, out var digits, 'x') && digits == value.Length)
+        {
             store.TryReseed(seed);
+        }
         else if (name.SequenceEqual("redis-ver"u8))
+        {
             IsFromRedis8 = Utf8Parser.TryParse(value, out int major, out _) && major >= 8;
+        }
         else if (name.SequenceEqual(RdbPreamble.QuorumMembersName))
+        {
             QuorumMembers = Encoding.UTF8.GetString(value).Split(',', StringSplitOptions.RemoveEmptyEntries);
+        }
+
         if (!name.SequenceEqual("repl-stream-db"u8))
+        {
             return;
+        }
+
         if (!Utf8Parser.TryParse(value, out int index, out var used) || used != value.Length || index < -1 || index >= store.DatabaseCount)
+        {
             throw new RdbRefusedException("a replication stream in a database that this server does not have");
+        }
+
         StreamDatabase = index;
     }
 
@@ -64,7 +81,10 @@ public sealed class StoreLoader(Store store, long? dropExpiredAtMs = null, IAcce
     public void OnSelectDatabase(int index)
     {
         if (index >= store.DatabaseCount)
+        {
             throw new RdbRefusedException($"database {index}, but this server has {store.DatabaseCount}");
+        }
+
         Database = store[index];
     }
 
@@ -92,7 +112,10 @@ public sealed class StoreLoader(Store store, long? dropExpiredAtMs = null, IAcce
     protected override bool Skips(in RdbKeyMetadata facts)
     {
         if (ReplicationId is not null || facts.ExpireAtMs == RdbKeyMetadata.None || !(facts.ExpireAtMs < dropExpiredAtMs))
+        {
             return false;
+        }
+
         ExpiredCount++;
         return true;
     }
@@ -101,6 +124,8 @@ public sealed class StoreLoader(Store store, long? dropExpiredAtMs = null, IAcce
     protected override void OnLoaded(Entry entry, in RdbKeyMetadata facts)
     {
         if (use is not null && use.TryGetClock(facts, out var clock))
+        {
             entry.AccessClock = clock;
+        }
     }
 }

@@ -26,7 +26,9 @@ internal sealed class StreamLoader
     {
         // Skip a node that has only deleted entries.
         if (count > 0)
+        {
             Editor.AddNode(Id(master), listpack, count);
+        }
     }
 
     public void SetState(in RdbStreamState state)
@@ -34,7 +36,10 @@ internal sealed class StreamLoader
         var view = Editor.View;
         var last = Id(state.LastId);
         if (view.Length > 0 && last < view.LastPresentId)
+        {
             throw new RdbRefusedException("a stream whose last id is before that of its last entry");
+        }
+
         var added = state.EntriesAdded is { } known ? (long)Math.Min(known, long.MaxValue) : view.Length;
         Editor.SetState(last, added, Id(state.MaxDeletedId ?? default));
     }
@@ -44,20 +49,28 @@ internal sealed class StreamLoader
         CheckAssigned();
         var last = Id(lastId);
         if (!Editor.Groups.TryCreate(name, last, Math.Max(entriesRead ?? Editor.View.AddedUpTo(last), StreamGroup.UnknownRead), out _group))
+        {
             throw new RdbRefusedException("a group of a stream that occurs twice");
+        }
+
         _hasGroup = true;
     }
 
     public void AddPending(RdbStreamId id, long deliveredAtMs, ulong deliveries)
     {
         if (!_pending.TryAdd(Id(id), (deliveredAtMs, (long)Math.Min(deliveries, long.MaxValue))))
+        {
             throw new RdbRefusedException("a pending entry of a stream's group that occurs twice");
+        }
     }
 
     public void AddConsumer(ReadOnlySpan<byte> name, long seenAtMs, long? activeAtMs)
     {
         if (_group.FindConsumer(name).Exists)
+        {
             throw new RdbRefusedException("a consumer of a stream's group that occurs twice");
+        }
+
         _consumer = Editor.Groups.CreateConsumer(_group, name, seenAtMs);
 
         // Redis makes the same guess for the types without an active time.
@@ -67,28 +80,40 @@ internal sealed class StreamLoader
     public void AssignPending(RdbStreamId id)
     {
         if (!_pending.Remove(Id(id), out var state))
+        {
             throw new RdbRefusedException("a consumer of a stream's group with a pending entry that the group does not have");
+        }
+
         Editor.Groups.SetPending(_group, _consumer, Id(id), state.DeliveredAtMs, state.Deliveries);
     }
 
     public void AddNacked(RdbStreamId id)
     {
         if (!_pending.Remove(Id(id), out var state))
+        {
             throw new RdbRefusedException("a stream's group with a nacked entry that is not pending or has a consumer");
+        }
+
         Editor.Groups.Nack(_group, Id(id), state.Deliveries);
     }
 
     public void SetIdempotencyLimits(ulong durationSeconds, ulong maxSize)
     {
         if (durationSeconds is 0 or > IdempotencyState.DurationLimit || maxSize is 0 or > IdempotencyState.SizeLimit)
+        {
             throw new RdbRefusedException("a stream with limits on idempotent ids that are out of range");
+        }
+
         Editor.Producers.SetLimits((int)durationSeconds, (int)maxSize);
     }
 
     public void AddIdempotentId(ReadOnlySpan<byte> producer, ReadOnlySpan<byte> name, RdbStreamId entryId)
     {
         if (Editor.View.FindIdempotentId(producer, name).Exists)
+        {
             throw new RdbRefusedException("an idempotent id of a stream's producer that occurs twice");
+        }
+
         Editor.Producers.Record(producer, name, Id(entryId));
     }
 
@@ -96,7 +121,10 @@ internal sealed class StreamLoader
     {
         // These types must name limits even for a stream that has none of its own.
         if (!Editor.View.Idempotency.MustBeSaved)
+        {
             Editor.Producers.SetLimits(0, 0);
+        }
+
         Editor.Producers.SetCounters((long)Math.Min(added, long.MaxValue), (long)Math.Min(duplicates, long.MaxValue));
     }
 
@@ -108,6 +136,8 @@ internal sealed class StreamLoader
     private void CheckAssigned()
     {
         if (_hasGroup && _pending.Count > 0)
+        {
             throw new RdbRefusedException("a stream's group with a pending entry that no consumer has");
+        }
     }
 }

@@ -57,7 +57,10 @@ internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
     public bool TryBegin(byte type, scoped ReadOnlySpan<byte> key, in RdbKeyMetadata facts, ref RdbCursor cursor)
     {
         if (!cursor.TryNumber(out _nodes))
+        {
             return false;
+        }
+
         _hasCounters = type != RdbValueType.StreamListpacks;
         _hasActiveTime = type >= RdbValueType.StreamListpacks3;
         _hasProducers = type >= RdbValueType.StreamListpacks4;
@@ -85,38 +88,65 @@ internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
     private bool TryNode(ref RdbCursor cursor)
     {
         if (!_first.TryRead(ref cursor, out var id) || !_second.TryReadNode(ref cursor, out var listpack))
+        {
             return false;
+        }
+
         if (id.Length != IdSize)
+        {
             throw new RdbRefusedException("a stream with a node whose id is invalid");
+        }
+
         var master = Id(id);
         if (PackedValueReader.CheckListpack(listpack) == 0)
+        {
             throw new RdbRefusedException("a stream with an empty node");
+        }
+
         if (_lastNode is { } before && master.CompareTo(before) <= 0)
+        {
             throw new RdbRefusedException("a stream with nodes that are not in order");
+        }
+
         var count = StreamNode.Check(listpack, master, ref _lastEntry);
         if (count < 0)
+        {
             throw new RdbRefusedException("a stream with a damaged node");
+        }
+
         sink.OnStreamNode(master, listpack, count);
         _lastNode = master;
         if (--_nodes == 0)
+        {
             _unit = Unit.State;
+        }
+
         return true;
     }
 
     private bool TryState(ref RdbCursor cursor)
     {
         if (!cursor.TryNumber(out var length) || !TryId(ref cursor, out var last))
+        {
             return false;
+        }
+
         var state = new RdbStreamState(length, last, null, null, null);
         if (_hasCounters)
         {
             if (!TryId(ref cursor, out var first) || !TryId(ref cursor, out var deleted) || !cursor.TryNumber(out var added))
+            {
                 return false;
+            }
+
             state = new RdbStreamState(length, last, first, deleted, added);
         }
 
         if (!cursor.TryNumber(out var groups))
+        {
             return false;
+        }
+
         _groups = groups;
         sink.OnStreamState(state);
         NextGroup();
@@ -126,10 +156,16 @@ internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
     private bool TryGroup(ref RdbCursor cursor)
     {
         if (!_first.TryRead(ref cursor, out var name) || !TryId(ref cursor, out var last))
+        {
             return false;
+        }
+
         ulong read = 0;
         if ((_hasCounters && !cursor.TryNumber(out read)) || !cursor.TryNumber(out var pending))
+        {
             return false;
+        }
+
         _groups--;
         _pending = pending;
         _unit = pending > 0 ? Unit.Pending : Unit.ConsumerCount;
@@ -140,17 +176,26 @@ internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
     private bool TryPending(ref RdbCursor cursor)
     {
         if (!cursor.TryBytes(IdSize, out var id) || !cursor.TryInt64(out var deliveredAtMs) || !cursor.TryNumber(out var deliveries))
+        {
             return false;
+        }
+
         sink.OnStreamPending(Id(id), deliveredAtMs, deliveries);
         if (--_pending == 0)
+        {
             _unit = Unit.ConsumerCount;
+        }
+
         return true;
     }
 
     private bool TryConsumerCount(ref RdbCursor cursor)
     {
         if (!cursor.TryNumber(out var consumers))
+        {
             return false;
+        }
+
         _consumers = consumers;
         NextConsumer();
         return true;
@@ -159,37 +204,58 @@ internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
     private bool TryConsumer(ref RdbCursor cursor)
     {
         if (!_first.TryRead(ref cursor, out var name) || !cursor.TryInt64(out var seenAtMs))
+        {
             return false;
+        }
+
         long activeAtMs = 0;
         if ((_hasActiveTime && !cursor.TryInt64(out activeAtMs)) || !cursor.TryNumber(out var pending))
+        {
             return false;
+        }
+
         _consumers--;
         _consumerPending = pending;
         _unit = Unit.ConsumerPending;
         sink.OnStreamConsumer(name, seenAtMs, _hasActiveTime ? activeAtMs : null);
         if (pending == 0)
+        {
             NextConsumer();
+        }
+
         return true;
     }
 
     private bool TryConsumerPending(ref RdbCursor cursor)
     {
         if (!cursor.TryBytes(IdSize, out var id))
+        {
             return false;
+        }
+
         sink.OnStreamConsumerPending(Id(id));
         if (--_consumerPending == 0)
+        {
             NextConsumer();
+        }
+
         return true;
     }
 
     private void NextConsumer()
     {
         if (_consumers > 0)
+        {
             _unit = Unit.Consumer;
+        }
         else if (_hasNacked)
+        {
             _unit = Unit.NackedCount;
+        }
         else
+        {
             NextGroup();
+        }
     }
 
     private void NextGroup() => _unit = _groups > 0 ? Unit.Group : _hasProducers ? Unit.ProducerCount : Unit.Nothing;
@@ -197,7 +263,10 @@ internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
     private bool TryNackedCount(ref RdbCursor cursor)
     {
         if (!cursor.TryNumber(out _nacked))
+        {
             return false;
+        }
+
         NextNacked();
         return true;
     }
@@ -205,7 +274,10 @@ internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
     private bool TryNacked(ref RdbCursor cursor)
     {
         if (!cursor.TryBytes(IdSize, out var id))
+        {
             return false;
+        }
+
         sink.OnStreamNacked(Id(id));
         _nacked--;
         NextNacked();
@@ -215,9 +287,13 @@ internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
     private void NextNacked()
     {
         if (_nacked > 0)
+        {
             _unit = Unit.Nacked;
+        }
         else
+        {
             NextGroup();
+        }
     }
 
     /// <summary>The limits on idempotent ids, each producer with its ids, and the counters.</summary>
@@ -227,27 +303,39 @@ internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
         {
             case Unit.ProducerCount:
                 if (!cursor.TryNumber(out var durationSeconds) || !cursor.TryNumber(out var maxSize) || !cursor.TryNumber(out _producers))
+                {
                     return false;
+                }
+
                 sink.OnStreamIdempotencyLimits(durationSeconds, maxSize);
                 NextProducer();
                 return true;
             case Unit.Producer:
                 if (!_first.TryRead(ref cursor, out var producer) || !cursor.TryNumber(out _sent))
+                {
                     return false;
+                }
+
                 _producer = producer.ToArray();
                 _producers--;
                 NextSent();
                 return true;
             case Unit.Sent:
                 if (!_first.TryRead(ref cursor, out var name) || !TryId(ref cursor, out var entryId))
+                {
                     return false;
+                }
+
                 sink.OnStreamIdempotentId(_producer, name, entryId);
                 _sent--;
                 NextSent();
                 return true;
             default:
                 if (!cursor.TryNumber(out var added) || !cursor.TryNumber(out var duplicates))
+                {
                     return false;
+                }
+
                 sink.OnStreamIdempotencyCounters(added, duplicates);
                 _producer = [];
                 _unit = Unit.Nothing;
@@ -260,16 +348,23 @@ internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
     private void NextSent()
     {
         if (_sent > 0)
+        {
             _unit = Unit.Sent;
+        }
         else
+        {
             NextProducer();
+        }
     }
 
     private static bool TryId(ref RdbCursor cursor, out RdbStreamId id)
     {
         id = default;
         if (!cursor.TryNumber(out var ms) || !cursor.TryNumber(out var sequence))
+        {
             return false;
+        }
+
         id = new RdbStreamId(ms, sequence);
         return true;
     }

@@ -23,7 +23,10 @@ internal sealed class StringReader(RdbLimits limits)
     {
         value = default;
         if (!cursor.TryLength(out var length, out var isEncoding))
+        {
             return false;
+        }
+
         if (!isEncoding)
         {
             CheckLength(length, lengthMax);
@@ -34,7 +37,10 @@ internal sealed class StringReader(RdbLimits limits)
         {
             case RdbStringEncoding.Int8 or RdbStringEncoding.Int16 or RdbStringEncoding.Int32:
                 if (!cursor.TryBytes(1L << (int)length, out var integer))
+                {
                     return false;
+                }
+
                 value = Integer(integer);
                 return true;
             case RdbStringEncoding.Lzf:
@@ -60,18 +66,33 @@ internal sealed class StringReader(RdbLimits limits)
     {
         value = default;
         if (!cursor.TryNumber(out var compressedLength) || !cursor.TryNumber(out var length))
+        {
             return false;
+        }
+
         CheckLength(compressedLength, lengthMax);
         CheckLength(length, lengthMax);
         if (length > compressedLength * Lzf.MaxExpansion)
+        {
             throw new RdbRefusedException($"a compressed string of {compressedLength} bytes that claims to hold {length}");
+        }
+
         if (!cursor.TryBytes((long)compressedLength, out var compressed))
+        {
             return false;
+        }
+
         if (_decompressed.Length < (int)length || _decompressed.Length > Math.Max(LargestKept, (int)length))
+        {
             _decompressed = new byte[Math.Max((int)length, 256)];
+        }
+
         var target = _decompressed.AsSpan(0, (int)length);
         if (!Lzf.TryDecompress(compressed, target))
+        {
             throw new RdbRefusedException("a compressed string that does not decompress");
+        }
+
         value = target;
         return true;
     }
@@ -79,6 +100,8 @@ internal sealed class StringReader(RdbLimits limits)
     private static void CheckLength(ulong length, long lengthMax)
     {
         if (length > (ulong)lengthMax)
+        {
             throw new RdbRefusedException($"a string of {length} bytes, the limit is {lengthMax}");
+        }
     }
 }

@@ -40,11 +40,17 @@ public class ValueLoader(Database database) : IRdbValueSink, IModuleValueSink
     public void OnString(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, in RdbKeyMetadata facts)
     {
         if (Skips(facts))
+        {
             return;
+        }
+
         var before = Database.Count;
         var entry = Database.SetString(key, value, facts.ExpireAtMs);
         if (Database.Count == before)
+        {
             throw Twice("key");
+        }
+
         OnLoaded(entry, facts);
     }
 
@@ -55,7 +61,10 @@ public class ValueLoader(Database database) : IRdbValueSink, IModuleValueSink
     public void OnElement(ReadOnlySpan<byte> element)
     {
         if (_isSkipped)
+        {
             return;
+        }
+
         Create();
         new ListEditor(_location).PushLast(element);
     }
@@ -64,7 +73,10 @@ public class ValueLoader(Database database) : IRdbValueSink, IModuleValueSink
     public void OnElements(ReadOnlySpan<byte> listpack)
     {
         if (_isSkipped)
+        {
             return;
+        }
+
         Create();
         new ListEditor(_location).Append(listpack);
     }
@@ -76,10 +88,15 @@ public class ValueLoader(Database database) : IRdbValueSink, IModuleValueSink
     public void OnMember(ReadOnlySpan<byte> member)
     {
         if (_isSkipped)
+        {
             return;
+        }
+
         Create();
         if (!new SetEditor(_location).Add(member))
+        {
             throw Twice("member of a set");
+        }
     }
 
     /// <inheritdoc/>
@@ -87,14 +104,19 @@ public class ValueLoader(Database database) : IRdbValueSink, IModuleValueSink
     {
         Span<byte> scratch = stackalloc byte[Element.ScratchSize];
         for (var at = Listpack.First(listpack); at >= 0; at = Listpack.Next(listpack, at))
+        {
             OnMember(Listpack.Get(listpack, at).AsBytes(scratch));
+        }
     }
 
     /// <inheritdoc/>
     public void OnIntegers(ReadOnlySpan<byte> intset)
     {
         if (_isSkipped)
+        {
             return;
+        }
+
         if (_count <= Limits.SetMaxIntsetEntries)
         {
             Create(ValueLayout.Integers, intset);
@@ -103,7 +125,9 @@ public class ValueLoader(Database database) : IRdbValueSink, IModuleValueSink
 
         Create();
         for (var index = 0; index < _count; index++)
+        {
             new SetEditor(_location).Add(new Element(Intset.Get(intset, index)));
+        }
     }
 
     /// <inheritdoc/>
@@ -113,17 +137,25 @@ public class ValueLoader(Database database) : IRdbValueSink, IModuleValueSink
     public void OnField(ReadOnlySpan<byte> field, ReadOnlySpan<byte> value)
     {
         if (_isSkipped)
+        {
             return;
+        }
+
         Create();
         if (!new HashEditor(_location).Set(field, value))
+        {
             throw Twice("field of a hash");
+        }
     }
 
     /// <inheritdoc/>
     public void OnFields(ReadOnlySpan<byte> listpack)
     {
         if (_isSkipped)
+        {
             return;
+        }
+
         if (_count <= Limits.HashMaxListpackEntries && _duplicates.AreSoundFields(listpack, Limits.HashMaxListpackValue))
         {
             Create(ValueLayout.Packed, listpack);
@@ -144,7 +176,10 @@ public class ValueLoader(Database database) : IRdbValueSink, IModuleValueSink
     public void OnExpiringField(ReadOnlySpan<byte> field, ReadOnlySpan<byte> value, long expireAtMs)
     {
         if (_isSkipped)
+        {
             return;
+        }
+
         OnField(field, value);
         new HashEditor(_location).SetExpiry(field, expireAtMs);
     }
@@ -153,7 +188,10 @@ public class ValueLoader(Database database) : IRdbValueSink, IModuleValueSink
     public void OnExpiringFields(ReadOnlySpan<byte> listpack)
     {
         if (_isSkipped)
+        {
             return;
+        }
+
         if (_count <= Limits.HashMaxListpackEntries && ExpiringListpack.IsInOrder(listpack) && _duplicates.AreSoundExpiringFields(listpack, Limits.HashMaxListpackValue))
         {
             Create(ValueLayout.ExpiringPacked, listpack);
@@ -169,7 +207,10 @@ public class ValueLoader(Database database) : IRdbValueSink, IModuleValueSink
             OnField(field, Listpack.Get(listpack, valueAt).AsBytes(valueScratch));
             var expireAtMs = ExpiringListpack.ExpiryOf(listpack, at);
             if (expireAtMs != Database.NoExpiry)
+            {
                 new HashEditor(_location).SetExpiry(field, expireAtMs);
+            }
+
             at = Listpack.Next(listpack, Listpack.Behind(listpack, valueAt));
         }
     }
@@ -181,21 +222,32 @@ public class ValueLoader(Database database) : IRdbValueSink, IModuleValueSink
     public void OnScored(ReadOnlySpan<byte> member, double score)
     {
         if (_isSkipped)
+        {
             return;
+        }
+
         Create();
         var editor = new SortedSetEditor(_location);
         if (editor.Find(member).Exists)
+        {
             throw Twice("member of a sorted set");
+        }
+
         editor.Add(member, score);
         if (editor.View.Count == _count)
+        {
             editor.PackIfSmall();
+        }
     }
 
     /// <inheritdoc/>
     public void OnScoredMembers(ReadOnlySpan<byte> listpack)
     {
         if (_isSkipped)
+        {
             return;
+        }
+
         if (_count <= Limits.ZsetMaxListpackEntries && ScoreOrder.IsSorted(listpack)
             && _duplicates.AreSoundMembers(listpack, Limits.ZsetMaxListpackValue))
         {
@@ -218,7 +270,10 @@ public class ValueLoader(Database database) : IRdbValueSink, IModuleValueSink
     {
         Begin(DataType.Stream, key, 0, facts);
         if (_isSkipped)
+        {
             return;
+        }
+
         Create();
         _stream.Begin(_location);
     }
@@ -227,83 +282,111 @@ public class ValueLoader(Database database) : IRdbValueSink, IModuleValueSink
     public void OnStreamNode(RdbStreamId master, ReadOnlySpan<byte> listpack, int count)
     {
         if (!_isSkipped)
+        {
             _stream.AddNode(master, listpack, count);
+        }
     }
 
     /// <inheritdoc/>
     public void OnStreamState(in RdbStreamState state)
     {
         if (!_isSkipped)
+        {
             _stream.SetState(state);
+        }
     }
 
     /// <inheritdoc/>
     public void OnStreamGroup(ReadOnlySpan<byte> name, RdbStreamId lastId, long? entriesRead)
     {
         if (!_isSkipped)
+        {
             _stream.AddGroup(name, lastId, entriesRead);
+        }
     }
 
     /// <inheritdoc/>
     public void OnStreamPending(RdbStreamId id, long deliveredAtMs, ulong deliveries)
     {
         if (!_isSkipped)
+        {
             _stream.AddPending(id, deliveredAtMs, deliveries);
+        }
     }
 
     /// <inheritdoc/>
     public void OnStreamConsumer(ReadOnlySpan<byte> name, long seenAtMs, long? activeAtMs)
     {
         if (!_isSkipped)
+        {
             _stream.AddConsumer(name, seenAtMs, activeAtMs);
+        }
     }
 
     /// <inheritdoc/>
     public void OnStreamConsumerPending(RdbStreamId id)
     {
         if (!_isSkipped)
+        {
             _stream.AssignPending(id);
+        }
     }
 
     /// <inheritdoc/>
     public void OnStreamNacked(RdbStreamId id)
     {
         if (!_isSkipped)
+        {
             _stream.AddNacked(id);
+        }
     }
 
     /// <inheritdoc/>
     public void OnStreamIdempotencyLimits(ulong durationSeconds, ulong maxSize)
     {
         if (!_isSkipped)
+        {
             _stream.SetIdempotencyLimits(durationSeconds, maxSize);
+        }
     }
 
     /// <inheritdoc/>
     public void OnStreamIdempotentId(ReadOnlySpan<byte> producer, ReadOnlySpan<byte> name, RdbStreamId entryId)
     {
         if (!_isSkipped)
+        {
             _stream.AddIdempotentId(producer, name, entryId);
+        }
     }
 
     /// <inheritdoc/>
     public void OnStreamIdempotencyCounters(ulong added, ulong duplicates)
     {
         if (!_isSkipped)
+        {
             _stream.SetIdempotencyCounters(added, duplicates);
+        }
     }
 
     /// <inheritdoc/>
     public void EndValue()
     {
         if (_isCreated && _type == DataType.Stream)
+        {
             _stream.End();
+        }
+
         if (_isCreated)
+        {
             OnLoaded(_location.Entry, _facts);
+        }
+
         _location = default;
         _isCreated = false;
         if (_key.Length > LargestReserve)
+        {
             _key = [];
+        }
     }
 
     ModuleOperations? IModuleValueSink.FindModule(string name) => ValueTypes.FindModule(name);
@@ -312,13 +395,18 @@ public class ValueLoader(Database database) : IRdbValueSink, IModuleValueSink
     {
         Begin(type.Type, key, 0, facts);
         if (_isSkipped)
+        {
             return;
+        }
+
         CheckIsNew();
         try
         {
             type.Load(Database, key, fields);
             if (!fields.IsEmpty)
+            {
                 throw new InvalidDataException("it has too many fields");
+            }
         }
         catch (InvalidDataException problem)
         {
@@ -345,9 +433,15 @@ public class ValueLoader(Database database) : IRdbValueSink, IModuleValueSink
     {
         _isSkipped = Skips(facts);
         if (_isSkipped)
+        {
             return;
+        }
+
         if (_key.Length < key.Length)
+        {
             _key = new byte[Math.Max(key.Length, 256)];
+        }
+
         key.CopyTo(_key);
         (_keyLength, _type, _count, _facts) = (key.Length, type, count, facts);
     }
@@ -362,14 +456,19 @@ public class ValueLoader(Database database) : IRdbValueSink, IModuleValueSink
     private void CheckIsNew()
     {
         if (Database.Find(Key).Exists)
+        {
             throw Twice("key");
+        }
     }
 
     private void OnCreated()
     {
         _isCreated = true;
         if (_facts.ExpireAtMs == RdbKeyMetadata.None)
+        {
             return;
+        }
+
         Database.SetExpiry(Key, _facts.ExpireAtMs);
         _location = Database.LocationOf(Database.Find(Key));
     }
@@ -378,7 +477,10 @@ public class ValueLoader(Database database) : IRdbValueSink, IModuleValueSink
     private void Create()
     {
         if (_isCreated)
+        {
             return;
+        }
+
         CheckIsNew();
         var collection = (ICollectionOperations)ValueTypes.Of(_type);
         _location = collection.CreateEmpty(Database, Key);

@@ -40,9 +40,13 @@ internal sealed class ValueWriter(RdbOutput output, long plainLength = EncodingL
     void IValueOutput.String(Element element)
     {
         if (element.IsInteger)
+        {
             output.String(element.Integer);
+        }
         else
+        {
             output.String(element.Text);
+        }
     }
 
     void IValueOutput.Listpack(ReadOnlySpan<byte> entries, int count) => output.String(_buffer.Wrap(entries, count));

@@ -12,7 +12,10 @@ public static class OverwriteRules
     {
         // A leader has every acknowledged write of earlier epochs, and every write of its own epoch.
         if (own is not { HasKeys: true, Position: { Epoch: > 0 } position } || master >= position)
+        {
             return null;
+        }
+
         var other = master.Epoch == 0 ? "leads no quorum" : string.Create(CultureInfo.InvariantCulture, $"is at epoch {master.Epoch}, offset {master.Offset}");
         return string.Create(CultureInfo.InvariantCulture, $"Full resynchronisation refused: this node has data up to epoch {position.Epoch}, offset {position.Offset}, and the master {other}. ")
             + "To let the node with the most data lead, see SENTINEL ACCEPT-DATA-LOSS <master-name> DRYRUN. To discard this node's data, stop it and move its files away.";
@@ -25,13 +28,20 @@ public static class OverwriteRules
     public static bool MayLoseWrites(QuorumMemberState own, long masterEpoch, bool isSameHistory)
     {
         if (masterEpoch == 0)
+        {
             return own.Epoch > 0;
+        }
+
         if (EpochGeneration.IsLossAcceptedBetween(own.Epoch, masterEpoch))
+        {
             return true;
+        }
 
         // Keys from before the node's first mark were never under the protection of the quorum.
         if (own.Epoch == 0)
+        {
             return !own.IsOn;
+        }
 
         // Two replication ids in one epoch: the shard may have been bootstrapped a second time.
         return masterEpoch <= own.Epoch && !isSameHistory;

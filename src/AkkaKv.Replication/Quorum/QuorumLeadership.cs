@@ -79,7 +79,9 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
         foreach (var follower in _followers.Values)
         {
             if (follower.CountsFrom <= follower.Acked && IsMember(follower.Name))
+            {
                 count++;
+            }
         }
 
         return count;
@@ -102,13 +104,18 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
         {
             // A replica confirms nothing during a full resynchronisation, which has its own timeout.
             if (follower.HasSpoken || follower.Acked < 0)
+            {
                 _contact.Hear(follower.Name);
+            }
+
             follower.HasSpoken = false;
         }
 
         IsCutOff = Members.Count(name => !_contact.IsSilent(name)) < Majority;
         if (!IsMarked && CountVotes(needsWhole: false) >= Majority)
+        {
             _majoritySince ??= _contact.ElapsedMs;
+        }
     }
 
     /// <summary>Sets the declared members after a configuration change.</summary>
@@ -143,14 +150,25 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
     public void RecordPosition(ReplicaHandshake handshake, SyncDecision decision, long offset)
     {
         if (handshake.Member is not { } member)
+        {
             return;
+        }
+
         var isKnown = declared.Contains(member.Name) || standing.Members.Contains(member.Name);
         if (isKnown)
+        {
             _contact.Hear(member.Name);
+        }
+
         if (IsMarked || Epoch == 0 || handshake.HeardInEpoch != Epoch)
+        {
             return;
+        }
+
         if (isKnown)
+        {
             _newestHeard = Math.Max(_newestHeard, member.Position.Epoch);
+        }
 
         // A replica that can resync partially has a prefix of our log.
         if (decision.IsContinue || !HasMore(member, standing.At(offset)))
@@ -168,9 +186,15 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
     private bool HasMore(QuorumMemberHello member, DataPosition own)
     {
         if (member.Position.Epoch > 0 || own.Epoch > 0)
+        {
             return member.Position > own;
+        }
+
         if (member.HasKeys != HasKeys)
+        {
             return member.HasKeys;
+        }
+
         return member.Position.Offset > own.Offset && !(HasKeys && own.Offset == 0);
     }
 
@@ -188,12 +212,17 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
     public void Attach(long number, ReplicaHandshake handshake)
     {
         if (handshake.Member is not { } member)
+        {
             return;
+        }
+
         foreach (var (former, follower) in _followers)
         {
             // The member may have lost writes that it confirmed on its previous connection.
             if (follower.Name == member.Name)
+            {
                 _followers.Remove(former);
+            }
         }
 
         _followers[number] = new Follower(member.Name, member.Token) { CountsFrom = member.IsWhole && handshake.HeardInEpoch == Epoch ? 0 : long.MaxValue };
@@ -206,18 +235,29 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
     public void Acknowledge(long number, long offset)
     {
         if (_followers.TryGetValue(number, out var follower))
+        {
             (follower.Acked, follower.HasSpoken) = (Math.Max(follower.Acked, offset), true);
+        }
     }
 
     /// <summary>The mark to append to the stream now, or null. The caller then calls <see cref="Marked"/>.</summary>
     public QuorumMark? NextMark()
     {
         if (Epoch == 0)
+        {
             return null;
+        }
+
         if (!IsMarked)
+        {
             return Epoch >= EpochMin && IsElected() ? new QuorumMark(Epoch, Members) : null;
+        }
+
         if (FindNewcomer() is { } newcomer)
+        {
             return new QuorumMark(Epoch, Members, newcomer.Token);
+        }
+
         return IsServing && CommittedOffset >= _changedAt && NextMembers() is { } members ? new QuorumMark(Epoch, members) : null;
     }
 
@@ -225,17 +265,24 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
     private List<string>? NextMembers()
     {
         if (AreMembersAsDeclared())
+        {
             return null;
+        }
+
         foreach (var name in declared)
         {
             if (!IsMember(name) && (name == standing.Name || ConfirmedBy(name) >= _markedAt))
+            {
                 return [.. Members, name];
+            }
         }
 
         foreach (var name in Members)
         {
             if (!declared.Contains(name) && declared.All(IsMember))
+            {
                 return [.. Members.Where(member => member != name)];
+            }
         }
 
         return null;
@@ -246,7 +293,9 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
         for (var index = 0; index < declared.Count; index++)
         {
             if (!IsMember(declared[index]))
+            {
                 return false;
+            }
         }
 
         return declared.Count == Members.Count;
@@ -257,9 +306,14 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
     {
         standing.Lead(mark);
         if (!IsMarked)
+        {
             _markedAt = offset;
+        }
         else if (mark.Readmitted.Length > 0 && FindNewcomer() is { } newcomer)
+        {
             newcomer.CountsFrom = offset;
+        }
+
         _changedAt = offset;
     }
 
@@ -268,13 +322,21 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
     public void Count(long ownOffset)
     {
         if (!IsMarked)
+        {
             return;
+        }
+
         Span<long> confirmed = stackalloc long[Members.Count];
         for (var index = 0; index < confirmed.Length; index++)
+        {
             confirmed[index] = Members[index] == standing.Name ? ownOffset : ConfirmedBy(Members[index]);
+        }
+
         confirmed.Sort();
         if (confirmed[^Majority] is var offset && offset >= _markedAt)
+        {
             CommittedOffset = Math.Max(CommittedOffset, offset);
+        }
     }
 
     private long ConfirmedBy(string name)
@@ -282,7 +344,9 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
         foreach (var follower in _followers.Values)
         {
             if (follower.Name == name && follower.Acked >= follower.CountsFrom)
+            {
                 return follower.Acked;
+            }
         }
 
         return -1;
@@ -292,9 +356,14 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
     private bool IsElected()
     {
         if (!IsBootstrapping && CountVotes(needsWhole: true) >= Majority)
+        {
             return true;
+        }
+
         if (_hasPast || _superiors.Any(IsAwaited))
+        {
             return false;
+        }
 
         // If no member has more data, there is nothing to wait for. This also completes a bootstrap that was interrupted after its first mark.
         var votes = CountVotes(needsWhole: false);
@@ -311,7 +380,9 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
         foreach (var (name, isWhole) in _votes)
         {
             if (IsMember(name) && (isWhole || !needsWhole))
+            {
                 count++;
+            }
         }
 
         return count;
@@ -323,7 +394,9 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
         foreach (var follower in _followers.Values)
         {
             if (follower.CountsFrom == long.MaxValue && follower.Acked >= 0)
+            {
                 return follower;
+            }
         }
 
         return null;
@@ -336,7 +409,9 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
         for (var index = 0; index < members.Count; index++)
         {
             if (members[index] == name)
+            {
                 return true;
+            }
         }
 
         return false;

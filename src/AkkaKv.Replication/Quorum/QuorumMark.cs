@@ -30,14 +30,23 @@ public sealed record QuorumMark(long Epoch, IReadOnlyList<string> Members, strin
     public static QuorumMark? TryRead(ReadOnlySpan<byte> ability)
     {
         if (!ability.StartsWith(Prefix))
+        {
             return null;
+        }
+
         ability = ability[Prefix.Length..];
         if (!Utf8Parser.TryParse(ability, out long epoch, out var used) || used == ability.Length || ability[used] != ':')
+        {
             return null;
+        }
+
         ability = ability[(used + 1)..];
         var end = ability.IndexOf((byte)':');
         if (end < 0)
+        {
             return null;
+        }
+
         var members = Encoding.UTF8.GetString(ability[(end + 1)..]);
         return new QuorumMark(epoch, members.Length == 0 ? [] : members.Split(','), Encoding.UTF8.GetString(ability[..end]));
     }

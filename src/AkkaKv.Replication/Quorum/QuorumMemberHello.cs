@@ -24,7 +24,10 @@ public sealed record QuorumMemberHello(string Name, DataPosition Position, bool 
     public static QuorumMemberHello? TryRead(ReadOnlySpan<byte> ability)
     {
         if (!ability.StartsWith("quorum-member:"u8))
+        {
             return null;
+        }
+
         var words = Encoding.UTF8.GetString(ability[Prefix.Length..]).Split(':', 5);
         return words.Length == 5 && TryNumber(words[0], out var epoch) && TryNumber(words[1], out var offset)
             ? new QuorumMemberHello(words[4], new DataPosition(epoch, offset), words[2] == "1", words[3]) { HasKeys = words[2] == "2" }

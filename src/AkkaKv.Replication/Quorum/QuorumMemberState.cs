@@ -34,7 +34,9 @@ public sealed class QuorumMemberState(string name)
     public void Loaded(long offset)
     {
         if (_offsetMax != long.MaxValue)
+        {
             _offsetMax = offset;
+        }
     }
 
     /// <summary>Unfreezes the reported offset, because the node now continues a master's history.</summary>
@@ -73,7 +75,10 @@ public sealed class QuorumMemberState(string name)
     public void DataReplaced(long masterEpoch, IReadOnlyList<string> members)
     {
         if (members.Count > 0)
+        {
             Members = members;
+        }
+
         (Epoch, IsWhole) = (masterEpoch, IsWhole && masterEpoch > 0);
         Continue();
     }

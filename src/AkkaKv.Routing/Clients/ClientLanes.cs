@@ -27,9 +27,15 @@ internal sealed class ClientLanes(RoutedClient client)
     public ShardLane Of(RoutedShard shard)
     {
         if (Home?.Shard == shard)
+        {
             return Home;
+        }
+
         if (!_byShard.TryGetValue(shard.Index, out var lane))
+        {
             _lanes.Add(_byShard[shard.Index] = lane = new ShardLane(client, shard));
+        }
+
         return lane;
     }
 
@@ -37,18 +43,29 @@ internal sealed class ClientLanes(RoutedClient client)
     public void Maintain()
     {
         if (Home?.Shard is not { HasSlots: true, IsUp: true })
+        {
             MoveHome(Shards.PickLive(client.Id) ?? (Home?.Shard is { HasSlots: true } kept ? kept : Shards.All.FirstOrDefault(shard => shard.HasSlots)));
+        }
+
         if (Home is null)
+        {
             return;
+        }
+
         Home.Connect();
         IsAdmitted = (IsAdmitted || Home.Own is { IsUsable: true }) && !client.IsDismissed;
         WasAdmitted |= IsAdmitted;
         if (!client.State.NeedsAllShards)
+        {
             return;
+        }
+
         foreach (var shard in Shards.All)
         {
             if (shard.IsInUse)
+            {
                 Of(shard).Connect();
+            }
         }
     }
 
@@ -65,17 +82,25 @@ internal sealed class ClientLanes(RoutedClient client)
         }
 
         if (!connection.WasReady)
+        {
             return;
+        }
+
         IsAdmitted &= !connection.Lane.IsHome;
         client.Notices.FlushCache();
         if (!connection.Shard.IsInUse)
+        {
             return;
+        }
+
         client.Notices.BeginFailover(connection.Shard);
 
         // Client libraries restore all this state when they reconnect. A master that announces its handover has sent the scripts to its successor.
         var losesScripts = state.UsesScripts && !connection.IsTrusted && !(connection.HasItsId && connection.RetiredUntilMs is not null);
         if (connection.IsTunnel || state.IsMonitor || state.RedirectsTracking || (state.IsTracking && !state.IsResp3) || losesScripts)
+        {
             client.Dismiss(RouterErrorKind.StateLost);
+        }
     }
 
     /// <summary>Closes all own connections but one.</summary>
@@ -84,14 +109,19 @@ internal sealed class ClientLanes(RoutedClient client)
         foreach (var lane in _lanes)
         {
             if (except is null || lane.Own != except)
+            {
                 lane.Disconnect();
+            }
         }
     }
 
     private void MoveHome(RoutedShard? shard)
     {
         if (shard is null || shard == Home?.Shard)
+        {
             return;
+        }
+
         Home?.Own?.SetHome(false);
         Home = Of(shard);
         Home.Own?.SetHome(true);

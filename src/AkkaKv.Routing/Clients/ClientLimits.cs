@@ -42,7 +42,9 @@ internal sealed class ClientLimits(RoutedClient client)
     public static void CloseLargest(RouterLoop loop)
     {
         if (loop.Clients.MaxBy(client => client.Limits._countedBytes) is { Limits._countedBytes: > 0 } largest)
+        {
             largest.Limits.CloseFor(RouterErrorKind.MemoryLimit, "all clients together exceed akkakv.router.max-bytes, and it uses the most memory");
+        }
     }
 
     public bool HasRoomOnShared(Request request) => client.Lanes.InFlight + request.Count <= _window;
@@ -51,11 +53,17 @@ internal sealed class ClientLimits(RoutedClient client)
     public void OnReply(int length, int count)
     {
         if (length > SharedBytesMax)
+        {
             (_window, _smallRepliesDue) = (WindowMin, SmallRepliesToShare);
+        }
         else if (_smallRepliesDue > 0)
+        {
             _smallRepliesDue = Math.Max(0, _smallRepliesDue - count);
+        }
         else
+        {
             _window = Math.Min(WindowMax, _window + count);
+        }
     }
 
     /// <summary>Whether to stop reading replies from a connection. Replies that are smaller than their requests are always read, since that frees memory.</summary>
@@ -63,10 +71,16 @@ internal sealed class ClientLimits(RoutedClient client)
     {
         // Other clients wait for the few bytes that end this one's change.
         if (client.Turn.IsInLine)
+        {
             return false;
+        }
+
         var allowed = PauseBytes + client.Queue.RequestBytes;
         if (client.UnsentBytes > allowed && !client.State.Listens)
+        {
             return true;
+        }
+
         return client.Queue.ReplyBytes > allowed && connection.NextAwaited is { } next && next.Root != client.Queue.Head && !client.Forwarder.NeedsRecovery;
     }
 
@@ -75,14 +89,23 @@ internal sealed class ClientLimits(RoutedClient client)
     {
         var held = client.HeldBytes;
         if (held < CountedStep && _countedBytes == 0)
+        {
             return;
+        }
+
         Count(held - (held % CountedStep));
         if (held > Loop.Limits.ClientBytesMax)
+        {
             CloseFor(RouterErrorKind.MemoryLimit, "its requests and replies take more than akkakv.router.client-bytes");
+        }
         else if (client.State.MustLogIn && client.UnsentBytes > PauseBytes)
+        {
             CloseFor(RouterErrorKind.OutputLimit, "it has not logged in, and does not read its output");
+        }
         else
+        {
             CheckOutput();
+        }
     }
 
     /// <summary>Applies the limits that depend on time.</summary>
@@ -112,7 +135,9 @@ internal sealed class ClientLimits(RoutedClient client)
     {
         var limit = client.State.IsSubscribed ? Loop.Settings.PubSub : Loop.Settings.Normal;
         if (_output.MustDisconnect(limit, client.UnsentBytes + client.Queue.ReplyBytes, Loop.NowMs))
+        {
             CloseFor(RouterErrorKind.OutputLimit, "it does not read its output, which is more than client-output-buffer-limit allows");
+        }
     }
 
     private void CloseFor(RouterErrorKind kind, string reason)

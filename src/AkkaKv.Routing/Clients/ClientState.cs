@@ -144,15 +144,22 @@ internal sealed class ClientState
     private List<OwnedArguments> ApplyHello(in Arguments hello)
     {
         if (hello.Count == 1)
+        {
             return [];
+        }
+
         IsResp3 = hello.Is(1, "3"u8);
         List<OwnedArguments> changes = [_settings["hello"] = RouterRequestBuilder.Of("HELLO", hello.Text(1))];
         for (var i = 2; i + 1 < hello.Count; i += 2)
         {
             if (hello.Is(i, "AUTH"u8) && i + 2 < hello.Count)
+            {
                 Auth = RouterRequestBuilder.Of("AUTH", hello.Text(++i), hello.Text(i + 1));
+            }
             else
+            {
                 changes.Add(_settings["client|setname"] = RouterRequestBuilder.Of("CLIENT", "SETNAME", hello.Text(i + 1)));
+            }
         }
 
         return changes;
@@ -177,7 +184,10 @@ internal sealed class ClientState
         }
 
         if (!words.Is(2, "ON"u8))
+        {
             return;
+        }
+
         _tracking.Add(request);
         Bytes += request.Size;
     }
@@ -195,7 +205,9 @@ internal sealed class ClientState
         {
             var name = request.Text(i);
             if (isAdding ? set.Add(name) : set.Remove(name))
+            {
                 Bytes += isAdding ? SizeOf(name) : -SizeOf(name);
+            }
         }
 
         IsSubscribed = Array.Exists(_subscriptions, names => names.Count > 0);
@@ -207,7 +219,10 @@ internal sealed class ClientState
     private void Reset()
     {
         foreach (var kind in _settings.Keys.Where(kind => kind is not ("lib-name" or "lib-ver")).ToArray())
+        {
             _settings.Remove(kind);
+        }
+
         _tracking.Clear();
         Array.ForEach(_subscriptions, names => names.Clear());
         (Auth, CachingWord, Bytes) = (null, null, 0);

@@ -55,9 +55,14 @@ internal sealed class DedicatedConnection(ShardLane lane, MasterAddress address)
     {
         var position = end;
         if (IsTunnel)
+        {
             Client.Replies.OnPush(this, buffer.AsSpan(start, end - start));
+        }
         else
+        {
             position = base.OnInput(buffer, start, end);
+        }
+
         IsPaused = Client.Limits.MustPause(this);
         return position;
     }
@@ -65,7 +70,10 @@ internal sealed class DedicatedConnection(ShardLane lane, MasterAddress address)
     public void ResumeIfPossible()
     {
         if (!IsPaused || Client.Limits.MustPause(this))
+        {
             return;
+        }
+
         IsPaused = false;
         Socket?.ResumeInput();
     }
@@ -74,7 +82,10 @@ internal sealed class DedicatedConnection(ShardLane lane, MasterAddress address)
     public void SetHome(bool isHome)
     {
         if (isHome == _isHome || !IsIntroduced || !IsTrusted)
+        {
             return;
+        }
+
         _isHome = isHome;
         Ask(RouterRequestBuilder.Routed("HOME", isHome ? "YES" : "NO").View);
     }
@@ -87,7 +98,10 @@ internal sealed class DedicatedConnection(ShardLane lane, MasterAddress address)
         {
             // Ignore a slow master's answer if another master has accepted a newer login meanwhile.
             if (logins == Client.State.LoginCount)
+            {
                 Client.State.SetUser(reply.IsNull ? null : Encoding.Latin1.GetString(reply[0].Bytes), !reply.IsNull && reply[1].Integer != 0, Loop.NowMs);
+            }
+
             then();
         });
     }
@@ -98,15 +112,21 @@ internal sealed class DedicatedConnection(ShardLane lane, MasterAddress address)
     public void Probe()
     {
         if (IsUsable && IsTrusted && !IsChanging)
+        {
             Require(RouterRequestBuilder.Routed("WHOAMI"));
+        }
     }
 
     public void RepeatLogin()
     {
         if (IsTrusted && Client.State.User is { } user)
+        {
             Require(RouterRequestBuilder.LogIn(user, Client.State.HasPassword, Loop.NowMs - Client.State.LoggedInAtMs));
+        }
         else if (Client.State.Auth is { } auth)
+        {
             Require(auth);
+        }
     }
 
     /// <summary>Replays a request that sets connection state. A master that trusts the router skips the ACL check, except for subscriptions and MONITOR, for which the user may have lost permission.</summary>
@@ -121,13 +141,21 @@ internal sealed class DedicatedConnection(ShardLane lane, MasterAddress address)
     public void Load(RouterScript script)
     {
         if (!IsTrusted || !(_scripts ??= []).Add(script))
+        {
             return;
+        }
+
         if (_scripts.Count > LoadedScriptsMax)
+        {
             _scripts = [script];
+        }
+
         Ask(RouterRequestBuilder.Routed("SCRIPT", new OwnedArguments(script.Text).View).View, reply =>
         {
             if (reply.IsError)
+            {
                 _scripts.Remove(script);
+            }
         });
     }
 
@@ -136,16 +164,29 @@ internal sealed class DedicatedConnection(ShardLane lane, MasterAddress address)
         var state = Client.State;
         RepeatLogin();
         foreach (var setting in state.Settings)
+        {
             Repeat(setting);
+        }
+
         if (!IsTrusted && lane.IsHome)
+        {
             state.ForgetUser();
+        }
         else if (IsTrusted && !state.IsUserKnown)
+        {
             AskForUser(Client.Schedule);
+        }
+
         SetHome(lane.IsHome);
         foreach (var subscription in state.Subscriptions)
+        {
             Repeat(subscription, frames: subscription.View.Count - 1);
+        }
+
         if (state.IsMonitor)
+        {
             Repeat(RouterRequestBuilder.Of("MONITOR"));
+        }
     }
 
     protected override void OnTrusted(bool wasDismissed, bool isReplica) => lane.OnTrusted(this, wasDismissed, isReplica);
@@ -166,7 +207,10 @@ internal sealed class DedicatedConnection(ShardLane lane, MasterAddress address)
     protected override bool TryTakePush(ReadOnlySpan<byte> frame)
     {
         if (!MayBePush(frame[0]))
+        {
             return false;
+        }
+
         var word = FirstWord(frame);
         var isPush = frame[0] switch
         {
@@ -175,7 +219,10 @@ internal sealed class DedicatedConnection(ShardLane lane, MasterAddress address)
             _ => frame[0] == '>' || word.EndsWith("message"u8),
         };
         if (isPush)
+        {
             Client.Replies.OnPush(this, frame);
+        }
+
         return isPush;
     }
 
@@ -184,7 +231,10 @@ internal sealed class DedicatedConnection(ShardLane lane, MasterAddress address)
     {
         var rest = frame[(frame.IndexOf((byte)'\n') + 1)..];
         if (rest is not [(byte)'$', not (byte)'-', ..])
+        {
             return default;
+        }
+
         rest = rest[(rest.IndexOf((byte)'\n') + 1)..];
         return rest[..rest.IndexOf((byte)'\r')];
     }
@@ -204,7 +254,10 @@ internal sealed class DedicatedConnection(ShardLane lane, MasterAddress address)
             }
 
             if (!RouterErrors.IsTransient(reply.Text))
+            {
                 Client.Dismiss(RouterErrorKind.StateLost);
+            }
+
             Close();
         });
     }

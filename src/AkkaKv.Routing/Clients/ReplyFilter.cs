@@ -21,11 +21,18 @@ internal sealed class ReplyFilter
             return "+OK\r\n"u8;
         }
         if (Ascii.EqualsIgnoreCase(request[2], "OFF"u8))
+        {
             _isOff = true;
+        }
         else if (Ascii.EqualsIgnoreCase(request[2], "SKIP"u8))
+        {
             _skipsNext = !_isOff;
+        }
         else
+        {
             return _isOff ? default : "-ERR syntax error\r\n"u8;
+        }
+
         return default;
     }
 

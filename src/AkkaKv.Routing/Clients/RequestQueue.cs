@@ -21,9 +21,14 @@ internal sealed class RequestQueue(RequestPool pool)
     public void Add(Request request)
     {
         if (Tail is null)
+        {
             Head = request;
+        }
         else
+        {
             Tail.Next = request;
+        }
+
         Tail = request;
         NextToSend ??= request;
         RequestBytes += request.HeldBytes;
@@ -33,7 +38,10 @@ internal sealed class RequestQueue(RequestPool pool)
     public void Split(Request group)
     {
         if (group.Count == 1)
+        {
             return;
+        }
+
         var (members, last, behind) = (pool.ParseAll(group), group, group.Next);
         for (var i = 1; i < members.Count; i++)
         {
@@ -44,7 +52,10 @@ internal sealed class RequestQueue(RequestPool pool)
 
         last.Next = behind;
         if (Tail == group)
+        {
             Tail = last;
+        }
+
         (group.Command, group.Count) = (RoutedCommand.Of(members[0]), 1);
         group.Bytes.Truncate(members[0].Raw.Length);
     }
@@ -54,9 +65,15 @@ internal sealed class RequestQueue(RequestPool pool)
         var head = Head!;
         Head = head.Next;
         if (Head is null)
+        {
             Tail = null;
+        }
+
         if (NextToSend == head)
+        {
             NextToSend = Head;
+        }
+
         Release(head);
     }
 
@@ -64,20 +81,34 @@ internal sealed class RequestQueue(RequestPool pool)
     public void RemoveFrom(Request? first)
     {
         if (first is null)
+        {
             return;
+        }
+
         Request? last = null;
         for (var request = Head; request != first; request = request.Next)
+        {
             last = request ?? throw new InvalidOperationException("The request is not in the queue.");
+        }
+
         if (last is null)
+        {
             Head = null;
+        }
         else
+        {
             last.Next = null;
+        }
+
         Tail = last;
         while (first is not null)
         {
             var next = first.Next;
             if (NextToSend == first)
+            {
                 NextToSend = null;
+            }
+
             Release(first);
             first = next;
         }
@@ -115,7 +146,10 @@ internal sealed class RequestQueue(RequestPool pool)
     {
         var count = 0;
         for (var request = NextToSend; request is not null; request = request.Next)
+        {
             count += request.State == RequestState.Unsent ? request.Count : 0;
+        }
+
         return count;
     }
 

@@ -99,23 +99,36 @@ internal sealed class RoutedClient : RouterEndpoint
     public override int OnInput(byte[] buffer, int start, int end)
     {
         if (_takesNoRequests || IsGone)
+        {
             return end;
+        }
 
         _parser.Unauthenticated = State.MustLogIn || IsLoginPending;
         _parser.BulkLengthMax = Loop.Settings.BulkLengthMax;
         _parser.MultibulkMax = Loop.Settings.InputBytesMax / RequestLimits.ItemBytesMin;
         (ActiveAtMs, HasWritesInInput) = (Loop.NowMs, false);
         if (!Loop.Shards.HasSlots && !_parser.Unauthenticated)
+        {
             start += TakeGroups(buffer.AsSpan(start..end));
+        }
+
         var status = _parser.Parse(buffer, start, end, _batch, out var consumed);
         for (var i = 0; i < _batch.Count && !_takesNoRequests; i++)
+        {
             Take(_batch[i]);
+        }
+
         _batch.Clear();
         _unparsedBytes = end - consumed;
         if (status == ParseStatus.Error && !_takesNoRequests)
+        {
             OnProtocolError();
+        }
         else if (_unparsedBytes > Loop.Settings.InputBytesMax)
+        {
             _takesNoRequests = true;
+        }
+
         _isPaused = _waitsForLogin || !Limits.WantsRequests;
         Schedule();
         return consumed;
@@ -140,7 +153,10 @@ internal sealed class RoutedClient : RouterEndpoint
     public void Schedule()
     {
         if (_isDue)
+        {
             return;
+        }
+
         _isDue = true;
         Loop.Schedule(this);
     }
@@ -156,12 +172,18 @@ internal sealed class RoutedClient : RouterEndpoint
     public void Advance()
     {
         if (IsGone)
+        {
             return;
+        }
+
         _socketBytes = _socket?.UnsentBytes ?? 0;
         do
         {
             if (_needsReview)
+            {
                 ReviewNow();
+            }
+
             Forwarder.Advance();
             Replies.Emit();
         }
@@ -174,9 +196,14 @@ internal sealed class RoutedClient : RouterEndpoint
         _isDue = false;
         Limits.Check();
         if (IsGone)
+        {
             return;
+        }
+
         if (_needsReview)
+        {
             Schedule();
+        }
 
         // Keep the client, and so its limits, until the last of a large output is sent.
         var isAnswered = _takesNoRequests && Queue.Head is null;
@@ -187,20 +214,32 @@ internal sealed class RoutedClient : RouterEndpoint
         }
 
         if (_socket is null)
+        {
             Output.Clear();
+        }
+
         _socket?.Send(Output);
         _socketBytes = _socket?.UnsentBytes ?? 0;
         if (isAnswered && _socketBytes == 0)
+        {
             Schedule();
+        }
+
         if (IsDismissed)
+        {
             Loop.ReviewAtTick(this);
+        }
+
         Resume();
     }
 
     public void Cron()
     {
         if (_unreportedCommand is { } command)
+        {
             Lanes.Home?.Shard.Control?.NoteActivity(Id, command.Name);
+        }
+
         _unreportedCommand = null;
         _socketBytes = _socket?.UnsentBytes ?? 0;
         Limits.Cron();
@@ -219,9 +258,15 @@ internal sealed class RoutedClient : RouterEndpoint
     public void Dismiss(RouterErrorKind? reason)
     {
         if (IsDismissed)
+        {
             return;
+        }
+
         if (reason is { } kind)
+        {
             Loop.Statistics.Count(kind);
+        }
+
         (_dismissedUntilMs, _takesNoRequests) = (Loop.NowMs + DismissalMs, true);
         Review();
     }
@@ -267,7 +312,10 @@ internal sealed class RoutedClient : RouterEndpoint
         Add(request);
         var command = _unreportedCommand = request.Command;
         if (command.Rule.To != RouteTo.Router)
+        {
             return;
+        }
+
         _isInTransaction = command.Action is RouterAction.Multi or RouterAction.Watch
             || (_isInTransaction && command.Action is not (RouterAction.Exec or RouterAction.Discard or RouterAction.Reset or RouterAction.Unwatch));
         _takesNoRequests = command.Action == RouterAction.Quit || (Loop.IsDraining && !_isInTransaction);
@@ -277,7 +325,10 @@ internal sealed class RoutedClient : RouterEndpoint
     {
         _waitsForLogin = _parser.IsErrorOfUnauthenticated && (Queue.Head is not null || IsLoginPending);
         if (_waitsForLogin)
+        {
             return;
+        }
+
         var error = Loop.Requests.TakeEmpty();
         (error.State, error.ArrivedAtNanoseconds) = (RequestState.Answered, Loop.NowNanoseconds);
         Queue.Add(error);
@@ -290,9 +341,15 @@ internal sealed class RoutedClient : RouterEndpoint
     {
         _needsReview = false;
         if (Loop.IsDraining && !_isInTransaction)
+        {
             _takesNoRequests = IsLeaving = true;
+        }
+
         if (IsDismissed)
+        {
             return;
+        }
+
         Lanes.Maintain();
         Notices.Review();
         Forwarder.Transactions.Review();
@@ -301,13 +358,21 @@ internal sealed class RoutedClient : RouterEndpoint
     private void Resume()
     {
         foreach (var lane in Lanes.All)
+        {
             lane.Own?.ResumeIfPossible();
+        }
 
         _waitsForLogin &= Queue.Head is not null || IsLoginPending;
         if (_waitsForLogin && IsLoginPending)
+        {
             Loop.ReviewAtTick(this);
+        }
+
         if (!_isPaused || _waitsForLogin || !Limits.WantsRequests)
+        {
             return;
+        }
+
         _isPaused = false;
         _socket?.ResumeInput();
     }
@@ -315,16 +380,24 @@ internal sealed class RoutedClient : RouterEndpoint
     private void End()
     {
         if (IsDismissed && _socketBytes > 0)
+        {
             _socket?.Close();
+        }
         else
+        {
             _socket?.SendAndClose(Output);
+        }
+
         Forget();
     }
 
     private void Forget()
     {
         if (IsGone)
+        {
             return;
+        }
+
         IsGone = true;
         Output.Clear();
         Lanes.Disconnect();

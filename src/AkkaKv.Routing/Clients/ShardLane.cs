@@ -65,13 +65,22 @@ internal sealed class ShardLane(RoutedClient client, RoutedShard shard)
     public MasterConnection? FindConnection(bool mayShare, bool writes)
     {
         if (!shard.TakesRequests)
+        {
             return null;
+        }
+
         if (InFlight > 0)
+        {
             return Current;
+        }
+
         if (mayShare && FindShared(writes || client.HasWritesInInput) is { } shared)
         {
             if (shared.IsUsable)
+            {
                 return shared;
+            }
+
             shard.AddWaiter(client);
             return Own is { IsUsable: true } ? Own : null;
         }
@@ -84,7 +93,10 @@ internal sealed class ShardLane(RoutedClient client, RoutedShard shard)
     public void Connect()
     {
         if (Own is { RetiredUntilMs: null } || !shard.MayConnect)
+        {
             return;
+        }
+
         if (IsPausing)
         {
             Loop.ReviewAtTick(client);
@@ -92,7 +104,10 @@ internal sealed class ShardLane(RoutedClient client, RoutedShard shard)
         }
 
         if (Own is { } retired)
+        {
             OnEnded(retired);
+        }
+
         SetResubscribing(client.State.Listens);
         Own = new DedicatedConnection(this, shard.Master!);
         Own.Open();
@@ -104,7 +119,10 @@ internal sealed class ShardLane(RoutedClient client, RoutedShard shard)
         InFlight += request.Count;
         client.Lanes.InFlight += request.Count;
         if (connection is SharedConnection shared)
+        {
             shared.UsedAtMs = Loop.NowMs;
+        }
+
         connection.Await(request);
     }
 
@@ -119,7 +137,10 @@ internal sealed class ShardLane(RoutedClient client, RoutedShard shard)
     public void OnWritten(MasterConnection connection)
     {
         if (connection == _writtenOn)
+        {
             return;
+        }
+
         _hasWritesElsewhere |= _writtenOn is not null && !IsSameMaster(_writtenOn, connection);
         _writtenOn = connection;
     }
@@ -129,7 +150,10 @@ internal sealed class ShardLane(RoutedClient client, RoutedShard shard)
     {
         var vouches = !_hasWritesElsewhere && (_writtenOn is null || IsSameMaster(_writtenOn, connection));
         if (!vouches)
+        {
             (_hasWritesElsewhere, _writtenOn) = (false, null);
+        }
+
         return vouches;
     }
 
@@ -139,37 +163,59 @@ internal sealed class ShardLane(RoutedClient client, RoutedShard shard)
 
         // If the master is still the same, the client has missed messages and must be disconnected to notice. A node that is now a replica closed the connection for its handover.
         if (wasDismissed)
+        {
             client.Dismiss(null);
+        }
         else if (connection.RunId == _lostRunId && !isReplica && client.State.Listens)
+        {
             client.Dismiss(RouterErrorKind.StateLost);
+        }
     }
 
     public void OnReady(DedicatedConnection connection)
     {
         // Requests were not held for this subscriber, so it may have missed published messages.
         if (_lostRunId is not null && client.State.IsSubscribed && connection.IsTrusted && !shard.AwaitsSubscribers && !_isAtReplica)
+        {
             client.Dismiss(RouterErrorKind.StateLost);
+        }
+
         SetResubscribing(false);
         if (_lostRunId is not null)
+        {
             client.Notices.FlushCache();
+        }
+
         _lostRunId = null;
         if (client.State.KnowsId && !connection.HasItsId && client.Lanes.WasAdmitted)
+        {
             client.Dismiss(RouterErrorKind.StateLost);
+        }
+
         client.Review();
     }
 
     public void OnEnded(DedicatedConnection connection)
     {
         if (connection != Own)
+        {
             return;
+        }
+
         Own = null;
         SetResubscribing(false);
         _refusal = connection.Refusal;
         HasFailed = !connection.WasReady && connection.RetiredUntilMs is null;
         if (HasFailed)
+        {
             (_failedMaster, _reconnectAtMs) = (connection.Address, Loop.NowMs + (_refusal is null ? RoutedShard.ReconnectMs : RefusalMs));
+        }
+
         if (connection.WasReady)
+        {
             _lostRunId = connection.RetiredUntilMs is null ? connection.RunId ?? "" : "";
+        }
+
         client.Lanes.OnEnded(connection);
     }
 
@@ -188,14 +234,20 @@ internal sealed class ShardLane(RoutedClient client, RoutedShard shard)
     {
         var identity = client.State.Identity!;
         if (!ReferenceEquals(identity, _sharedIdentity) || _shared is not { IsUsable: true } || _shared.CarriesWrites != carriesWrites)
+        {
             (_shared, _sharedIdentity) = (shard.FindShared(identity, carriesWrites), identity);
+        }
+
         return _shared;
     }
 
     private void SetResubscribing(bool isResubscribing)
     {
         if (isResubscribing != _isResubscribing)
+        {
             Loop.Common.CountResubscribing(isResubscribing ? 1 : -1);
+        }
+
         _isResubscribing = isResubscribing;
     }
 }

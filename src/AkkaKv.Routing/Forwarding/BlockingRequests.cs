@@ -23,13 +23,24 @@ internal static class BlockingRequests
 
         // The master must count the writes that came on shared connections.
         if (request.Command.Rule.To == RouteTo.WrittenShards && connection.IsTrusted)
+        {
             connection.Ask(RouterRequestBuilder.Routed(RouterRequestBuilder.Number(client.Id)).View);
+        }
+
         if (request.Command.Name == "xread" && details.Resolved is null && connection.IsTrusted)
+        {
             Resolve(details, arguments, connection);
+        }
+
         if (details.WaitsUntilMs is { } untilMs and not BlockingTimeout.Endless)
+        {
             BlockingTimeout.WriteRest(connection.Output, arguments, untilMs - nowMs);
+        }
         else
+        {
             RequestWriter.Write(connection.Output, arguments);
+        }
+
         details.SentAtMs = nowMs;
         details.WaitsUntilMs ??= BlockingTimeout.EndOf(arguments, nowMs);
     }
@@ -40,11 +51,18 @@ internal static class BlockingRequests
         foreach (var unit in request.Details?.Parts ?? [request])
         {
             if (unit is not { State: RequestState.Sent, Lane: { Current: { } connection } lane })
+            {
                 continue;
+            }
+
             if (connection.IsTrusted && lane.Shard.Control is { IsUsable: true } control)
+            {
                 control.Unblock(client.Id);
+            }
             else if (client.Loop.NowNanoseconds - unit.Root.ArrivedAtNanoseconds > RouterLoop.TickInterval.TotalNanoseconds)
+            {
                 connection.Close();
+            }
         }
     }
 
@@ -58,10 +76,15 @@ internal static class BlockingRequests
             connection.Ask(RouterRequestBuilder.Routed("LASTID", arguments.Text(key)).View, reply =>
             {
                 if (reply.IsNull || reply.IsError)
+                {
                     return;
+                }
+
                 words[id] = reply.Bytes;
                 if (--left == 0)
+                {
                     details.Resolved = new OwnedArguments([.. words]);
+                }
             });
         }
     }
@@ -70,12 +93,17 @@ internal static class BlockingRequests
     {
         var first = 1;
         while (first < arguments.Count && !arguments.Is(first++, "STREAMS"u8))
+        {
             continue;
+        }
+
         var (count, places) = ((arguments.Count - first) / 2, new List<(int, int)>());
         for (var i = first; i < first + count; i++)
         {
             if (arguments.Is(i + count, "$"u8))
+            {
                 places.Add((i, i + count));
+            }
         }
 
         return places;

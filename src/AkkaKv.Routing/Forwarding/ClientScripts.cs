@@ -14,7 +14,10 @@ internal sealed class ClientScripts(RoutedClient client)
     public bool MustWait(Request request, ShardLane lane)
     {
         if (client.Lanes.InFlight == lane.InFlight)
+        {
             return false;
+        }
+
         var arguments = client.Loop.Requests.Parse(request);
         return request.Command.Action == RouterAction.NameScript
             ? Scripts.FindByDigest(arguments[1]) is null or { MayPublish: true }
@@ -25,12 +28,17 @@ internal sealed class ClientScripts(RoutedClient client)
     public void Prepare(DedicatedConnection connection, RoutedCommand command, in Arguments arguments)
     {
         if (command.Action != RouterAction.NameScript)
+        {
             return;
+        }
+
         var (first, end) = command.Row!.Parent is null ? (1, 2) : (2, arguments.Count);
         for (var i = first; i < end; i++)
         {
             if (Scripts.FindByDigest(arguments[i]) is { } script)
+            {
                 connection.Load(script);
+            }
         }
     }
 
@@ -39,12 +47,17 @@ internal sealed class ClientScripts(RoutedClient client)
         client.State.UsesScripts = true;
         var reply = request.Reply.Span;
         if (request.Command.Action == RouterAction.FlushScripts && !RouterErrors.IsError(reply))
+        {
             Scripts.Clear();
+        }
 
         // Without a lane the reply is the router's own, or merged. The router refuses before any master has checked the user's rights.
         var isUnchecked = request.Lane is null && (request.IsQueued || RouterErrors.IsError(reply));
         if (request.Command.Action != RouterAction.DefineScript || MayBeDenied(reply) || isUnchecked)
+        {
             return;
+        }
+
         var isLoaded = request.Command.Row!.Parent is not null;
         Scripts.Add(client.Loop.Requests.Parse(request)[isLoaded ? 2 : 1], isLoaded);
     }

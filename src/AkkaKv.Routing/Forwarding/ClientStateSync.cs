@@ -35,9 +35,14 @@ internal sealed class ClientStateSync(RoutedClient client)
             // HELLO may log in and then fail.
             mayLogIn |= command.Name == "reset" || (command.Action == RouterAction.Login && (isAccepted || arguments.View.Count > 4));
             if (!isAccepted && !origin.IsTrusted && command.Name == "hello" && arguments.View.Count > 5 && request.Reply.Span.StartsWith("-ERR "u8))
+            {
                 client.Dismiss(RouterErrorKind.StateLost);
+            }
+
             if (isAccepted)
+            {
                 Apply(command, arguments.View, origin, changes);
+            }
         }
 
         client.Forwarder.Transactions.MayPipeline &= !mayLogIn;
@@ -46,18 +51,28 @@ internal sealed class ClientStateSync(RoutedClient client)
 
         // The user that another master reported is out of date, and this master does not report the new one.
         if (mayLogIn && !origin.IsTrusted)
+        {
             client.State.ForgetUser();
+        }
+
         if (mayLogIn && origin.IsTrusted)
+        {
             (_asked = origin).AskForUser(() => Repeat(origin, changes, withLogin: true));
+        }
         else
+        {
             Repeat(origin, changes, mayLogIn);
+        }
     }
 
     /// <summary>Releases the reply if it need not wait any more.</summary>
     public void Advance()
     {
         if (Pending is not { } request)
+        {
             return;
+        }
+
         if (_asked is { State: ConnectionState.Closed })
         {
             // The client's current user is unknown.
@@ -80,7 +95,10 @@ internal sealed class ClientStateSync(RoutedClient client)
     private List<(OwnedArguments Request, bool IsAccepted)> FindOutcomes(Request request)
     {
         if (request.Transaction?.StateChanges is not { } queued)
+        {
             return [(new OwnedArguments(client.Loop.Requests.Parse(request)), !RouterErrors.IsError(request.Reply.Span))];
+        }
+
         var replies = request.Reply.Span[0] == '*' ? Merging.ReplyMerge.Elements(request.Reply.Span) : [];
         return [.. queued.Where(change => change.Index < replies.Count).Select(change => (change.Request, !RouterErrors.IsError(request.Reply.Span[replies[change.Index]])))];
     }
@@ -97,7 +115,9 @@ internal sealed class ClientStateSync(RoutedClient client)
         }
 
         if (command.Action == RouterAction.Reset)
+        {
             client.Lanes.Disconnect(except: origin);
+        }
     }
 
     private void Repeat(DedicatedConnection origin, List<(OwnedArguments Request, int Frames)> changes, bool withLogin)
@@ -106,7 +126,9 @@ internal sealed class ClientStateSync(RoutedClient client)
         foreach (var lane in client.Lanes.All)
         {
             if (lane.Own is not { IsIntroduced: true } own || own == origin)
+            {
                 continue;
+            }
 
             // A master that is down would keep the old state for as long as it does not answer.
             if (!lane.Shard.IsUp || own.RetiredUntilMs is not null)
@@ -116,7 +138,10 @@ internal sealed class ClientStateSync(RoutedClient client)
             }
 
             if (withLogin)
+            {
                 own.RepeatLogin();
+            }
+
             changes.ForEach(change => own.Repeat(change.Request, change.Frames));
         }
 

@@ -26,24 +26,42 @@ internal sealed class ClientTransactions(RoutedClient client)
         if (Open is not { } open)
         {
             if (action == RouterAction.Multi)
+            {
                 Add(request, Open = new RoutedTransaction(Watch) { ExpectedSlot = FindNextSlot(request) });
+            }
+
             return action == RouterAction.Watch && Crosses(Watch?.Slot ?? Request.NoSlot, request.Slot) ? RouterErrors.CrossSlot : null;
         }
 
         if (action is RouterAction.Reset or RouterAction.Quit)
+        {
             return null;
+        }
+
         (request.Transaction, request.TransactionOffset) = (open, open.Log.Length);
         if (action == RouterAction.Exec)
+        {
             (Open, Watch) = (null, null);
+        }
+
         if (action is RouterAction.Exec or RouterAction.Discard or RouterAction.Multi or RouterAction.Watch)
+        {
             return null;
+        }
+
         var arguments = client.Loop.Requests.Parse(request);
         if (FindRefusal(open, request, arguments) is { } refusal)
+        {
             return refusal;
+        }
+
         open.Slot = request.Slot >= 0 ? request.Slot : open.Slot;
         open.Effects |= request.Command.MayWrite ? request.Command.Repeat.EffectsOf(arguments) : RequestEffects.Reads;
         if (request.Command.ChangesState)
+        {
             (open.StateChanges ??= []).Add((open.CommandCount, new OwnedArguments(arguments)));
+        }
+
         open.CommandCount++;
         Add(request, open);
         return null;
@@ -56,7 +74,9 @@ internal sealed class ClientTransactions(RoutedClient client)
         for (var next = request; next is { Command.Action: not (RouterAction.Exec or RouterAction.Discard) }; next = next.Next)
         {
             if (next.Slot >= 0 || !isInTransaction)
+            {
                 return next.Slot;
+            }
         }
 
         return Request.NoSlot;
@@ -75,16 +95,24 @@ internal sealed class ClientTransactions(RoutedClient client)
     public void DiscardOther(Request request, DedicatedConnection connection)
     {
         if (!Continues(request, connection) && request.Command.Action != RouterAction.Reset)
+        {
             Discard(connection);
+        }
     }
 
     /// <summary>Replays the earlier commands of the request's transaction, unless the connection already has them.</summary>
     public void Prepare(Request request, DedicatedConnection connection)
     {
         if (request.Transaction is not { } transaction || Continues(request, connection))
+        {
             return;
+        }
+
         if (transaction.Connection is { } former && former.OpenTransaction?.Transaction == transaction)
+        {
             Discard(former);
+        }
+
         transaction.Watch?.IsLost = true;
         transaction.IsBrokenElsewhere |= transaction.IsBroken;
         var earlier = new RequestBatch();
@@ -100,7 +128,10 @@ internal sealed class ClientTransactions(RoutedClient client)
     public static void OnSent(Request request, DedicatedConnection connection)
     {
         if (request.Transaction is not { } transaction)
+        {
             return;
+        }
+
         var action = request.Command.Action;
         var isLogged = request.TransactionOffset == 0 || action is not (RouterAction.Discard or RouterAction.Multi or RouterAction.Watch);
         transaction.Connection = connection;
@@ -114,11 +145,19 @@ internal sealed class ClientTransactions(RoutedClient client)
         var continues = Continues(exec, connection);
         var isBroken = transaction.IsBrokenElsewhere || (transaction.IsBroken && !continues);
         if (!isBroken && (transaction.Watch is not { } watch || (continues && !watch.IsLost && watch.Connection == connection)))
+        {
             return false;
+        }
+
         if (isBroken || transaction.IsBroken)
+        {
             client.Replies.Fail(exec, RouterErrors.ExecAbort);
+        }
         else
+        {
             client.Replies.Answer(exec, client.Replies.NullArray);
+        }
+
         return true;
     }
 
@@ -126,20 +165,30 @@ internal sealed class ClientTransactions(RoutedClient client)
     {
         var (action, transaction) = (request.Command.Action, request.Transaction);
         if (transaction is null)
+        {
             OnAnsweredOutside(request, isError);
+        }
         else if (request.TransactionOffset == 0)
+        {
             OnMultiAnswered(transaction, isError);
+        }
         else if (action == RouterAction.Exec || (action == RouterAction.Discard && !isError))
+        {
             End(transaction, isOverAtMaster: request.Lane is not null);
+        }
         else if (isError && action is not (RouterAction.Multi or RouterAction.Watch))
+        {
             (transaction.IsBroken, transaction.IsBrokenElsewhere) = (true, transaction.IsBrokenElsewhere || request.Lane is null);
+        }
     }
 
     /// <summary>A watch is lost when its slot moves, even if it comes back.</summary>
     public void Review()
     {
         if (Watch is { Slot: >= 0 } watch && client.Loop.Shards.OwnerOf(watch.Slot) != watch.Connection.Shard)
+        {
             watch.IsLost = true;
+        }
     }
 
     private static bool Crosses(int slot, int next) => next == Request.SeveralSlots || (slot >= 0 && next >= 0 && slot != next);
@@ -156,9 +205,15 @@ internal sealed class ClientTransactions(RoutedClient client)
         // With several confirmations, Redis's own reply to EXEC is not valid RESP.
         var action = request.Command.Action;
         if (action is RouterAction.ReplyMode or RouterAction.Replication || (action == RouterAction.Subscription && arguments.Count != 2))
+        {
             return RouterErrors.NotInTransaction;
+        }
+
         if (client.Loop.Shards.HasSlots && request.Command.Rule.To is RouteTo.AllShards or RouteTo.LiveShards or RouteTo.Cursor or RouteTo.Owners or RouteTo.Query or RouteTo.IndexDefinitions)
+        {
             return RouterErrors.SeveralShardsInTransaction;
+        }
+
         return Crosses(open.Slot, request.Slot) ? RouterErrors.CrossSlot : null;
     }
 
@@ -166,24 +221,35 @@ internal sealed class ClientTransactions(RoutedClient client)
     {
         MayPipeline = !isError;
         if (!isError)
+        {
             return;
+        }
+
         transaction.Connection?.OpenTransaction = null;
         Open = Open == transaction ? null : Open;
 
         // The user has just lost permission for MULTI. The following commands were executed, although the router assumed they were queued.
         if (transaction.CommandCount > 0)
+        {
             client.Dismiss(RouterErrorKind.StateLost);
+        }
     }
 
     private void OnAnsweredOutside(Request request, bool isError)
     {
         if (isError)
+        {
             return;
+        }
+
         switch (request.Command.Action)
         {
             case RouterAction.Watch when request.Lane?.Current is DedicatedConnection connection:
                 if (Watch?.Connection != connection)
+                {
                     Watch = new Watch(connection, request.Slot) { IsLost = Unwatch(Watch) };
+                }
+
                 break;
             case RouterAction.Unwatch:
                 Watch = null;
@@ -198,37 +264,57 @@ internal sealed class ClientTransactions(RoutedClient client)
     private void End(RoutedTransaction transaction, bool isOverAtMaster)
     {
         if (Open == transaction)
+        {
             (Open, Watch) = (null, null);
+        }
+
         if (transaction.Connection is { } connection && connection.OpenTransaction?.Transaction == transaction)
         {
             if (isOverAtMaster)
+            {
                 connection.OpenTransaction = null;
+            }
             else
+            {
                 Discard(connection);
+            }
         }
 
         // A leftover WATCH would abort a later transaction on that connection.
         if (transaction.Watch is { } watch && (!isOverAtMaster || watch.Connection != transaction.Connection))
+        {
             Unwatch(watch);
+        }
     }
 
     /// <summary>Returns whether there was a watch.</summary>
     private static bool Unwatch(Watch? watch)
     {
         if (watch?.Connection is { State: ConnectionState.Ready, OpenTransaction: null } connection)
+        {
             connection.Repeat(RouterRequestBuilder.Of("UNWATCH"));
+        }
+
         return watch is not null;
     }
 
     private void Discard(DedicatedConnection connection)
     {
         if (connection.OpenTransaction is not var (open, _))
+        {
             return;
+        }
+
         connection.OpenTransaction = null;
         open.Watch?.IsLost = true;
         if (Watch?.Connection == connection)
+        {
             Watch.IsLost = true;
+        }
+
         if (connection.State == ConnectionState.Ready)
+        {
             connection.Repeat(RouterRequestBuilder.Of("DISCARD"));
+        }
     }
 }

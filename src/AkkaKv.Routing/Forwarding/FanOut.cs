@@ -34,16 +34,22 @@ internal sealed class FanOut(RoutedClient client)
         if ((details.Rounds ??= BeginRounds(request)) is { } rounds)
         {
             if (rounds.IsRoundOver || details.PartsVersion != Shards.Version)
+            {
                 rounds.ReplaceParts();
+            }
         }
 
         if (details.Parts is not { } parts)
         {
             parts = details.Parts = [];
             if (rule.To == RouteTo.SplitKeys)
+            {
                 Split(request, keyIndexes: null);
+            }
             else if (rule.To == RouteTo.Cursor)
+            {
                 AddScan(request);
+            }
         }
         else if (rule.To == RouteTo.SplitKeys && details.PartsVersion != Shards.Version)
         {
@@ -53,7 +59,10 @@ internal sealed class FanOut(RoutedClient client)
         }
 
         if (details.Rounds is null && rule.To is RouteTo.AllShards or RouteTo.LiveShards or RouteTo.WrittenShards or RouteTo.Owners)
+        {
             ChooseShards(request, parts);
+        }
+
         details.PartsVersion = Shards.Version;
         return parts;
     }
@@ -62,11 +71,18 @@ internal sealed class FanOut(RoutedClient client)
     {
         var details = request.Details!;
         if (!details.Parts!.TrueForAll(part => part.State == RequestState.Answered))
+        {
             return;
+        }
+
         if (details.Rounds is { } rounds)
+        {
             rounds.OnAnswered(details.Parts);
+        }
         else
+        {
             Merge(request);
+        }
     }
 
     /// <summary>Answers a request whose parts are all answered.</summary>
@@ -74,11 +90,19 @@ internal sealed class FanOut(RoutedClient client)
     {
         var (details, merged) = (request.Details!, new ByteBuffer());
         if (details.Cursor is { } cursor)
+        {
             cursor.WriteReply(details.Parts![0].Reply.Span, Shards.Map!, merged);
+        }
         else
+        {
             ReplyMerge.Write(request, Pool.Parse(request), Shards.All.Count(shard => shard.HasSlots), merged);
+        }
+
         if (merged.Span.StartsWith("-UNKNOWNOUTCOME The command may have taken effect at some"u8))
+        {
             client.Loop.Statistics.Count(RouterErrorKind.UnknownOutcome);
+        }
+
         client.Replies.Answer(request, merged.Span);
         merged.Clear();
     }
@@ -110,11 +134,15 @@ internal sealed class FanOut(RoutedClient client)
         }
 
         if (!parts.TrueForAll(IsUnsent))
+        {
             return;
+        }
 
         // The home shard comes first, because its reply is used for fields that describe a single server.
         foreach (var lane in wanted.Except(parts.Select(part => part.Lane!)).OrderBy(lane => !lane.IsHome).ToArray())
+        {
             AddPart(request, lane).Bytes.Write(request.Bytes.Span);
+        }
     }
 
     /// <summary>Each shard gets its keys, each with the arguments up to the next key, and the arguments that follow all keys.</summary>
@@ -135,7 +163,10 @@ internal sealed class FanOut(RoutedClient client)
         }
 
         if (keyIndexes is null && request.Command.Rule.FindMalformedKey?.Invoke(arguments) is int malformed and >= 0)
+        {
             keyIndexes = [malformed];
+        }
+
         var slots = keys.ConvertAll(key => KeySlot.Of(arguments[key.Position]));
         foreach (var group in (keyIndexes ?? Enumerable.Range(0, keys.Count)).GroupBy(index => Shards.OwnerOf(slots[index])))
         {
@@ -145,15 +176,22 @@ internal sealed class FanOut(RoutedClient client)
             RequestWriter.WriteHeader(part.Bytes, keys[0].Position + (indexes.Count * step) + arguments.Count - end);
             RequestWriter.WriteArgument(part.Bytes, arguments[0]);
             if (isCounted)
+            {
                 RequestWriter.WriteArgument(part.Bytes, indexes.Count);
+            }
+
             foreach (var index in indexes)
             {
                 for (var i = 0; i < step; i++)
+                {
                     RequestWriter.WriteArgument(part.Bytes, arguments[keys[index].Position + i]);
+                }
             }
 
             for (var i = end; i < arguments.Count; i++)
+            {
                 RequestWriter.WriteArgument(part.Bytes, arguments[i]);
+            }
         }
     }
 
@@ -168,7 +206,10 @@ internal sealed class FanOut(RoutedClient client)
 
         // Skip a shard without slots: it has no keys and may be gone. If no shard follows, the last one is scanned again.
         if (!map.HasSlots(cursor.Shard))
+        {
             cursor = cursor.NextShard(map) ?? cursor with { Shard = Shards.All.LastOrDefault(shard => shard.HasSlots)?.Index ?? 0, Position = 0 };
+        }
+
         var words = arguments.ToList();
         words[1] = Encoding.ASCII.GetBytes(cursor.Position.ToString(System.Globalization.CultureInfo.InvariantCulture));
         request.Details!.Cursor = cursor;

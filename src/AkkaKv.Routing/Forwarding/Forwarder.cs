@@ -63,7 +63,9 @@ internal sealed class Forwarder
     public void OnRemoved(Request request)
     {
         if (_barrier == request)
+        {
             _barrier = null;
+        }
     }
 
     /// <summary>Sends the next round of parts of a multi-round request.</summary>
@@ -76,30 +78,45 @@ internal sealed class Forwarder
     public void Advance()
     {
         if (NeedsRecovery && !TryRecover())
+        {
             return;
+        }
+
         Sync.Advance();
         while (_barrier is null or { State: RequestState.Answered } && Queue.NextToSend is { } request && !_client.IsDismissed && !_client.IsGone)
         {
             _barrier = null;
             if (request.State == RequestState.Unsent && !TrySend(request))
+            {
                 break;
+            }
 
             // Sending the request may have truncated the queue.
             if (Queue.NextToSend == request)
+            {
                 Queue.NextToSend = request.Next;
+            }
         }
 
         if (_client.IsLeaving && _barrier is { Blocks: true, State: RequestState.Sent } blocked)
+        {
             EndWait(blocked);
+        }
     }
 
     private bool TryRecover()
     {
         if (Lanes.InFlight > 0)
+        {
             return false;
+        }
+
         NeedsRecovery = false;
         if (new RequestRecovery(_client).Run())
+        {
             _pausedUntilMs = _loop.NowMs + RetryPauseMs;
+        }
+
         _barrier = Sync.Pending;
         return true;
     }
@@ -121,7 +138,10 @@ internal sealed class Forwarder
     {
         // Routed by a new slot map, a request could overtake one that the slot's former owner is about to refuse.
         if (Lanes.InFlight > 0 && _sentByVersion != _loop.Shards.Version)
+        {
             return false;
+        }
+
         _sentByVersion = _loop.Shards.Version;
         if (_loop.NowMs < _pausedUntilMs)
         {
@@ -137,22 +157,43 @@ internal sealed class Forwarder
         }
 
         if (!request.Command.IsPlain && StatusRequests.Is(_client, request))
+        {
             return TryAnswerStatus(request);
+        }
+
         if (!Lanes.IsAdmitted)
+        {
             return Lanes.InFlight == 0 && WaitOrGiveUp(request, Lanes.Home);
+        }
+
         if (!request.IsPlanned)
+        {
             _planner.Plan(request);
+        }
+
         if (request.State != RequestState.Unsent)
+        {
             return true;
+        }
+
         if (_sender.TryTunnel(request))
+        {
             return true;
+        }
+
         var runsAlone = RunsAlone(request);
         if (runsAlone && Lanes.InFlight > 0)
+        {
             return false;
+        }
+
         _hasSentKeys &= Lanes.InFlight > 0;
         var isSent = request.Transaction is null && FanOut.Applies(request) ? TrySendParts(request) : TrySendWhole(request);
         if (isSent && request.State == RequestState.Sent && (runsAlone || IsBarrier(request) || MayComeTooEarly(request)))
+        {
             _barrier = request;
+        }
+
         _hasSentKeys |= isSent && request is { Slot: not Request.NoSlot, Command: { MayWrite: true, Action: not RouterAction.Publish } };
         return isSent;
     }
@@ -166,9 +207,15 @@ internal sealed class Forwarder
         }
 
         if (!request.IsPlanned)
+        {
             _planner.Plan(request);
+        }
+
         if (Lanes.IsAdmitted && !TryCheckRights(request))
+        {
             return false;
+        }
+
         StatusRequests.Answer(_client, request, isChecked: request.Details is { IsChecked: true });
         return true;
     }
@@ -177,11 +224,20 @@ internal sealed class Forwarder
     {
         var (action, to) = (request.Command.Action, request.Command.Rule.To);
         if (request.Transaction is { } transaction)
+        {
             return action == RouterAction.Discard || (!request.IsQueued && transaction.StateChanges is not null);
+        }
+
         if (request.Blocks)
+        {
             return true;
+        }
+
         if (to == RouteTo.Router)
+        {
             return action != RouterAction.Caching;
+        }
+
         return action is RouterAction.Replication or RouterAction.FlushScripts || (to != RouteTo.SplitKeys && FanOut.Applies(request));
     }
 
@@ -198,17 +254,29 @@ internal sealed class Forwarder
         if (request is { Command.Action: RouterAction.ReplyMode, Transaction: null })
         {
             if (!TryCheckRights(request))
+            {
                 return false;
+            }
+
             if (request.State == RequestState.Unsent)
+            {
                 _planner.ObeyReplyMode(request);
+            }
+
             return true;
         }
 
         var lane = ChooseLane(request);
         if (MustFollowOtherShards(request, lane) || _sender.MustDrain(request, lane))
+        {
             return false;
+        }
+
         if (_sender.FindConnection(request, lane) is not { } connection)
+        {
             return WaitOrGiveUp(request, lane);
+        }
+
         return _sender.TrySend(request, lane, connection);
     }
 
@@ -219,36 +287,68 @@ internal sealed class Forwarder
         var mayBeDeniedInPart = request.Command is { MayWrite: true, Rule.To: RouteTo.SplitKeys } && parts.Count > 1 && !_client.State.MustLogIn
             && (_loop.Settings.HasKeyRules || _loop.NowMs < _loop.Common.UsersChangeUntilMs);
         if (mayBeDeniedInPart && !TryCheckRights(request))
+        {
             return false;
+        }
+
         if (request.State != RequestState.Unsent)
+        {
             return true;
+        }
+
         if (request.Details!.Rounds?.AwaitedShard is { } awaited)
+        {
             return WaitOrGiveUp(request, Lanes.Of(awaited));
+        }
+
         var unsent = parts.FindAll(part => part.State == RequestState.Unsent);
         if (unsent.Exists(part => _sender.MustDrain(part, part.Lane!)))
+        {
             return false;
+        }
+
         var connections = unsent.ConvertAll(part => _sender.FindConnection(part, part.Lane!));
         if (connections.Contains(null))
+        {
             return unsent.Where((_, i) => connections[i] is null).Select(part => part.Lane).ToList().Exists(lane => WaitOrGiveUp(request, lane));
+        }
+
         if (!_client.Turn.TryTake(request))
+        {
             return request.State != RequestState.Unsent;
+        }
+
         request.State = RequestState.Sent;
         for (var i = 0; i < unsent.Count; i++)
+        {
             _sender.TrySend(unsent[i], unsent[i].Lane!, connections[i]!);
+        }
+
         if (unsent.Count == 0)
+        {
             FanOut.OnPartAnswered(request);
+        }
+
         return true;
     }
 
     private ShardLane ChooseLane(Request request)
     {
         if (request.Transaction is { } transaction)
+        {
             return Transactions.LaneOf(transaction);
+        }
+
         var slot = request is { Command.Action: RouterAction.Caching, Next: { } next } ? ClientTransactions.FindNextSlot(next) : request.Slot;
         if (slot >= 0)
+        {
             return Lanes.Of(_loop.Shards.OwnerOf(slot));
+        }
+
         if (request.Command.Action == RouterAction.Unwatch && Transactions.Watch?.Connection is { IsUsable: true } watching)
+        {
             return watching.Lane;
+        }
 
         // A script without keys runs at the same shard for every client.
         return request.Command.Rule.To == RouteTo.Keys && _loop.Shards.HasSlots && _loop.Shards.PickLive(0) is { } first ? Lanes.Of(first) : Lanes.Home!;
@@ -266,19 +366,34 @@ internal sealed class Forwarder
     private bool TryCheckRights(Request request)
     {
         if (request.Details is { IsChecked: true })
+        {
             return true;
+        }
+
         if (_checking is { State: ConnectionState.Ready })
+        {
             return false;
+        }
+
         if (Lanes.Home!.Own is not { IsUsable: true } home)
+        {
             return WaitOrGiveUp(request, Lanes.Home);
+        }
+
         if (!home.IsTrusted)
+        {
             return true;
+        }
+
         var (details, generation) = (request.EnsureDetails(), request.Generation);
         (_checking = home).Ask(RouterRequestBuilder.Routed("CHECK", _loop.Requests.Parse(request)).View, reply =>
         {
             (_checking, details.IsChecked) = (null, true);
             if (reply.IsError && request.Generation == generation)
+            {
                 _client.Replies.Answer(request, [(byte)'-', .. reply.Bytes, .. "\r\n"u8]);
+            }
+
             _client.Schedule();
         });
         return false;
@@ -291,7 +406,9 @@ internal sealed class Forwarder
 
         // One shard that stays down must not hold up the client's requests for the others.
         if (lane is { Shard.IsUp: false } && _loop.Shards.PickLive(0) is not null)
+        {
             sinceMs = Math.Min(sinceMs, lane.Shard.DownSinceMs);
+        }
 
         // A master that has accepted the connection is only busy, or paused.
         var isBusy = lane is { Shard.IsUp: true, Own.State: ConnectionState.Greeting or ConnectionState.Introducing, HasFailed: false };
@@ -303,7 +420,10 @@ internal sealed class Forwarder
 
         // Giving up may drop later requests.
         if (Lanes.InFlight > 0 && request.Command.Rule.To == RouteTo.Router)
+        {
             return false;
+        }
+
         GiveUp(request, lane?.Refusal is { } refusal ? RouterErrors.ConnectionRefused(refusal) : RouterErrors.NoMaster);
         return true;
     }
@@ -312,11 +432,20 @@ internal sealed class Forwarder
     {
         Queue.Split(request);
         if (!request.IsPlanned)
+        {
             _planner.Plan(request);
+        }
+
         if (request.State != RequestState.Unsent)
+        {
             return;
+        }
+
         if (request.Details?.Rounds is { IsRoundOver: true })
+        {
             FanOut.MakeParts(request);
+        }
+
         if (request.Details?.Parts is { Count: > 0 } parts)
         {
             parts.FindAll(part => part.State == RequestState.Unsent).ForEach(part => _client.Replies.Fail(part, error));
@@ -342,6 +471,8 @@ internal sealed class Forwarder
         // Later requests would run as another user, in another database, or outside their transaction.
         var isMulti = request is { Transaction: not null, TransactionOffset: 0 };
         if (isMulti || (request.Transaction is null && (request.Command.Action is RouterAction.Login or RouterAction.Reset or RouterAction.Watch || request.Command.Name is "select" or "client|tracking")))
+        {
             _client.EndAt(request.Next);
+        }
     }
 }

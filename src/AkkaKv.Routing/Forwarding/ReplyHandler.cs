@@ -22,10 +22,16 @@ internal sealed class ReplyHandler(RoutedClient client)
     public void OnReply(MasterConnection connection, Request request, ReadOnlySpan<byte> piece, bool isComplete)
     {
         if (client.IsGone)
+        {
             return;
+        }
+
         client.Schedule();
         if (isComplete)
+        {
             request.Lane!.OnSettled(request);
+        }
+
         var isPassedOn = request == Queue.Head && request is { Command.Action: RouterAction.None, Transaction: null, IsMuted: false };
         if (isPassedOn && isComplete && request.Reply.Length == 0 && (request.IsStreaming || piece[0] != '-'))
         {
@@ -60,7 +66,10 @@ internal sealed class ReplyHandler(RoutedClient client)
     public void OnGroupReplies(MasterConnection connection, Request group, ReadOnlySpan<byte> replies, int longest)
     {
         if (client.IsGone)
+        {
             return;
+        }
+
         client.Schedule();
         group.Lane!.OnSettled(group);
         client.Output.Write(replies);
@@ -72,7 +81,10 @@ internal sealed class ReplyHandler(RoutedClient client)
     public void OnLost(Request request)
     {
         if (client.IsGone)
+        {
             return;
+        }
+
         request.Lane!.OnSettled(request);
         request.Lane.Own?.Probe();
         request.State = RequestState.Lost;
@@ -80,7 +92,9 @@ internal sealed class ReplyHandler(RoutedClient client)
         client.Forwarder.NeedsRecovery = true;
         client.Schedule();
         if (request.IsStreaming)
+        {
             client.Dismiss(RouterErrorKind.StateLost);
+        }
     }
 
     /// <summary>Queues a complete push message. It must not overtake a reply from the same connection, or an invalidation could arrive before the value that it invalidates.</summary>
@@ -95,7 +109,10 @@ internal sealed class ReplyHandler(RoutedClient client)
     {
         Request? last = null;
         for (var request = Queue.Head; request is not null && request != Queue.NextToSend; request = request.Next)
+        {
             last = request.State != RequestState.Sent || !request.Blocks ? request : last;
+        }
+
         Push(message, last);
     }
 
@@ -126,13 +143,22 @@ internal sealed class ReplyHandler(RoutedClient client)
 
         var action = request.Command.Action;
         if (request.Transaction is not null || action is RouterAction.Watch or RouterAction.Unwatch or RouterAction.Reset)
+        {
             client.Forwarder.Transactions.OnAnswered(request, RouterErrors.IsError(request.Reply.Span));
+        }
+
         if (action is RouterAction.DefineScript or RouterAction.NameScript or RouterAction.FlushScripts)
+        {
             client.Forwarder.Scripts.OnAnswered(request);
+        }
         else if (action == RouterAction.Configure)
+        {
             OnConfigured();
+        }
         else if (origin is not null && (request.Transaction is { } transaction ? action == RouterAction.Exec && transaction.StateChanges is not null : request.Command.ChangesState))
+        {
             client.Forwarder.Sync.OnAnswered(request, origin);
+        }
     }
 
     /// <summary>Writes the replies that are next in order.</summary>
@@ -142,7 +168,10 @@ internal sealed class ReplyHandler(RoutedClient client)
         {
             // Confirmations of subscriptions are messages, which CLIENT REPLY does not suppress.
             if (!head.IsMuted || (head is { Command.Action: RouterAction.Subscription, Transaction: null } && !RouterErrors.IsError(head.Reply.Span)))
+            {
                 client.Output.Write(head.Reply.Span);
+            }
+
             RemoveHead();
         }
     }
@@ -153,11 +182,19 @@ internal sealed class ReplyHandler(RoutedClient client)
     private void Push(ReadOnlySpan<byte> message, Request? behind)
     {
         if (client.IsGone)
+        {
             return;
+        }
+
         if ((behind ?? (Queue.Head is { IsStreaming: true } streaming ? streaming : null)) is { } earlier)
+        {
             Queue.AddPush(earlier, message);
+        }
         else
+        {
             client.Output.Write(message);
+        }
+
         client.Schedule();
     }
 
@@ -165,9 +202,15 @@ internal sealed class ReplyHandler(RoutedClient client)
     {
         var head = Queue.Head!;
         if (head.Details?.Pushes is { } pushes)
+        {
             client.Output.Write(pushes.Span);
+        }
+
         if (!head.Blocks)
+        {
             client.Loop.Statistics.RecordLatency(client.Loop.NowNanoseconds - head.ArrivedAtNanoseconds, head.Count);
+        }
+
         client.ActiveAtMs = client.Loop.NowMs;
         client.Forwarder.OnRemoved(head);
         Queue.RemoveHead();
@@ -204,20 +247,28 @@ internal sealed class ReplyHandler(RoutedClient client)
         }
 
         if (!RouterErrors.IsError(reply) || !RouterErrors.SaysNotExecuted(reply))
+        {
             OnExecuted(connection, request, request.IsStreaming ? int.MaxValue : reply.Length);
+        }
 
         // Recovery may still discard this reply and retry the request.
         if (client.Forwarder.NeedsRecovery && request.Transaction is not null)
+        {
             request.State = RequestState.Syncing;
+        }
         else
+        {
             Finish(request, own);
+        }
     }
 
     private void OnExecuted(MasterConnection connection, Request request, int replyLength)
     {
         client.Limits.OnReply(replyLength, request.Count);
         if (RequestRecovery.MayWrite(request))
+        {
             request.Lane!.OnWritten(connection);
+        }
     }
 
     private void OnConfigured()

@@ -19,15 +19,26 @@ internal sealed class RequestPlanner(RoutedClient client, ClientTransactions tra
     public void Plan(Request request)
     {
         if (!_filter.PassesAll || _hasCaching || transactions.Open is not null || client.State.IsSubscribed)
+        {
             client.Queue.Split(request);
+        }
+
         var command = request.Command;
         if (command.Action == RouterAction.Reset)
+        {
             _filter.Reset();
+        }
+
         (request.IsPlanned, request.IsMuted, request.HasCaching) = (true, _filter.TakeNext(), _hasCaching);
         if (_hasCaching && command.Row?.Parent?.Name != "client")
+        {
             _hasCaching = false;
+        }
+
         if (command.IsPlain && request.Slot != Request.SeveralSlots && transactions.Open is null && !client.State.IsSubscribed)
+        {
             return;
+        }
 
         // Forward it as an unknown command: a master refuses it with Redis's error, and it has no effect in the router.
         if (IsBarredBySubscription(command) && request.Slot != Request.SeveralSlots && command.Action != RouterAction.Internal)
@@ -38,9 +49,14 @@ internal sealed class RequestPlanner(RoutedClient client, ClientTransactions tra
 
         var refusal = FindRefusal(request);
         if (refusal is null)
+        {
             refusal = transactions.Plan(request);
+        }
         else if (transactions.Open is { } open)
+        {
             open.IsBroken = open.IsBrokenElsewhere = true;
+        }
+
         if (refusal is not null)
         {
             client.Replies.Fail(request, client.State.MustLogIn ? RouterErrors.NoAuth : refusal);
@@ -48,10 +64,15 @@ internal sealed class RequestPlanner(RoutedClient client, ClientTransactions tra
         }
 
         if (request.Transaction is not null)
+        {
             return;
+        }
+
         request.Blocks = BlockingRequests.Blocks(client, request);
         if (command.Action == RouterAction.Caching && client.State.CachingWord is { } word)
+        {
             _hasCaching |= client.Loop.Requests.Parse(request).Is(2, Encoding.ASCII.GetBytes(word));
+        }
     }
 
     /// <summary>Applies a CLIENT REPLY that has passed the ACL check. Masters keep answering, because the replies tell the router which requests were executed.</summary>
@@ -68,15 +89,30 @@ internal sealed class RequestPlanner(RoutedClient client, ClientTransactions tra
     {
         var (command, hasSlots) = (request.Command, client.Loop.Shards.HasSlots);
         if (command.Action == RouterAction.Internal)
+        {
             return RouterErrors.Internal;
+        }
+
         if (IsBarredBySubscription(command))
+        {
             return RouterErrors.Refused($"ERR Can't execute '{command.Name}': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context");
+        }
+
         if (!hasSlots)
+        {
             return command.Action == RouterAction.Replication ? FindReplicationRefusal(request) : null;
+        }
+
         if (command.Rule.To == RouteTo.Refused)
+        {
             return RouterErrors.Refused($"ERR {command.Rule.Reason}");
+        }
+
         if (command.Action == RouterAction.Debug)
+        {
             return FindDebugRefusal(request);
+        }
+
         return request.Slot == Request.SeveralSlots && !MaySplit(request) ? RouterErrors.CrossSlot : null;
     }
 
@@ -87,10 +123,16 @@ internal sealed class RequestPlanner(RoutedClient client, ClientTransactions tra
     private RouterError? FindReplicationRefusal(Request request)
     {
         if (request.Command.Name != "replconf")
+        {
             return _isReplica ? RouterErrors.Replica : null;
+        }
+
         var arguments = client.Loop.Requests.Parse(request);
         for (var i = 1; i < arguments.Count; i += 2)
+        {
             _isReplica |= arguments.Is(i, "listening-port"u8);
+        }
+
         return null;
     }
 

@@ -36,7 +36,10 @@ internal sealed class RequestRecovery(RoutedClient client)
         {
             mustPause |= request is { State: RequestState.Refused, Details.FirstRefusedAtMs: not null };
             if (Decide(request, overtaken.Contains(request)))
+            {
                 continue;
+            }
+
             client.Loop.Statistics.Count(RouterErrorKind.StateLost);
             client.EndAt(request.Root);
             break;
@@ -65,7 +68,10 @@ internal sealed class RequestRecovery(RoutedClient client)
     {
         var sent = new List<Request>();
         for (var request = client.Queue.Head; request is { IsPlanned: true }; request = request.Next)
+        {
             sent.AddRange((request.Details?.Parts ?? [request]).Where(unit => unit is { Lane: not null, State: not RequestState.Unsent }));
+        }
+
         return sent;
     }
 
@@ -77,9 +83,15 @@ internal sealed class RequestRecovery(RoutedClient client)
             var later = HistoryOf(request.Lane!);
             var isOfOneSlot = SlotOf(request) >= 0 && (IsMoved(request) || request.State == RequestState.Answered);
             if (later.HasWrite && (!isOfOneSlot || later.WrittenSlots.Contains(SlotOf(request))))
+            {
                 overtaken.Add(request);
+            }
+
             if (!MayHaveWritten(request))
+            {
                 continue;
+            }
+
             later.HasWrite = true;
             later.WrittenSlots.Add(SlotOf(request));
         }
@@ -91,7 +103,10 @@ internal sealed class RequestRecovery(RoutedClient client)
     private bool Decide(Request request, bool isOvertaken)
     {
         if (request.Transaction is { } transaction)
+        {
             return DecideInTransaction(request, transaction, isOvertaken);
+        }
+
         switch (request.State)
         {
             case RequestState.Refused:
@@ -101,7 +116,10 @@ internal sealed class RequestRecovery(RoutedClient client)
                 return DecideLost(request, isOvertaken);
             default:
                 if (request.State == RequestState.Answered && !MayWrite(request) && !isOvertaken && request.Command.Row is { MayRevealData: true } && HistoryOf(request.Lane!).Precedes(request))
+                {
                     Repeat(request);
+                }
+
                 return true;
         }
     }
@@ -110,33 +128,57 @@ internal sealed class RequestRecovery(RoutedClient client)
     {
         var (limits, details, isMoved) = (client.Loop.Limits, request.EnsureDetails(), IsMoved(request));
         if (client.Loop.NowMs - details.SentAtMs >= AcceptedAfterMs)
+        {
             details.FirstRefusedAtMs = null;
+        }
+
         details.FirstRefusedAtMs ??= client.Loop.NowMs;
 
         // A renamed command has keys that the router cannot find.
         if (isMoved && request.Command.Row is null && Utf8Parser.TryParse(request.Reply.Span["-MOVED ".Length..], out ushort slot, out _))
+        {
             request.Slot = slot % Slots.KeySlot.Count;
+        }
+
         if (isOvertaken)
+        {
             Replies.Fail(request, isMoved ? RouterErrors.SlotMoved : RouterErrors.Overtaken);
+        }
         else if (client.Loop.NowMs - details.FirstRefusedAtMs < Math.Max(limits.ParkTimeoutMs, limits.HandoverTimeoutMs))
+        {
             Repeat(request);
+        }
         else if (isMoved)
+        {
             Replies.Fail(request, RouterErrors.SlotMoved);
+        }
         else
+        {
             Replies.Finish(request, origin: null);
+        }
     }
 
     private bool DecideLost(Request request, bool isOvertaken)
     {
         // Job workers treat an error as fatal, or as an empty queue, but they recover from a disconnect.
         if (request.IsStreaming || (request.Blocks && (client.IsLeaving || MayWrite(request) || !BlockingRequests.CanRepeat(client, request))))
+        {
             return false;
+        }
+
         if (MayWrite(request) || (++request.EnsureDetails().TimesLost > TimesLostMax && request.Command.Rule.To != RouteTo.Router && !request.Blocks))
+        {
             Replies.Fail(request, RouterErrors.UnknownOutcome);
+        }
         else if (isOvertaken)
+        {
             Replies.Fail(request, RouterErrors.Overtaken);
+        }
         else
+        {
             Repeat(request);
+        }
+
         return true;
     }
 
@@ -163,17 +205,27 @@ internal sealed class RequestRecovery(RoutedClient client)
         {
             // A library runs a transaction again after a disconnect, so one that must not run twice gets an error.
             if (transaction.StateChanges is not null || (MayWrite(request) && (transaction.Effects & RequestEffects.Unrepeatable) != RequestEffects.Unrepeatable))
+            {
                 return false;
+            }
+
             return DecideLost(request, isOvertaken);
         }
 
         var isAborted = _unfinished.Contains(transaction) && request.Reply.Span.StartsWith("-EXECABORT "u8);
         if (hasFailed || isAborted)
+        {
             DecideRefused(request, isOvertaken);
+        }
         else if (request.State == RequestState.Syncing && request != client.Forwarder.Sync.Pending && transaction is { Watch: null, StateChanges: null } && !MayWrite(request) && !isOvertaken && HistoryOf(request.Lane!).Precedes(request))
+        {
             Repeat(request);
+        }
         else if (request.State == RequestState.Syncing && request != client.Forwarder.Sync.Pending)
+        {
             Replies.Finish(request, transaction.Connection);
+        }
+
         return true;
     }
 
@@ -181,14 +233,23 @@ internal sealed class RequestRecovery(RoutedClient client)
     private void Requeue(Request request, RoutedTransaction transaction)
     {
         if (transaction.Connection is { } connection && connection.OpenTransaction?.Transaction == transaction)
+        {
             connection.OpenTransaction = (transaction, -1);
+        }
+
         var action = request.Command.Action;
         if (request.TransactionOffset == 0 || action == RouterAction.Discard)
+        {
             Replies.Answer(request, "+OK\r\n"u8);
+        }
         else if (action is RouterAction.Multi or RouterAction.Watch)
+        {
             Replies.Answer(request, action == RouterAction.Multi ? "-ERR MULTI calls can not be nested\r\n"u8 : "-ERR WATCH inside MULTI is not allowed\r\n"u8);
+        }
         else
+        {
             Replies.Answer(request, "+QUEUED\r\n"u8);
+        }
     }
 
     private void Repeat(Request request)

@@ -20,7 +20,10 @@ internal sealed class RequestSender(RoutedClient client)
     public bool TryTunnel(Request request)
     {
         if (_tunnel is null)
+        {
             return false;
+        }
+
         PassOn(request, _tunnel);
         return true;
     }
@@ -30,7 +33,10 @@ internal sealed class RequestSender(RoutedClient client)
     {
         request.FramesLeft = 1;
         if (connection is DedicatedConnection own)
+        {
             return TrySendOnOwn(request, lane, own);
+        }
+
         connection.Output.Write(request.Bytes.Span);
         lane.OnSent(connection, request);
         return true;
@@ -46,9 +52,15 @@ internal sealed class RequestSender(RoutedClient client)
 
         // Wait for the replies that show whether the transaction has failed, before it is queued again.
         if (request.Transaction is not null && client.Lanes.InFlight > 0 && (!ClientTransactions.Continues(request, own) || request is { IsQueued: false, Transaction.IsBrokenElsewhere: true }))
+        {
             return false;
+        }
+
         if (request is { Transaction: not null, IsQueued: false } && Transactions.TryFailExec(request, own))
+        {
             return true;
+        }
+
         if (request.Blocks && command.Rule.To == RouteTo.WrittenShards && !lane.ConfirmHasAllWrites(own))
         {
             client.Replies.Fail(request, RouterErrors.WaitAfterMasterChange);
@@ -64,7 +76,10 @@ internal sealed class RequestSender(RoutedClient client)
         if (command.Action == RouterAction.Replication && ExpectsNoReply(request))
         {
             if (command.Name != "replconf")
+            {
                 (_tunnel = own).IsTunnel = true;
+            }
+
             PassOn(request, own);
             return true;
         }
@@ -73,13 +88,24 @@ internal sealed class RequestSender(RoutedClient client)
         SetCaching(request, own);
         Transactions.Prepare(request, own);
         if (command.Action == RouterAction.NameScript)
+        {
             client.Forwarder.Scripts.Prepare(own, command, client.Loop.Requests.Parse(request));
+        }
+
         if (command.Action == RouterAction.Subscription && request.Transaction is null)
+        {
             request.FramesLeft = client.State.CountConfirmations(command, client.Loop.Requests.Parse(request));
+        }
+
         if (request.Blocks)
+        {
             BlockingRequests.Write(client, request, own);
+        }
         else
+        {
             own.Output.Write(request.Bytes.Span);
+        }
+
         ClientTransactions.OnSent(request, own);
         lane.OnSent(own, request);
         return true;
@@ -99,7 +125,10 @@ internal sealed class RequestSender(RoutedClient client)
     private void SetCaching(Request request, DedicatedConnection own)
     {
         if (client.State.CachingWord is not { } word)
+        {
             return;
+        }
+
         if (request.Command.Action == RouterAction.Caching)
         {
             own.HasCaching |= client.Loop.Requests.Parse(request).Text(2).Equals(word, StringComparison.OrdinalIgnoreCase);
@@ -120,7 +149,10 @@ internal sealed class RequestSender(RoutedClient client)
         // Any command except CLIENT clears the caching flag, and every user may send HELLO.
         var wanted = request.Transaction?.HasCaching ?? request.HasCaching;
         if (wanted != own.HasCaching)
+        {
             own.Ask((wanted ? RouterRequestBuilder.Of("CLIENT", "CACHING", word) : RouterRequestBuilder.Of("HELLO")).View);
+        }
+
         own.HasCaching = wanted && (request.IsQueued || request.Command.Row?.Parent?.Name == "client");
     }
 }

@@ -54,9 +54,15 @@ internal sealed class RouterScripts
             if (Find(digest) is not { } script)
             {
                 while (_evaluated.First is { } oldest && (_evaluated.Count >= EvaluatedMax || _bytes + text.Length > BytesMax))
+                {
                     Remove(oldest.Value);
+                }
+
                 if (_bytes + text.Length > BytesMax)
+                {
                     return;
+                }
+
                 script = new RouterScript(text.ToArray(), digest.ToString());
                 _byDigest[script.Digest] = script;
                 script.Use = _evaluated.AddLast(script);

@@ -21,7 +21,10 @@ internal static class StatusRequests
     public static void Answer(RoutedClient client, Request request, bool isChecked)
     {
         if (request.State != RequestState.Unsent)
+        {
             return;
+        }
+
         var text = client.Loop.Common.Status!.Describe(isRedacted: !isChecked && !client.Loop.Shards.AreOpen);
         client.Replies.Answer(request, Encoding.UTF8.GetBytes($"${Encoding.UTF8.GetByteCount(text)}\r\n{text}\r\n"));
     }

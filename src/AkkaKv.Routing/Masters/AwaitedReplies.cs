@@ -28,10 +28,15 @@ internal sealed class AwaitedReplies
     public void SplitFirst()
     {
         if (!TryPeek(out var first) || first.Request is not { Count: > 1 and var count } member)
+        {
             return;
+        }
+
         _sent.Dequeue();
         member.Lane!.Client.Queue.Split(member);
         for (; count > 0; count--, member = member.Next!)
+        {
             _members.Enqueue(new AwaitedReply(member, null, 0));
+        }
     }
 }

@@ -17,13 +17,18 @@ internal sealed class ControlConnection(RoutedShard shard, MasterAddress address
     public void NoteActivity(long clientId, string command)
     {
         if (IsUsable && IsTrusted && IsIdle)
+        {
             _activity.AddRange(RouterRequestBuilder.Number(clientId), command);
+        }
     }
 
     public void Report()
     {
         if (!IsUsable || !IsTrusted)
+        {
             return;
+        }
+
         Ask(RouterRequestBuilder.Routed(["REPORT", .. _activity]).View, OnReport);
         _activity.Clear();
     }
@@ -32,9 +37,15 @@ internal sealed class ControlConnection(RoutedShard shard, MasterAddress address
     public bool Refresh()
     {
         if (!IsTrusted || Loop.NowMs - _reportedAtMs < ReportAgeMaxMs)
+        {
             return false;
+        }
+
         if (IsIdle)
+        {
             Report();
+        }
+
         return true;
     }
 
@@ -42,7 +53,9 @@ internal sealed class ControlConnection(RoutedShard shard, MasterAddress address
     public void Unblock(long clientId)
     {
         if (IsUsable && IsTrusted)
+        {
             Ask(RouterRequestBuilder.Routed("DO", "CLIENT", "UNBLOCK", RouterRequestBuilder.Number(clientId), "ERROR").View);
+        }
     }
 
     protected override void Introduce()
@@ -61,6 +74,8 @@ internal sealed class ControlConnection(RoutedShard shard, MasterAddress address
     {
         (Loop.Settings, _reportedAtMs) = (MasterSettings.Read(reply) ?? Loop.Settings, Loop.NowMs);
         if (Shard.Control == this)
+        {
             Shard.Condition = MasterServingState.Read(reply);
+        }
     }
 }

@@ -109,13 +109,18 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
     {
         RetiredUntilMs ??= untilMs;
         if (State != ConnectionState.Ready || IsIdle)
+        {
             Close();
+        }
     }
 
     public void Close()
     {
         if (State == ConnectionState.Closed)
+        {
             return;
+        }
+
         State = ConnectionState.Closed;
         Socket?.Close();
         Output.Clear();
@@ -126,7 +131,9 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
         {
             _awaited.SplitFirst();
             if (_awaited.Dequeue().Request is { } lost)
+            {
                 lost.Lane!.Client.Replies.OnLost(lost);
+            }
         }
 
         OnEnded();
@@ -141,7 +148,10 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
     public void Schedule()
     {
         if (_isDue)
+        {
             return;
+        }
+
         _isDue = true;
         Loop.Schedule(this);
     }
@@ -158,7 +168,9 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
         var offersProof = Loop.Common.Secret.IsSet && OffersProof;
         Ask(RouterRequestBuilder.Routed(RouterRequestBuilder.Number(Id)).View, reply => OnNamed(reply, offersProof));
         if (offersProof)
+        {
             Prove(Loop.Common.Secret);
+        }
     }
 
     public override int OnInput(byte[] buffer, int start, int end)
@@ -170,14 +182,20 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
             if (NextAwaited is { Count: > 1 } group)
             {
                 if (TryAnswerGroup(group, bytes, ref position))
+                {
                     continue;
+                }
+
                 _scanner.Reset();
                 _awaited.SplitFirst();
             }
 
             var from = position;
             if (!_scanner.InReply)
+            {
                 _collectsFrame = NextAwaited is null || MayBePush(bytes[from]);
+            }
+
             var status = _scanner.Scan(bytes, ref position);
             if (status == ParseStatus.Error)
             {
@@ -187,11 +205,16 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
 
             Take(bytes[from..position], isLast: status == ParseStatus.Ok);
             if (status != ParseStatus.Ok)
+            {
                 break;
+            }
         }
 
         if (RetiredUntilMs is not null && IsIdle)
+        {
             Close();
+        }
+
         return position;
     }
 
@@ -225,15 +248,23 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
     {
         var client = group.Lane!.Client;
         if (client.Queue.Head != group)
+        {
             return false;
+        }
+
         var (end, longest) = (position, 0);
         for (var i = 0; i < group.Count; i++)
         {
             var start = end;
             if (ShortFrameScanner.FindReplyEnd(bytes, start) is var found and not ShortFrameScanner.Unknown)
+            {
                 end = found;
+            }
             else if (_scanner.Scan(bytes, ref end) != ParseStatus.Ok || bytes[start] == '-')
+            {
                 return false;
+            }
+
             longest = Math.Max(longest, end - start);
         }
 
@@ -253,13 +284,20 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
 
         _frame.Write(piece);
         if (!isLast)
+        {
             return;
+        }
+
         if (!TryTakePush(_frame.Span))
         {
             if (NextAwaited is not null)
+            {
                 Answer(_frame.Span, isLast: true);
+            }
             else
+            {
                 AnswerOwn(_frame.Span);
+            }
         }
 
         _frame.Clear();
@@ -270,7 +308,10 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
         var request = NextAwaited!;
         var isComplete = isLast && (--request.FramesLeft == 0 || _scanner.Type == (byte)'-');
         if (isComplete)
+        {
             _awaited.Dequeue();
+        }
+
         request.Lane!.Client.Replies.OnReply(this, request, piece, isComplete);
     }
 
@@ -284,7 +325,10 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
         }
 
         if (++_ownFramesSeen < own.Frames && !reply.IsError)
+        {
             return;
+        }
+
         _awaited.Dequeue();
         (_ownFramesSeen, _ownCount) = (0, _ownCount - 1);
         own.OnReply?.Invoke(reply);
@@ -294,7 +338,10 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
     private void BecomeReadyIfAnswered()
     {
         if (State != ConnectionState.Introducing || HasOwnRequests)
+        {
             return;
+        }
+
         (State, WasReady) = (ConnectionState.Ready, true);
         OnReady();
     }
@@ -345,7 +392,9 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
 
         OnProofAnswered(reply);
         if (State != ConnectionState.Closed)
+        {
             BeginIntroduction();
+        }
     }
 
     private void OnProofAnswered(RespValue reply)
@@ -353,7 +402,10 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
         if (reply.IsError || reply.Items is not [var runId, var dismissed, var replica, ..])
         {
             if (!RouterErrors.IsTransient(reply.Text))
+            {
                 shard.OnProofRejected();
+            }
+
             Close();
             return;
         }

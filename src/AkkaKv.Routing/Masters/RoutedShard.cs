@@ -88,9 +88,14 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
         }
 
         if (wasUp)
+        {
             DownSinceMs = loop.NowMs;
+        }
+
         if (Tick())
+        {
             loop.Host.RequestTicks();
+        }
     }
 
     public void ExpectHandover() => _handoverUntilMs = loop.NowMs + loop.Limits.HandoverTimeoutMs;
@@ -99,9 +104,15 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
     public SharedConnection? FindShared(SharedIdentity identity, bool carriesWrites)
     {
         if (_shared.TryGetValue((identity, carriesWrites), out var known) && !(known.State == ConnectionState.Closed && known.IsObsolete))
+        {
             return known.State == ConnectionState.Closed ? null : known;
+        }
+
         if (Control is not { IsUsable: true, IsTrusted: true } control || (known is null && _shared.Count >= SharedMax))
+        {
             return null;
+        }
+
         var connection = _shared[(identity, carriesWrites)] = new SharedConnection(this, control.Address, identity, carriesWrites);
         connection.Open(beside: control.Socket);
         return connection;
@@ -113,7 +124,10 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
     public void WakeWaiters()
     {
         foreach (var client in _waiters)
+        {
             client.Schedule();
+        }
+
         _waiters.Clear();
     }
 
@@ -124,7 +138,10 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
     public void OnProofRejected()
     {
         if (!RejectsProof)
+        {
             loop.Host.Warn($"The master {Master?.Host}:{Master?.Port} has another akkakv.cluster.secret. Until the secrets match, each client needs its own connection to it");
+        }
+
         (RejectsProof, _proofRetryAtMs) = (true, loop.NowMs + ProofRetryMs);
     }
 
@@ -133,13 +150,18 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
     {
         RejectsProof = false;
         if (Control is { IsUsable: true, IsTrusted: false } control)
+        {
             control.Close();
+        }
     }
 
     public void OnReached()
     {
         if (!_isUnreachable)
+        {
             return;
+        }
+
         (_isUnreachable, _resubscribeUntilMs) = (false, loop.NowMs + ResubscribeMaxMs);
         loop.WakeAll();
     }
@@ -147,13 +169,19 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
     public void OnControlEnded(ControlConnection control)
     {
         if (control != Control)
+        {
             return;
+        }
+
         Control = null;
 
         // A master that refuses connections is up, and clients should get its error.
         var isUnreachable = control is { Socket: null } or { WasReady: false, Refusal: null, IsTrusted: false };
         if (IsUp && isUnreachable)
+        {
             DownSinceMs = loop.NowMs;
+        }
+
         var pauseMs = control.WasReady ? 0 : loop.ClientCount > 0 && control.Refusal is null ? ReconnectMs : ReconnectMaxMs;
         _reconnectAtMs = loop.NowMs + pauseMs;
         if (isUnreachable != _isUnreachable)
@@ -163,7 +191,9 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
         }
 
         if (Tick())
+        {
             loop.Host.RequestTicks();
+        }
     }
 
     /// <summary>Returns whether further ticks are needed.</summary>
@@ -178,7 +208,10 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
         if (_hasRetired)
         {
             foreach (var connection in _connections.Where(connection => connection.RetiredUntilMs <= loop.NowMs).ToArray())
+            {
                 connection.Close();
+            }
+
             _hasRetired = _connections.Any(connection => connection.RetiredUntilMs is not null);
         }
 
@@ -195,7 +228,10 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
     public bool Cron(bool hasClients)
     {
         if (hasClients && Control is { IsIdle: true } control)
+        {
             control.Report();
+        }
+
         if (RejectsProof && loop.NowMs >= _proofRetryAtMs && Control is { IsUsable: true } && !_connections.Any(connection => connection is SecretRetryConnection))
         {
             _proofRetryAtMs = loop.NowMs + ProofRetryMs;
@@ -215,7 +251,9 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
     {
         (Master, Control) = (null, null);
         foreach (var connection in _connections.ToArray())
+        {
             connection.Close();
+        }
     }
 
     private void RetireAll(long untilMs)
@@ -223,6 +261,8 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
         _shared.Clear();
         _hasRetired = true;
         foreach (var connection in _connections.ToArray())
+        {
             connection.Retire(untilMs);
+        }
     }
 }

@@ -15,7 +15,9 @@ internal sealed class SecretRetryConnection(RoutedShard shard, MasterAddress add
     {
         Close();
         if (IsTrusted)
+        {
             Shard.OnProofAccepted();
+        }
     }
 
     protected override void OnEnded()

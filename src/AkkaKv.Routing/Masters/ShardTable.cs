@@ -49,12 +49,17 @@ internal sealed class ShardTable(RouterLoop loop, bool hasSlots)
     {
         var count = 0;
         foreach (var shard in _shards)
+        {
             count += shard is { HasSlots: true, IsUp: true } ? 1 : 0;
+        }
+
         var left = count == 0 ? 0 : choice % count;
         foreach (var shard in _shards)
         {
             if (shard is { HasSlots: true, IsUp: true } && left-- == 0)
+            {
                 return shard;
+            }
         }
 
         return null;
@@ -65,9 +70,15 @@ internal sealed class ShardTable(RouterLoop loop, bool hasSlots)
     public void SetView(ClusterView view)
     {
         if (view.Map is not { } map)
+        {
             return;
+        }
+
         if (Map is { } former && former.Version != map.Version)
+        {
             NoteArrivals(former, map);
+        }
+
         Version += map.Version == Map?.Version ? 0 : 1;
         Map = map;
         for (var index = 0; index < Math.Max(_shards.Count, map.Shards.Count); index++)
@@ -87,7 +98,10 @@ internal sealed class ShardTable(RouterLoop loop, bool hasSlots)
     {
         var isNeeded = false;
         foreach (var shard in _shards)
+        {
             isNeeded |= shard.Tick();
+        }
+
         return isNeeded;
     }
 
@@ -95,7 +109,10 @@ internal sealed class ShardTable(RouterLoop loop, bool hasSlots)
     {
         var isNeeded = false;
         foreach (var shard in _shards)
+        {
             isNeeded |= shard.Cron(hasClients);
+        }
+
         return isNeeded;
     }
 
@@ -106,14 +123,19 @@ internal sealed class ShardTable(RouterLoop loop, bool hasSlots)
         for (var slot = 0; slot < KeySlot.Count; slot++)
         {
             if (former.IndexOfOwner(slot) is >= 0 and var owner && owner != map.IndexOfOwner(slot))
+            {
                 (_arrivesUntilMs ??= new long[KeySlot.Count])[slot] = _anyArrivesUntilMs = loop.NowMs + ArrivalMs;
+            }
         }
     }
 
     private RoutedShard At(int index)
     {
         if (index == _shards.Count)
+        {
             _shards.Add(new RoutedShard(loop, index));
+        }
+
         return _shards[index];
     }
 }

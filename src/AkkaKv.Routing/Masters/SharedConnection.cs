@@ -43,7 +43,9 @@ internal sealed class SharedConnection(RoutedShard shard, MasterAddress address,
         Require("DO", "HELLO", identity.IsResp3 ? "3" : "2");
         Require("DO", "SELECT", identity.Database);
         if (identity.IsNoTouch)
+        {
             Require("DO", "CLIENT", "NO-TOUCH", "ON");
+        }
     }
 
     protected override void OnReady() => Shard.WakeWaiters();
@@ -59,6 +61,8 @@ internal sealed class SharedConnection(RoutedShard shard, MasterAddress address,
     private void Require(OwnedArguments request) => Ask(request.View, reply =>
     {
         if (reply.IsError)
+        {
             Close();
+        }
     });
 }

@@ -39,26 +39,42 @@ internal static class IndexInfoMerge
         {
             var column = items.ConvertAll(row => row[i]);
             if (!isMap)
+            {
                 WriteItems(column, isMap: true, output);
+            }
             else if (i % 2 == 1)
+            {
                 WriteEntry(Encoding.Latin1.GetString(TextOf(items[0][i - 1].Span)), column, output);
+            }
             else
+            {
                 output.Write(column[0].Span);
+            }
         }
     }
 
     private static void WriteEntry(string name, List<ReadOnlyMemory<byte>> values, ByteBuffer output)
     {
         if (name == "field statistics" || Nested.Contains(name))
+        {
             WriteItems(values, isMap: Nested.Contains(name), output);
+        }
         else if (IndexInfoReply.AdditiveFigures.Contains(name))
+        {
             WriteNumber(values[0].Span[0], values.Sum(NumberOf), output);
+        }
         else if (name.EndsWith("_avg", StringComparison.Ordinal))
+        {
             WriteNumber(values[0].Span[0], values.Average(NumberOf), output);
+        }
         else if (name is "percent_indexed" or "indexing")
+        {
             output.Write((name == "indexing" ? values.MaxBy(NumberOf) : values.MinBy(NumberOf)).Span);
+        }
         else
+        {
             output.Write(values.FirstOrDefault(value => !TextOf(value.Span).SequenceEqual("N/A"u8), values[0]).Span);
+        }
     }
 
     /// <summary>The content of a string or a number.</summary>
@@ -70,9 +86,14 @@ internal static class IndexInfoMerge
     {
         var reply = new ReplyWriter(new OutputBuffer()) { RespVersion = type == ',' ? 3 : 2 };
         if (type == ':')
+        {
             reply.Integer((long)number);
+        }
         else
+        {
             reply.Double(number);
+        }
+
         output.Write(reply.Output.ToArray());
         reply.Output.Clear();
     }

@@ -23,20 +23,33 @@ internal static class InfoMerge
     public static string Of(IReadOnlyList<string> texts)
     {
         if (texts[0].Length == 0)
+        {
             return "";
+        }
+
         var fields = texts.Select(Fields).ToArray();
         var text = new StringBuilder();
         foreach (var line in texts[0].TrimEnd().Split("\r\n"))
         {
             var name = line[..Math.Max(0, line.IndexOf(':'))];
             if (IsDatabase(name))
+            {
                 continue;
+            }
+
             if (IsNumbered(name, Module))
+            {
                 text.Append(Module).Append(line.AsSpan(name.Length)).Append("\r\n");
+            }
             else
+            {
                 text.Append(SumOf(name, fields) is { } sum ? $"{name}:{sum}" : line).Append("\r\n");
+            }
+
             if (line == "# Keyspace")
+            {
                 WriteDatabases(fields, text);
+            }
         }
 
         return text.ToString();
@@ -56,7 +69,10 @@ internal static class InfoMerge
         var isHuman = name.EndsWith(Human, StringComparison.Ordinal);
         var number = isHuman ? name[..^Human.Length] : name;
         if (!Summed.Contains(number))
+        {
             return null;
+        }
+
         var sum = fields.Sum(one => decimal.TryParse(one.GetValueOrDefault(number), CultureInfo.InvariantCulture, out var value) ? value : 0);
         return isHuman ? HumanSize.Format(long.CreateSaturating(sum)) : sum.ToString(CultureInfo.InvariantCulture);
     }
@@ -70,11 +86,16 @@ internal static class InfoMerge
             foreach (var facts in fields.Where(one => one.ContainsKey(database)).Select(one => Facts(one[database])))
             {
                 foreach (var (name, value) in facts)
+                {
                     sums[name] = sums.GetValueOrDefault(name) + (name == "avg_ttl" ? value * facts.GetValueOrDefault("expires") : value);
+                }
             }
 
             if (sums.ContainsKey("avg_ttl"))
+            {
                 sums["avg_ttl"] /= Math.Max(1, sums.GetValueOrDefault("expires"));
+            }
+
             text.Append(database).Append(':').AppendJoin(',', sums.Select(sum => string.Create(CultureInfo.InvariantCulture, $"{sum.Key}={sum.Value}"))).Append("\r\n");
         }
     }

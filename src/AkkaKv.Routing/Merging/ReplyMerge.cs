@@ -24,7 +24,10 @@ internal static class ReplyMerge
         var (parts, by) = (request.Details!.Parts!, request.Command.Rule.Merge);
         var replies = parts.ConvertAll(part => part.Reply);
         if (by == MergeBy.OneSucceeds && !replies.TrueForAll(IsError))
+        {
             replies.RemoveAll(IsError);
+        }
+
         if (by == MergeBy.IndexInfo && replies.Find(IsUnknownIndex) is { } unknown && !replies.TrueForAll(IsError))
         {
             // The error keeps its usual prefix, so a client that matches it creates the index, which adds it at the remaining shards.
@@ -89,7 +92,10 @@ internal static class ReplyMerge
         var elements = new List<Range>();
         var scanner = new ReplyScanner();
         for (var start = position; position < reply.Length && scanner.Scan(reply, ref position) == ParseStatus.Ok; start = position)
+        {
             elements.Add(start..position);
+        }
+
         return elements;
     }
 
@@ -110,7 +116,10 @@ internal static class ReplyMerge
     private static ReadOnlySpan<byte> PartlyExecuted(List<ByteBuffer> replies)
     {
         if (replies.Find(IsRefusal) is not { } refusal)
+        {
             return replies.Find(IsError)!.Span;
+        }
+
         return Encoding.UTF8.GetBytes($"-UNKNOWNOUTCOME The command may have taken effect at some shards, but one refused its part: {ReasonOf(refusal.Span)}\r\n");
     }
 
@@ -139,7 +148,9 @@ internal static class ReplyMerge
         var numbers = replies.ConvertAll(reply => Slices(reply).ConvertAll(element => ReadInteger(element.Span)));
         WriteHeader(output, '*', numbers[0].Count);
         for (var i = 0; i < numbers[0].Count; i++)
+        {
             WriteHeader(output, ':', numbers.Min(row => row[i]));
+        }
     }
 
     /// <summary>A blocked client is listed at the shard where it blocks and at its home shard. Prefer the blocked line, which has more detail.</summary>

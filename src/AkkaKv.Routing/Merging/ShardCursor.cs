@@ -32,7 +32,9 @@ internal readonly record struct ShardCursor(int Shard, int Era, ulong Position)
         for (var shard = Shard + 1; shard < map.Shards.Count; shard++)
         {
             if (map.HasSlots(shard))
+            {
                 return new ShardCursor(shard, Era, 0);
+            }
         }
 
         return Era == EraOf(map) ? null : new ShardCursor(-1, EraOf(map), 0).NextShard(map);

@@ -20,7 +20,10 @@ internal static class BlockingTimeout
     {
         var position = TimeoutIndex(request, out var unitMs);
         if (position == 0 || !Utf8Parser.TryParse(request[position], out double time, out var used) || used != request[position].Length || !(time > 0))
+        {
             return Endless;
+        }
+
         var end = now + Math.Ceiling(time * unitMs);
         return end < Endless ? (long)end : Endless;
     }
@@ -34,7 +37,10 @@ internal static class BlockingTimeout
         var position = TimeoutIndex(request, out var unitMs);
         var arguments = new byte[request.Count][];
         for (var i = 0; i < arguments.Length; i++)
+        {
             arguments[i] = i == position ? Encoding.ASCII.GetBytes(((decimal)Math.Max(leftMs, LeftMinMs) / unitMs).ToString(CultureInfo.InvariantCulture)) : request[i].ToArray();
+        }
+
         return new OwnedArguments(arguments);
     }
 
@@ -48,7 +54,10 @@ internal static class BlockingTimeout
         var isWait = (name[0] | 0x20) == 'w';
         unitMs = isStream || isWait ? 1 : 1000;
         if (isStream)
+        {
             return BlockTimeoutIndex(request);
+        }
+
         return Ascii.EqualsIgnoreCase(name, "BLMPOP"u8) || Ascii.EqualsIgnoreCase(name, "BZMPOP"u8) ? Math.Min(1, request.Count - 1) : request.Count - 1;
     }
 
@@ -57,11 +66,17 @@ internal static class BlockingTimeout
         for (var i = 1; i + 1 < request.Count; i++)
         {
             if (Ascii.EqualsIgnoreCase(request[i], "GROUP"u8))
+            {
                 i += 2;
+            }
             else if (Ascii.EqualsIgnoreCase(request[i], "BLOCK"u8))
+            {
                 return i + 1;
+            }
             else if (Ascii.EqualsIgnoreCase(request[i], "STREAMS"u8))
+            {
                 return 0;
+            }
         }
         return 0;
     }

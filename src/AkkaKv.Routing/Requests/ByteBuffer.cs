@@ -42,13 +42,18 @@ internal sealed class ByteBuffer(int keptMax = ByteBuffer.UsualKeptMax) : IBuffe
     {
         Length = 0;
         if (Array.Length > keptMax)
+        {
             Replace([]);
+        }
     }
 
     private void Reserve(int count)
     {
         if (Array.Length - Length >= count)
+        {
             return;
+        }
+
         var size = (int)Math.Min(System.Array.MaxLength, Math.Max((long)Length + count, 2L * Length));
         var larger = size <= PooledMax ? ArrayPool<byte>.Shared.Rent(size) : GC.AllocateUninitializedArray<byte>(size);
         Span.CopyTo(larger);
@@ -58,7 +63,10 @@ internal sealed class ByteBuffer(int keptMax = ByteBuffer.UsualKeptMax) : IBuffe
     private void Replace(byte[] next)
     {
         if (Array.Length is > 0 and <= PooledMax)
+        {
             ArrayPool<byte>.Shared.Return(Array);
+        }
+
         Array = next;
     }
 }

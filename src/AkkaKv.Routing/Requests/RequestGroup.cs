@@ -25,12 +25,21 @@ internal readonly record struct RequestGroup(int Count, int Length, RoutedComman
         {
             // A lone request cannot form a group; stop before its command is looked up twice.
             if (count == 0 && end == input.Length)
+            {
                 break;
+            }
+
             var command = name.SequenceEqual(lastName) ? last : RoutedCommand.OfName(name);
             if (!command.MayJoinGroup || !command.Row!.AcceptsCount(argumentCount))
+            {
                 break;
+            }
+
             if (count == 0 || command.MayWrite)
+            {
                 leading = command;
+            }
+
             (count, length, last) = (count + 1, end, command);
             lastName = name;
         }

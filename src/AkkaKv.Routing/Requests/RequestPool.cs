@@ -40,14 +40,24 @@ internal sealed class RequestPool
     {
         var request = TakeEmpty();
         if (arguments.Raw.IsEmpty)
+        {
             RequestWriter.Write(request.Bytes, arguments);
+        }
         else
+        {
             request.Bytes.Write(arguments.Raw);
+        }
+
         request.Command = RoutedCommand.Of(arguments);
         if (hasSlots && request.Command is { Row: { Keys.Count: > 0 } row, Action: not RouterAction.Subscription })
+        {
             request.Slot = row.OnlyKeyAt > 0 ? KeySlot.Of(arguments[row.OnlyKeyAt]) : SlotOfKeys(row, arguments);
+        }
         else if (hasSlots && request.Command.Rule.To == RouteTo.QueryCursor)
+        {
             request.Slot = SlotOfCursor(arguments);
+        }
+
         return request;
     }
 
@@ -56,7 +66,9 @@ internal sealed class RequestPool
         request.Clear();
         var (free, keptMax) = request.IsForGroups ? (_freeGroups, GroupsKeptMax) : (_free, KeptMax);
         if (free.Count < keptMax)
+        {
             free.Push(request);
+        }
     }
 
     /// <summary>A request's arguments. They are valid until the next call.</summary>
@@ -75,7 +87,10 @@ internal sealed class RequestPool
     {
         _keys.Clear();
         if (!KeyExtraction.TryFind(row, arguments, _keys, withChannels: true))
+        {
             _keys.Clear();
+        }
+
         return _keys;
     }
 
@@ -90,7 +105,10 @@ internal sealed class RequestPool
         {
             var next = KeySlot.Of(arguments[position]);
             if (slot != Request.NoSlot && next != slot)
+            {
                 return Request.SeveralSlots;
+            }
+
             slot = next;
         }
 

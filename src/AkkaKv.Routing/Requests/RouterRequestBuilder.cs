@@ -28,7 +28,10 @@ internal static class RouterRequestBuilder
     {
         var arguments = new List<byte[]>(request.Count);
         for (var i = 0; i < request.Count; i++)
+        {
             arguments.Add(request[i].ToArray());
+        }
+
         return arguments;
     }
 }

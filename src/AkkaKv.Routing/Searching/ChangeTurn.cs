@@ -24,16 +24,30 @@ internal sealed class ChangeTurn(RoutedClient client)
     {
         var isFlush = request.Command.Name is "flushall" or "flushdb";
         if (!isFlush && request.Command.Rule.To != RouteTo.IndexDefinitions)
+        {
             return true;
+        }
+
         LeaveIfDone();
         if (_node is null)
+        {
             (_node, _request, _generation, _joinedAtMs) = (Line.Join(new DefinitionChangeQueue.Place(client, isFlush)), request, request.Generation, Loop.NowMs);
+        }
+
         if (Line.HasTurn(_node))
+        {
             return true;
+        }
+
         if (Loop.NowMs - Math.Max(_joinedAtMs, Line.MovedAtMs) < Math.Max(Loop.Limits.ParkTimeoutMs, Loop.Limits.HandoverTimeoutMs))
+        {
             Loop.ReviewAtTick(client);
+        }
         else
+        {
             client.Replies.Fail(request, SearchErrors.EarlierChangeRuns);
+        }
+
         return false;
     }
 
@@ -41,11 +55,16 @@ internal sealed class ChangeTurn(RoutedClient client)
     public void LeaveIfDone()
     {
         if (_node is null || (!client.IsGone && _request!.Generation == _generation && _request.State != RequestState.Answered))
+        {
             return;
+        }
 
         // A client of another loop must not be touched from this thread. It finds its turn at its next tick.
         if (Line.Leave(_node, Loop.NowMs) is { } next && next.Loop == Loop)
+        {
             next.Review();
+        }
+
         (_node, _request) = (null, null);
     }
 }

@@ -16,14 +16,18 @@ internal sealed class DefinitionChangeQueue
     public LinkedListNode<Place> Join(Place place)
     {
         lock (_gate)
+        {
             return _places.AddLast(place);
+        }
     }
 
     /// <summary>Once true, it stays so until <see cref="Leave"/>.</summary>
     public bool HasTurn(LinkedListNode<Place> node)
     {
         lock (_gate)
+        {
             return node.Previous is null || (node.Value.IsFlush && _places.TakeWhile(place => place != node.Value).All(place => place.IsFlush));
+        }
     }
 
     /// <summary>Returns the client that has become the first; null if none has.</summary>
@@ -34,7 +38,10 @@ internal sealed class DefinitionChangeQueue
             var wasFirst = node.Previous is null;
             _places.Remove(node);
             if (!wasFirst)
+            {
                 return null;
+            }
+
             Volatile.Write(ref _movedAtMs, nowMs);
             return _places.First?.Value.Client;
         }

@@ -35,7 +35,9 @@ internal sealed class DistributedQuery(RoutedClient client, Request request) : M
         else if (parts.Find(IsError) is { } refused)
         {
             if (!TryFromStart(RetryTimeoutMs))
+            {
                 Client.Replies.Answer(Request, RouterErrors.HidesReply(refused.Reply.Span) ? SearchErrors.Unconfirmed.Reply : refused.Reply.Span);
+            }
         }
         else if (_stage == ShardQueryProtocol.Merge)
         {
@@ -45,9 +47,13 @@ internal sealed class DistributedQuery(RoutedClient client, Request request) : M
         {
             List<ShardQueryReply> replies = [.. parts.Select(part => ShardQueryReply.Read(part.Reply)).OfType<ShardQueryReply>()];
             if (replies.Count == parts.Count)
+            {
                 OnReplies(replies);
+            }
             else
+            {
                 Client.Replies.Fail(Request, SearchErrors.NotUnderstood);
+            }
         }
     }
 
@@ -57,9 +63,14 @@ internal sealed class DistributedQuery(RoutedClient client, Request request) : M
     {
         var owners = ListOwners();
         if (_stage == ShardQueryProtocol.Merge)
+        {
             Write(owners.Find(shard => shard == Client.Lanes.Home!.Shard) ?? owners[0]);
+        }
         else
+        {
             owners.ForEach(Write);
+        }
+
         _inputs = [];
     }
 
@@ -104,7 +115,9 @@ internal sealed class DistributedQuery(RoutedClient client, Request request) : M
     private void RepeatOrFail(long patienceMs, RouterError error)
     {
         if (!TryFromStart(patienceMs))
+        {
             Client.Replies.Fail(Request, error);
+        }
     }
 
     private bool TryFromStart(long patienceMs)
@@ -128,6 +141,8 @@ internal sealed class DistributedQuery(RoutedClient client, Request request) : M
     private static void WriteAll(ByteBuffer output, in Arguments arguments)
     {
         for (var i = 0; i < arguments.Count; i++)
+        {
             RequestWriter.WriteArgument(output, arguments[i]);
+        }
     }
 }

@@ -52,7 +52,9 @@ internal sealed class IndexDefinitionChange(RoutedClient client, Request request
         else if (errors.Count > 0)
         {
             if (!TryAgain(RetryTimeoutMs))
+            {
                 Fail(errors[0]);
+            }
         }
         else if (IsComplete)
         {
@@ -68,7 +70,9 @@ internal sealed class IndexDefinitionChange(RoutedClient client, Request request
             // Slots have moved meanwhile, or the router's slot map is out of date.
             _done.Clear();
             if (!TryAgain(RetryTimeoutMs))
+            {
                 Fail(RouterErrors.SlotMoved.Reply);
+            }
         }
     }
 
@@ -79,7 +83,9 @@ internal sealed class IndexDefinitionChange(RoutedClient client, Request request
         // The last remaining shard may have left meanwhile. Asking another one again changes nothing.
         var owners = ListOwners();
         foreach (var shard in owners.Where(shard => !_done.Contains(shard)).Take(IsAccepted ? owners.Count : 1).DefaultIfEmpty(owners[0]))
+        {
             AddPart(shard).Write(Request.Bytes.Span);
+        }
     }
 
     /// <summary>Returns the errors of the shards that have not made the change.</summary>
@@ -90,9 +96,13 @@ internal sealed class IndexDefinitionChange(RoutedClient client, Request request
         {
             _isInDoubt |= RouterErrors.HidesReply(part.Reply.Span);
             if (TakeReply(part.Reply) is { } error)
+            {
                 errors.Add(error);
+            }
             else
+            {
                 _done.Add(shard);
+            }
         }
 
         return errors;
@@ -101,11 +111,16 @@ internal sealed class IndexDefinitionChange(RoutedClient client, Request request
     private byte[]? TakeReply(ByteBuffer reply)
     {
         if (reply.Span[0] != '*' || ReplyMerge.Slices(reply) is not [var owned, var wasInEffect, var usual] || ShardQueryReply.ReadSlots(owned) is not { } slots)
+        {
             return RouterErrors.IsError(reply.Span) ? reply.Span.ToArray() : SearchErrors.NotUnderstood.Reply;
+        }
 
         // The definitions of a shard without slots do not count.
         if (slots.Count == 0)
+        {
             return null;
+        }
+
         var isRepetition = wasInEffect.Span.StartsWith(":1"u8);
         if (!isRepetition && RouterErrors.IsError(usual.Span))
         {
@@ -114,21 +129,35 @@ internal sealed class IndexDefinitionChange(RoutedClient client, Request request
         }
 
         if (isRepetition)
+        {
             _repetition ??= usual.ToArray();
+        }
         else
+        {
             _success ??= usual.ToArray();
+        }
+
         foreach (var slot in slots.SelectMany(range => Enumerable.Range(range.First, range.Count)))
+        {
             _covered[slot] = true;
+        }
+
         return null;
     }
 
     private void Fail(byte[] error)
     {
         if (_success is null && !_isInDoubt)
+        {
             Client.Replies.Answer(Request, error);
+        }
         else if (_isRejected && IsAccepted)
+        {
             Client.Replies.Fail(Request, SearchErrors.PartlyRejected(ReplyMerge.ReasonOf(error)));
+        }
         else
+        {
             Client.Replies.Fail(Request, SearchErrors.PartlyChanged(ReplyMerge.ReasonOf(error)));
+        }
     }
 }

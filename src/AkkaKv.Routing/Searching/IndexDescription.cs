@@ -11,9 +11,13 @@ internal sealed class IndexDescription(RoutedClient client, Request request) : M
     {
         var other = parts.Exists(part => RouterErrors.IsError(part.Reply.Span)) ? -1 : parts.FindIndex(part => !IndexInfoMerge.DefineAlike(parts[0].Reply, part.Reply));
         if (other < 0)
+        {
             Client.Forwarder.FanOut.Merge(Request);
+        }
         else if (!TryAgain(DisagreementMs))
+        {
             Client.Replies.Fail(Request, SearchErrors.DefinitionsDiffer(Asked[0].Name, Asked[other].Name));
+        }
     }
 
     protected override void AddParts() => ListOwners().ForEach(shard => AddPart(shard).Write(Request.Bytes.Span));

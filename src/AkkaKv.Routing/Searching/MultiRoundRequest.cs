@@ -43,7 +43,10 @@ internal abstract class MultiRoundRequest(RoutedClient client, Request request)
         var parts = request.Details!.Parts ??= [];
         List<Request> former = [.. parts];
         if (!IsRoundOver)
+        {
             OnInterrupted(former);
+        }
+
         parts.Clear();
         Asked.Clear();
         AddParts();
@@ -83,9 +86,15 @@ internal abstract class MultiRoundRequest(RoutedClient client, Request request)
     protected bool TryAgain(long patienceMs)
     {
         if (_failedAttempts++ == 0)
+        {
             _firstFailedAtMs = client.Loop.NowMs;
+        }
+
         if (_failedAttempts >= AttemptsMin && client.Loop.NowMs - _firstFailedAtMs >= patienceMs)
+        {
             return false;
+        }
+
         Continue(_failedAttempts * PauseStepMs);
         return true;
     }

@@ -19,7 +19,10 @@ internal sealed record ShardQueryReply(string Fingerprint, string NextStage, Lis
     public static ShardQueryReply? Read(ByteBuffer reply)
     {
         if (reply.Span[0] != '*' || ReplyMerge.Slices(reply) is not [var fingerprint, var stage, var slots, var payload])
+        {
             return null;
+        }
+
         return TextOf(fingerprint) is { } print && TextOf(stage) is { } next && ReadSlots(slots) is { } ranges && payload.Span is [(byte)'-', ..] or [(byte)'$', not (byte)'-', ..]
             ? new ShardQueryReply(print, next, ranges, payload)
             : null;
@@ -29,12 +32,18 @@ internal sealed record ShardQueryReply(string Fingerprint, string NextStage, Lis
     public static List<SlotRange>? ReadSlots(ReadOnlyMemory<byte> value)
     {
         if (TextOf(value) is not { } text)
+        {
             return null;
+        }
+
         var ranges = new List<SlotRange>();
         foreach (var word in text.Split(' ', StringSplitOptions.RemoveEmptyEntries))
         {
             if (!SlotRange.TryParse(word, out var range))
+            {
                 return null;
+            }
+
             ranges.Add(range);
         }
 
@@ -48,7 +57,10 @@ internal sealed record ShardQueryReply(string Fingerprint, string NextStage, Lis
         foreach (var range in replies.SelectMany(reply => reply.Slots).OrderBy(range => range.First))
         {
             if (range.First != next)
+            {
                 return false;
+            }
+
             next = range.Last + 1;
         }
 

@@ -72,7 +72,9 @@ internal sealed class ExpressionTranslator(TokenStream tokens, TextEdits edits, 
             bool isModulus = tokens.Current.Is('%');
             Token comparison = HasComparisons && priorities.Left == ComparisonPriority ? tokens.Current : default;
             if (isConcatenation)
+            {
                 Wrap(start, tokens.LastEnd, left);
+            }
 
             tokens.Advance();
             int rightStart = tokens.Current.Start;
@@ -80,7 +82,9 @@ internal sealed class ExpressionTranslator(TokenStream tokens, TextEdits edits, 
 
             // A right operand that is itself a ".." chain has already wrapped its operands.
             if (isConcatenation && !right.IsConcatenation)
+            {
                 Wrap(rightStart, tokens.LastEnd, right);
+            }
 
             // -2 % 2 is 0 in 5.1 but -0 in 5.4, which matters when scripts build key names from it.
             if (isModulus)
@@ -106,7 +110,9 @@ internal sealed class ExpressionTranslator(TokenStream tokens, TextEdits edits, 
     private void Wrap(int start, int end, ExpressionFacts operand)
     {
         if (operand.IsString)
+        {
             return;
+        }
 
         edits.InsertOutside(start, OperandFunction + "(");
         edits.Insert(end, operand.Description is { } description ? $",\"{description}\")" : ")");
@@ -136,7 +142,9 @@ internal sealed class ExpressionTranslator(TokenStream tokens, TextEdits edits, 
                 return default;
             case TokenKind.Dots:
                 if (!Scope.IsVariadic)
+                {
                     throw tokens.Error("cannot use '...' outside a vararg function");
+                }
 
                 Scope.UsesDots = true;
                 tokens.Advance();
@@ -172,7 +180,10 @@ internal sealed class ExpressionTranslator(TokenStream tokens, TextEdits edits, 
                 Token name = tokens.Current;
                 primary = new Primary(IsCall: false, IsAssignable: true, Scope.Describe(Variable(), out root)) { Root = root };
                 if (root is null)
+                {
                     Globals.Add(name);
+                }
+
                 break;
             default:
                 throw tokens.Error("unexpected symbol");
@@ -223,7 +234,9 @@ internal sealed class ExpressionTranslator(TokenStream tokens, TextEdits edits, 
         int end = tokens.Current.End;
         string name = tokens.Name();
         if (name == "goto")
+        {
             edits.Replace(start, end, "[\"goto\"]");
+        }
 
         return name;
     }
@@ -235,11 +248,15 @@ internal sealed class ExpressionTranslator(TokenStream tokens, TextEdits edits, 
             case (TokenKind)'(':
                 int line = tokens.Current.Line;
                 if (line != tokens.LastLine)
+                {
                     throw tokens.Error("ambiguous syntax (function call x new statement)");
+                }
 
                 tokens.Advance();
                 if (!tokens.Current.Is(')'))
+                {
                     ExpressionList();
+                }
 
                 tokens.RequireMatch((TokenKind)')', ")", "(", line);
                 break;
@@ -264,7 +281,9 @@ internal sealed class ExpressionTranslator(TokenStream tokens, TextEdits edits, 
             {
                 Token name = tokens.Current;
                 if (tokens.Name() == "goto")
+                {
                     edits.Replace(name.Start, name.End, "[\"goto\"]");
+                }
 
                 tokens.Advance();
                 Expression();
@@ -283,7 +302,9 @@ internal sealed class ExpressionTranslator(TokenStream tokens, TextEdits edits, 
             }
 
             if (!tokens.Skip(',') && !tokens.Skip(';'))
+            {
                 break;
+            }
         }
 
         tokens.RequireMatch((TokenKind)'}', "}", "{", line);
@@ -295,7 +316,9 @@ internal sealed class ExpressionTranslator(TokenStream tokens, TextEdits edits, 
         Token token = tokens.Current;
         string name = tokens.Name();
         if (name is "goto" or "_ENV")
+        {
             edits.Replace(token.Start, token.End, "__" + name);
+        }
 
         return name;
     }

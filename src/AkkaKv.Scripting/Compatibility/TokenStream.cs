@@ -62,7 +62,9 @@ internal sealed class TokenStream
     public bool Skip(TokenKind kind)
     {
         if (Current.Kind != kind)
+        {
             return false;
+        }
 
         Advance();
         return true;
@@ -74,7 +76,9 @@ internal sealed class TokenStream
     public void Require(TokenKind kind, string shown)
     {
         if (!Skip(kind))
+        {
             throw Expected(shown);
+        }
     }
 
     public void Require(char character) => Require((TokenKind)character, character.ToString());
@@ -83,7 +87,9 @@ internal sealed class TokenStream
     public void RequireMatch(TokenKind kind, string shown, string opener, int openedAtLine)
     {
         if (Skip(kind))
+        {
             return;
+        }
 
         throw openedAtLine == Current.Line ? Expected(shown) : Error($"'{shown}' expected (to close '{opener}' at line {openedAtLine})");
     }
@@ -92,7 +98,9 @@ internal sealed class TokenStream
     public string Name()
     {
         if (Current.Kind != TokenKind.Name)
+        {
             throw Error("'<name>' expected");
+        }
 
         string name = _lexer.TextOf(Current);
         Advance();
@@ -104,7 +112,9 @@ internal sealed class TokenStream
     public void EnterLevel()
     {
         if (++_levels > LevelsMax)
+        {
             throw new SyntaxException("chunk has too many syntax levels", Current.Line);
+        }
     }
 
     public void LeaveLevel() => _levels--;

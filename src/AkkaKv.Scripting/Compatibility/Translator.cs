@@ -47,7 +47,10 @@ internal sealed class Translator
         var translator = new Translator(source);
         translator.Chunk();
         if (translator._tokens.Current.Kind != TokenKind.EndOfText)
+        {
             throw translator._tokens.Expected("<eof>");
+        }
+
         translator.KeepFrames();
         mayTakeLong = translator._mayTakeLong || Encoding.Latin1.GetString(source.Span).AsSpan().ContainsAny(Repeating);
         return translator._edits.Apply(source.Span, $"local {ExpressionTranslator.OperandFunction},{ArgumentTable},{Select},{Step},{ExpressionTranslator.LengthFunction},{ExpressionTranslator.CompareFunction}=... return function(...) ", "\nend");
@@ -128,13 +131,17 @@ internal sealed class Translator
             case TokenKind.Return:
                 _tokens.Advance();
                 if (!_tokens.IsBlockEnd && !_tokens.Current.Is(';'))
+                {
                     ReturnValues();
+                }
 
                 return true;
             case TokenKind.Break:
                 _tokens.Advance();
                 if (_expressions.Scope.Loops == 0)
+                {
                     throw _tokens.Error("no loop to break");
+                }
 
                 return true;
             default:
@@ -168,7 +175,9 @@ internal sealed class Translator
         while (_tokens.Current.Kind == TokenKind.ElseIf);
 
         if (_tokens.Skip(TokenKind.Else))
+        {
             Block();
+        }
 
         _tokens.RequireMatch(TokenKind.End, "end", "if", line);
     }
@@ -195,7 +204,9 @@ internal sealed class Translator
         else if (_tokens.Current.Is(',') || _tokens.Current.Kind == TokenKind.In)
         {
             while (_tokens.Skip(','))
+            {
                 _expressions.Scope.Declare(_expressions.Variable());
+            }
 
             _tokens.Require(TokenKind.In, "in");
             _expressions.ExpressionList();
@@ -250,7 +261,9 @@ internal sealed class Translator
     {
         Variable first = _expressions.Scope.Declare(_expressions.Variable());
         while (_tokens.Skip(','))
+        {
             _expressions.Scope.Declare(_expressions.Variable());
+        }
 
         // The new locals become visible only after their initializers.
         if (_tokens.Skip('='))
@@ -269,17 +282,23 @@ internal sealed class Translator
     {
         ExpressionTranslator.Primary primary = _expressions.PrimaryExpression();
         if (primary.IsCall)
+        {
             return;
+        }
 
         Variable? first = primary.Root;
         _tokens.EnterLevel();
         while (true)
         {
             if (!primary.IsAssignable)
+            {
                 throw _tokens.Error("syntax error");
+            }
 
             if (!_tokens.Skip(','))
+            {
                 break;
+            }
 
             primary = _expressions.PrimaryExpression();
         }
@@ -287,7 +306,10 @@ internal sealed class Translator
         _tokens.LeaveLevel();
         _tokens.Require('=');
         if (IsOwnValue)
+        {
             NoteOwn(first);
+        }
+
         _expressions.ExpressionList();
     }
 
@@ -297,7 +319,9 @@ internal sealed class Translator
     private static void NoteOwn(Variable? variable)
     {
         if (variable is not null)
+        {
             variable.IsDefinedByScript = true;
+        }
     }
 
     /// <summary>Parses the values of a return statement. A single call is a tail call, unless <see cref="KeepFrames"/> prevents it.</summary>
@@ -321,7 +345,9 @@ internal sealed class Translator
         foreach ((int start, int end, Variable? callee) in _returnedCalls)
         {
             if (callee is { IsDefinedByScript: true })
+            {
                 continue;
+            }
 
             _edits.InsertOutside(start, Select + "(1,");
             _edits.Insert(end, ")");
@@ -339,18 +365,26 @@ internal sealed class Translator
             do
             {
                 if (_tokens.Skip(TokenKind.Dots))
+                {
                     isVariadic = true;
+                }
                 else if (_tokens.Current.Kind == TokenKind.Name)
+                {
                     names.Add(_expressions.Variable());
+                }
                 else
+                {
                     throw _tokens.Error("<name> or '...' expected");
+                }
             }
             while (!isVariadic && _tokens.Skip(','));
         }
 
         var scope = new Scope(_expressions.Scope, isVariadic);
         if (isMethod)
+        {
             scope.Declare("self").IsDefinedByScript = true;
+        }
 
         names.ForEach(name => scope.Declare(name));
         _tokens.Require(')');

@@ -8,7 +8,9 @@ public static class ValkeyGlobal
     {
         int firstLineEnd = Array.IndexOf(library, (byte)'\n');
         if (firstLineEnd < 0 || library.AsSpan().IndexOf("server"u8) < 0)
+        {
             return false;
+        }
 
         ReadOnlyMemory<byte> code = library.AsMemory(firstLineEnd);
         try

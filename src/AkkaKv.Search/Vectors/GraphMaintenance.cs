@@ -83,11 +83,19 @@ internal sealed unsafe class GraphMaintenance
             for (_layer = 0; !_isRemoval && _layer <= TopLayer; _layer++)
             {
                 for (BeginSearch(); !Search();)
+                {
                     yield return default;
+                }
+
                 if (_layer == 0)
+                {
                     NoteCopies();
+                }
+
                 while (!Link())
+                {
                     yield return default;
+                }
             }
 
             // Top layer first, so that no search descends through the node into a layer without links.
@@ -97,17 +105,27 @@ internal sealed unsafe class GraphMaintenance
                 for (var orphan = 0; orphan < _orphanCount; orphan++)
                 {
                     for (RankOtherOrphans(orphan); !Link();)
+                    {
                         yield return default;
+                    }
                 }
 
                 for (var orphan = 0; orphan < _orphanCount; orphan++)
                 {
                     if (!TryBeginRepair(orphan))
+                    {
                         continue;
+                    }
+
                     while (!Search())
+                    {
                         yield return default;
+                    }
+
                     while (!Link())
+                    {
                         yield return default;
+                    }
                 }
             }
 
@@ -129,11 +147,15 @@ internal sealed unsafe class GraphMaintenance
         for (var index = 0; index < _candidateCount && count < VectorCopies.LinkedMax; index++)
         {
             if (GraphCandidate.DistanceOf(_candidates[index]) == distance && _graph->VectorOf(_graph->Nodes[GraphCandidate.IdOf(_candidates[index])]).SequenceEqual(_graph->VectorOf(Node)))
+            {
                 count++;
+            }
         }
 
         if (count == VectorCopies.LinkedMax)
+        {
             _copies.Open(_graph->VectorOf(Node));
+        }
     }
 
     private void Detach() => _orphanCount = Linker.Detach(Node, _orphans);
@@ -149,7 +171,10 @@ internal sealed unsafe class GraphMaintenance
     {
         _subject = _graph->Nodes[_orphans[orphan]];
         if (!Linker.NeedsRepair(_subject))
+        {
             return false;
+        }
+
         _walk.Begin(_subject->Links(_layer).Count > 0 ? _subject : _graph->Entry, _layer, LayerLinker.RepairEf);
         return true;
     }
@@ -158,10 +183,16 @@ internal sealed unsafe class GraphMaintenance
     private bool Search()
     {
         if (!_walk.Advance(_graph, _subject, default(Ids), ref _budget))
+        {
             return false;
+        }
+
         (_candidateCount, _triedCount) = (_walk.FoundCount, 0);
         for (var index = 0; index < _candidateCount; index++)
+        {
             _candidates[index] = _walk.FoundAt(index);
+        }
+
         _candidates.AsSpan(0, _candidateCount).Sort();
         return true;
     }
@@ -172,7 +203,10 @@ internal sealed unsafe class GraphMaintenance
         for (; _triedCount < _candidateCount; _triedCount++)
         {
             if (_budget <= 0)
+            {
                 return false;
+            }
+
             Linker.LinkInNewDirections(_subject, _candidates.AsSpan(_triedCount, 1), int.MaxValue);
 
             // A candidate is compared with the links until one rules it out. Those vectors are in the cache.
@@ -186,9 +220,14 @@ internal sealed unsafe class GraphMaintenance
     private void Finish()
     {
         if (_isRemoval)
+        {
             _editor.RemoveUnlinked(Node);
+        }
         else
+        {
             _editor.OfferAsEntry(Node);
+        }
+
         Node = null;
     }
 

@@ -23,15 +23,24 @@ internal sealed class NearestHits(int countMax, int expected, Comparison<int> ti
         if (IsFull)
         {
             if (IsBefore(hit, _hits[0]))
+            {
                 ReplaceFarthest(hit);
+            }
+
             return;
         }
 
         if (Count == _hits.Length)
+        {
             Array.Resize(ref _hits, (int)Math.Min(2L * Count, countMax));
+        }
+
         var position = Count++;
         for (; position > 0 && IsBefore(_hits[(position - 1) / 2], hit); position = (position - 1) / 2)
+        {
             _hits[position] = _hits[(position - 1) / 2];
+        }
+
         _hits[position] = hit;
     }
 
@@ -49,9 +58,15 @@ internal sealed class NearestHits(int countMax, int expected, Comparison<int> ti
         for (var child = 1; child < Count; child = (2 * position) + 1)
         {
             if (child + 1 < Count && IsBefore(_hits[child], _hits[child + 1]))
+            {
                 child++;
+            }
+
             if (!IsBefore(hit, _hits[child]))
+            {
                 break;
+            }
+
             _hits[position] = _hits[child];
             position = child;
         }

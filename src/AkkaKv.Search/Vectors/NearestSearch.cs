@@ -19,21 +19,34 @@ internal sealed class NearestSearch(VectorQuery query, NearestRequest request, F
     public IEnumerable<WorkStep> Run(Func<VectorHit, bool> accept)
     {
         if (request.Count == 0)
+        {
             yield break;
+        }
 
         // Documents that are removed after they were found leave gaps. Then the search is repeated with more spare hits, until those cover the gaps or all documents.
         for (long wanted = request.Count; ; wanted = (2 * wanted) + 16)
         {
             var changes = _index.Changes;
             foreach (var step in Collect((int)Math.Min(wanted, int.MaxValue)))
+            {
                 yield return step;
+            }
+
             if (changes == _index.Changes && wanted == request.Count)
+            {
                 break;
+            }
+
             var hasLeftOutSome = _hits.IsFull;
             foreach (var step in KeepCurrentHits())
+            {
                 yield return step;
+            }
+
             if (_hits.IsFull || !hasLeftOutSome)
+            {
                 break;
+            }
         }
 
         var count = _hits.Count;
@@ -42,14 +55,18 @@ internal sealed class NearestSearch(VectorQuery query, NearestRequest request, F
             _hits.SortOne();
             _budget.CountCalls(CallsPerHeapChange);
             if (_budget.IsSpent())
+            {
                 yield return default;
+            }
         }
 
         for (var position = 0; position < count && accept(_hits[position]); position++)
         {
             _budget.CountCalls(1);
             if (_budget.IsSpent())
+            {
                 yield return default;
+            }
         }
     }
 
@@ -64,9 +81,15 @@ internal sealed class NearestSearch(VectorQuery query, NearestRequest request, F
             _hits = new NearestHits(count, count, request.TieOrder);
             var ef = Math.Max(count, _index.EfOf(request));
             foreach (var step in SearchGraph(ef).Concat(ConsiderAll(request.Written ?? [])).Concat(ConsiderAll(query.CopiesWithin(() => _hits.DistanceMax))))
+            {
                 yield return step;
+            }
+
             if (_hits.IsFull && memory.Walk.FoundCount == ef)
+            {
                 yield break;
+            }
+
             memory.Seen.Clear();
         }
 
@@ -75,7 +98,9 @@ internal sealed class NearestSearch(VectorQuery query, NearestRequest request, F
         {
             Consider(candidates?[position] ?? position);
             if (_budget.IsSpent())
+            {
                 yield return default;
+            }
         }
     }
 
@@ -85,18 +110,28 @@ internal sealed class NearestSearch(VectorQuery query, NearestRequest request, F
         {
             Consider(_index.UnlinkedAt(position));
             if (_budget.IsSpent())
+            {
                 yield return default;
+            }
         }
 
         // Most filters only hide expired and foreign keys. So the first walk asks about no node, and counts if the filter accepts what it has found.
         (_filtersWalk, _hasRefused) = (false, false);
         foreach (var step in Walk(ef))
+        {
             yield return step;
+        }
+
         if (!_hasRefused)
+        {
             yield break;
+        }
+
         _filtersWalk = true;
         foreach (var step in Walk(ef))
+        {
             yield return step;
+        }
     }
 
     private IEnumerable<WorkStep> ConsiderAll(IEnumerable<int> documents)
@@ -105,7 +140,9 @@ internal sealed class NearestSearch(VectorQuery query, NearestRequest request, F
         {
             Consider(document);
             if (_budget.IsSpent())
+            {
                 yield return default;
+            }
         }
     }
 
@@ -113,15 +150,23 @@ internal sealed class NearestSearch(VectorQuery query, NearestRequest request, F
     {
         var walk = _memory.Walk;
         foreach (var step in query.Walk(walk, ef, float.NegativeInfinity, this))
+        {
             yield return step;
+        }
+
         for (var position = 0; position < walk.FoundCount; position++)
         {
             // The distance is computed anew: that of the graph has 32 bits, and the vector may have changed.
             var found = walk.FoundAt(position);
             if (GraphCandidate.DistanceOf(found) <= (float)_hits.DistanceMax)
+            {
                 Consider(GraphCandidate.IdOf(found));
+            }
+
             if (_budget.IsSpent())
+            {
                 yield return default;
+            }
         }
     }
 
@@ -133,16 +178,23 @@ internal sealed class NearestSearch(VectorQuery query, NearestRequest request, F
         for (var position = 0; position < old.Count; position++)
         {
             if (_index.Contains(old[position].Document) && Passes(old[position].Document))
+            {
                 Offer(old[position].Document, old.DistanceMax);
+            }
+
             if (_budget.IsSpent())
+            {
                 yield return default;
+            }
         }
     }
 
     private void Consider(int document)
     {
         if (_index.Contains(document) && Passes(document) && _memory.Seen.Add(document))
+        {
             Offer(document, double.PositiveInfinity);
+        }
     }
 
     private void Offer(int document, double distanceMax)
@@ -150,7 +202,10 @@ internal sealed class NearestSearch(VectorQuery query, NearestRequest request, F
         var distance = query.DistanceTo(document);
         _budget.CountComparison();
         if (!(distance <= distanceMax && distance <= _hits.DistanceMax))
+        {
             return;
+        }
+
         _hits.Offer(new VectorHit(document, distance));
         _budget.CountCalls(CallsPerHeapChange);
     }
@@ -158,7 +213,10 @@ internal sealed class NearestSearch(VectorQuery query, NearestRequest request, F
     private bool Passes(int document)
     {
         if (filter is null)
+        {
             return true;
+        }
+
         _budget.CountCalls(1);
         var passes = filter(document);
         _hasRefused |= !passes;

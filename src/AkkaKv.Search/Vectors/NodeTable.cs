@@ -24,10 +24,16 @@ internal sealed unsafe class NodeTable(NativeHeap heap)
     public void Reserve(int number)
     {
         if (number >> PageBits >= _pageCount)
+        {
             Grow(2 * ((number >> PageBits) + 1));
+        }
+
         var page = _pages + (number >> PageBits);
         if (page->Slots != null)
+        {
             return;
+        }
+
         page->Slots = (GraphNode**)heap.Allocate(PageSlots * sizeof(nint), out page->SizeClass);
         new Span<nint>(page->Slots, PageSlots).Clear();
     }
@@ -53,7 +59,10 @@ internal sealed unsafe class NodeTable(NativeHeap heap)
         page->Slots[number & (PageSlots - 1)] = null;
         Count--;
         if (--page->Count > 0)
+        {
             return;
+        }
+
         heap.Free((byte*)page->Slots, page->SizeClass);
         page->Slots = null;
     }
@@ -73,7 +82,10 @@ internal sealed unsafe class NodeTable(NativeHeap heap)
         new Span<Page>(_pages, _pageCount).CopyTo(new Span<Page>(pages, pageCount));
         new Span<Page>(pages + _pageCount, pageCount - _pageCount).Clear();
         if (_pages != null)
+        {
             heap.Free((byte*)_pages, _pagesSizeClass);
+        }
+
         _pages = pages;
         (_pageCount, _pagesSizeClass) = (pageCount, sizeClass);
     }

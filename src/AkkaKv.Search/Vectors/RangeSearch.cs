@@ -28,27 +28,38 @@ internal sealed class RangeSearch(VectorQuery query, double radius, Func<int, bo
             {
                 Consider(_index.UnlinkedAt(position));
                 if (_budget.IsSpent())
+                {
                     yield return default;
+                }
             }
 
             foreach (var document in query.CopiesWithin(() => _radius).TakeWhile(_ => !_isStopped))
             {
                 Consider(document);
                 if (_budget.IsSpent())
+                {
                     yield return default;
+                }
             }
 
             foreach (var step in query.Walk(memory.Walk, Ef, reach, this).TakeWhile(_ => !_isStopped))
+            {
                 yield return step;
+            }
+
             if (memory.Walk.FoundCount == Ef)
+            {
                 yield break;
+            }
         }
 
         for (int document = 0, end = _index.DocumentLimit; document < end && !_isStopped; document++)
         {
             Consider(document);
             if (_budget.IsSpent())
+            {
                 yield return default;
+            }
         }
     }
 
@@ -56,17 +67,26 @@ internal sealed class RangeSearch(VectorQuery query, double radius, Func<int, bo
     public unsafe int LabelOf(GraphRoot* graph, GraphNode* node, float distance)
     {
         if (distance <= (float)_radius && !_isStopped)
+        {
             Consider(VectorIndex.DocumentOf(node));
+        }
+
         return 0;
     }
 
     private void Consider(int document)
     {
         if (!_index.Contains(document) || !_seen.Add(document))
+        {
             return;
+        }
+
         _budget.CountCalls(1);
         if (filter?.Invoke(document) == false)
+        {
             return;
+        }
+
         _budget.CountComparison();
         var distance = query.DistanceTo(document);
         _isStopped = distance <= _radius && !accept(new VectorHit(document, distance));

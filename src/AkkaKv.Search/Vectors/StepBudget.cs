@@ -19,7 +19,10 @@ internal struct StepBudget(VectorIndex index)
     public bool IsSpent()
     {
         if (++_spent < UnitsPerStep)
+        {
             return false;
+        }
+
         _spent = 0;
         return true;
     }

@@ -32,13 +32,22 @@ internal static class VectorBytes
     {
         vector.CopyTo(stored);
         if (field.Metric != VectorMetric.Cosine)
+        {
             return;
+        }
+
         if (field.Type == VectorType.Float32)
+        {
             Normalize<float, float>(MemoryMarshal.Cast<byte, float>(stored));
+        }
         else if (field.Type == VectorType.Float64)
+        {
             Normalize<double, double>(MemoryMarshal.Cast<byte, double>(stored));
+        }
         else
+        {
             Normalize<Half, float>(MemoryMarshal.Cast<byte, Half>(stored));
+        }
     }
 
     private static bool TryCopy<T>(JsonValue array, Span<T> components)
@@ -48,7 +57,10 @@ internal static class VectorBytes
         foreach (var element in array)
         {
             if (count == components.Length || !element.Value.IsNumber)
+            {
                 return false;
+            }
+
             components[count++] = T.CreateTruncating(element.Value.Float);
         }
 
@@ -62,11 +74,19 @@ internal static class VectorBytes
     {
         var squares = 0.0;
         foreach (var component in components)
+        {
             squares += double.CreateTruncating(component) * double.CreateTruncating(component);
+        }
+
         var length = TLength.CreateTruncating(Math.Sqrt(squares));
         if (TLength.IsZero(length))
+        {
             return;
+        }
+
         foreach (ref var component in components)
+        {
             component = T.CreateTruncating(TLength.CreateTruncating(component) / length);
+        }
     }
 }

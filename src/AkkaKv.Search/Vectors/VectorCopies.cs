@@ -31,9 +31,13 @@ internal sealed unsafe class VectorCopies(NativeHeap heap)
     public void Open(ReadOnlySpan<byte> vector)
     {
         if (_groups.Count < GroupsMax)
+        {
             _groups.Add((vector.ToArray(), new NodeTable(heap)));
+        }
         else if (_groups.FindIndex(static group => group.Nodes.Count == 0) is >= 0 and var empty)
+        {
             vector.CopyTo(_groups[empty].Vector);
+        }
     }
 
     /// <summary>Takes a node if its vector has a group, and gives it another id. If memory runs out, nothing changes.</summary>
@@ -42,7 +46,10 @@ internal sealed unsafe class VectorCopies(NativeHeap heap)
         foreach (var (common, nodes) in _groups)
         {
             if (!vector.SequenceEqual(common))
+            {
                 continue;
+            }
+
             nodes.Reserve(nodes.Count);
             node->Id = nodes.Count;
             nodes.Put(node->Id, node);
@@ -59,7 +66,10 @@ internal sealed unsafe class VectorCopies(NativeHeap heap)
         foreach (var (_, nodes) in _groups)
         {
             if (nodes[node->Id] != node)
+            {
                 continue;
+            }
+
             nodes.FillGapOf(node);
             Count--;
             return true;

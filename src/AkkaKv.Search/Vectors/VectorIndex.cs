@@ -105,7 +105,9 @@ internal sealed unsafe class VectorIndex
         {
             _byDocument.Reserve(document);
             if (needsLinks)
+            {
                 _backlog.Reserve(_backlog.Count);
+            }
         }
         catch (OutOfMemoryException)
         {
@@ -119,9 +121,14 @@ internal sealed unsafe class VectorIndex
         DocumentLimit = Math.Max(DocumentLimit, document + 1);
         Changes++;
         if (needsLinks)
+        {
             _backlog.Put(node->Id, node);
+        }
+
         if (old != null)
+        {
             Retire(old);
+        }
     }
 
     /// <summary>Takes the vector from a document, if it has one. It needs no memory.</summary>
@@ -129,7 +136,10 @@ internal sealed unsafe class VectorIndex
     {
         var node = _byDocument[document];
         if (node == null)
+        {
             return;
+        }
+
         _byDocument.Clear(document);
         Changes++;
         Retire(node);
@@ -139,17 +149,26 @@ internal sealed unsafe class VectorIndex
     public bool LinkSome()
     {
         if (_maintenance is not { IsBusy: true } && _removed == null && _backlog.Count == 0)
+        {
             return false;
+        }
+
         _maintenance ??= new GraphMaintenance(Graph, Editor, Copies, Field.EfConstruction);
         var budget = ComparisonsPerStep;
         while (budget > 0)
         {
             if (!_maintenance.IsBusy && TrySetCopyAside())
+            {
                 budget -= 2;
+            }
             else if (_maintenance.IsBusy || TryBeginNext(_maintenance))
+            {
                 _maintenance.Advance(ref budget);
+            }
             else
+            {
                 break;
+            }
         }
 
         return true;
@@ -188,7 +207,10 @@ internal sealed unsafe class VectorIndex
     {
         var last = _backlog.Count - 1;
         if (last < 0 || !Copies.TryAdd(_backlog[last], Graph->VectorOf(_backlog[last])))
+        {
             return false;
+        }
+
         _backlog.Clear(last);
         return true;
     }
@@ -222,7 +244,10 @@ internal sealed unsafe class VectorIndex
         }
 
         if (node->Id >= 0 && !Copies.TryRemove(node))
+        {
             _backlog.FillGapOf(node);
+        }
+
         Editor.Free(node);
     }
 }

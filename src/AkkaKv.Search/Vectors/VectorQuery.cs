@@ -29,9 +29,14 @@ internal sealed unsafe class VectorQuery
     {
         var node = Index.NodeOf(document);
         if (node == null)
+        {
             return double.NaN;
+        }
+
         fixed (byte* query = _node)
+        {
             return FloatDistances.Between(Index.Graph->Format, ((GraphNode*)query)->Vector, node->Vector);
+        }
     }
 
     /// <summary>The k nearest documents that pass the filter, the nearest first. Fewer only if fewer pass; approximate if the graph is used.</summary>
@@ -53,9 +58,14 @@ internal sealed unsafe class VectorQuery
         for (var group = 0; group < copies.GroupCount; group++)
         {
             if (DistanceTo(copies.DocumentAt(group, 0)) > distanceMax())
+            {
                 continue;
+            }
+
             for (var position = copies.CountOf(group) - 1; position >= 0; position--)
+            {
                 yield return copies.DocumentAt(group, position);
+            }
         }
     }
 
@@ -84,6 +94,8 @@ internal sealed unsafe class VectorQuery
     {
         var budget = Index.ComparisonsPerStep;
         fixed (byte* query = _node)
+        {
             return walk.Advance(Index.Graph, (GraphNode*)query, labels, ref budget);
+        }
     }
 }

@@ -26,9 +26,15 @@ internal sealed class AdaptiveDownTimeout(MonitorState monitor)
     {
         var second = monitor.Now / 1000;
         if (second == _second)
+        {
             return;
+        }
+
         for (var passed = Math.Min(second - _second, SecondsKept); passed > 0; passed--)
+        {
             _worst[(second - passed + 1) % SecondsKept] = 0;
+        }
+
         _second = second;
         UpdateUsualDelay();
     }
@@ -38,10 +44,15 @@ internal sealed class AdaptiveDownTimeout(MonitorState monitor)
     {
         ref var worst = ref _worst[_second % SecondsKept];
         if (lateMs <= worst || lateMs > Factor * LimitMs)
+        {
             return;
+        }
+
         worst = lateMs;
         if (worst > UsualMs)
+        {
             UpdateUsualDelay();
+        }
     }
 
     private void UpdateUsualDelay()

@@ -11,7 +11,9 @@ internal sealed class ObjectiveDownDetector(MonitorState monitor)
         {
             agreeing = monitor.Peers.Count(peer => peer.IsVoter && (peer.SeesMasterDown || TakesAnotherForMaster(peer)));
             if (monitor.Voters.Includes(monitor.Identity.Id))
+            {
                 agreeing++;
+            }
         }
         var isDown = master.IsDown && agreeing >= monitor.Settings.Quorum;
         if (isDown && !master.IsObjectivelyDown)

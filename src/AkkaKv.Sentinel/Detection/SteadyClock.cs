@@ -25,7 +25,10 @@ internal sealed class SteadyClock(long now)
     {
         WentBack = now < _last;
         if (WentBack)
+        {
             _differenceMs += _last - now;
+        }
+
         PausedMs = now - _expectedAt >= PauseMinMs ? now - _expectedAt : 0;
         _differenceMs -= PausedMs;
         _last = now;

@@ -10,9 +10,14 @@ internal sealed class SubjectiveDownDetector(MonitorState monitor, ElectionSched
     {
         CheckInstance(monitor.Master, _unfit.Check() || HasHandedOver() || IsMasterInWrongRole() || monitor.Master.RestartsTooLong);
         foreach (var replica in monitor.Replicas)
+        {
             CheckInstance(replica, false);
+        }
+
         foreach (var peer in monitor.Peers)
+        {
             CheckPeer(peer);
+        }
     }
 
     /// <summary>When the next instance or peer times out if it stays silent.</summary>
@@ -22,12 +27,16 @@ internal sealed class SubjectiveDownDetector(MonitorState monitor, ElectionSched
         foreach (var instance in monitor.Instances)
         {
             if (!instance.IsDown && instance.Link.SilentSince is { } since)
+            {
                 next = Math.Min(next, since + monitor.DownTimeout.LimitMs + 1);
+            }
         }
         foreach (var peer in monitor.Peers)
         {
             if (!peer.IsDown)
+            {
                 next = Math.Min(next, peer.HeardAt + monitor.DownTimeout.LimitMs + 1);
+            }
         }
         return next;
     }
@@ -38,18 +47,26 @@ internal sealed class SubjectiveDownDetector(MonitorState monitor, ElectionSched
         var isRefused = monitor.Settings.TrustHardEvidence && instance.Link.IsRefusedAfterLoss;
         var isDown = isSilent || isRefused || isInWrongRole;
         if (isDown && !instance.IsDown)
+        {
             instance.MarkDown();
+        }
         else if (!isDown && instance.IsDown)
+        {
             instance.MarkUp();
+        }
     }
 
     private void CheckPeer(PeerSentinel peer)
     {
         var isDown = monitor.Now - peer.HeardAt > monitor.DownTimeout.LimitMs;
         if (isDown && !peer.IsDown)
+        {
             peer.MarkDown();
+        }
         else if (!isDown && peer.IsDown)
+        {
             peer.MarkUp();
+        }
     }
 
     /// <summary>The master follows one of its replicas, which reports itself as master: a user sent FAILOVER directly to the master. Both nodes confirm it, so there is no need to wait. The failover that follows changes no role, and only gives the new master an epoch and a lease. A failover led by a sentinel looks the same, and must not mark the master down.</summary>
@@ -63,7 +80,10 @@ internal sealed class SubjectiveDownDetector(MonitorState monitor, ElectionSched
     {
         var master = monitor.Master;
         if (master.ReportedRole != InstanceRole.Replica)
+        {
             return false;
+        }
+
         var period = master.PushesStatus && monitor.ConfigEpoch > 0 ? monitor.Timings.StatusPeriodMs : monitor.Timings.InfoPeriodMs;
         return monitor.Now - master.RoleReportedSince > monitor.Settings.DownAfterMs + 2 * period;
     }

@@ -15,7 +15,10 @@ internal sealed class TiltGuard(MonitorState monitor)
         {
             _since = monitor.Now;
             if (!monitor.InTilt)
+            {
                 monitor.Event(EventLevel.Warning, "+tilt", "#tilt mode entered");
+            }
+
             monitor.InTilt = true;
         }
         else if (monitor.InTilt && monitor.Now - _since >= monitor.Timings.TiltPeriodMs)

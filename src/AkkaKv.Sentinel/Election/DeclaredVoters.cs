@@ -11,7 +11,9 @@ public sealed class DeclaredVoters : IVoters
         _redisSentinels = new HashSet<string>(redisSentinels, StringComparer.Ordinal);
         _ids = new SortedSet<string>(ids.Concat(_redisSentinels), StringComparer.Ordinal);
         if (_ids.Count == 0)
+        {
             throw new ArgumentException("There must be at least one voter.", nameof(ids));
+        }
     }
 
     /// <summary>Creates a set of voters from their ids.</summary>

@@ -24,17 +24,32 @@ internal sealed class ElectionCampaign(MonitorState monitor, VoterState votes, F
     public void OnVote(VoteReply reply)
     {
         if (failover.State != FailoverState.WaitStart || reply.RequestedEpoch != failover.Epoch)
+        {
             return;
+        }
+
         if (!monitor.Voters.Includes(reply.SenderId))
+        {
             return;
+        }
+
         var isGranted = reply.Leader == monitor.Identity.Id && reply.LeaderEpoch == failover.Epoch;
         if (!isGranted && reply.Leader.Length > 0 && reply.LeaderEpoch == failover.Epoch)
+        {
             _votesForOthers[reply.SenderId] = reply.Leader;
+        }
+
         // Requests are repeated, and so are the answers.
         if (_answers.TryGetValue(reply.SenderId, out var known) && known == isGranted)
+        {
             return;
+        }
+
         if (reply.Leader.Length > 0 && reply.LeaderEpoch == failover.Epoch)
+        {
             monitor.Outbox.Add(new WriteLog(EventLevel.Warning, $"{reply.SenderId} voted for {reply.Leader} {reply.LeaderEpoch}"));
+        }
+
         _answers[reply.SenderId] = isGranted;
     }
 
@@ -58,7 +73,9 @@ internal sealed class ElectionCampaign(MonitorState monitor, VoterState votes, F
         {
             failover.Abort("-failover-abort-not-elected");
             if (HasAnotherWon())
+            {
                 schedule.LostTo(failover.Epoch);
+            }
         }
         else if (monitor.Now - _askedAt >= monitor.Timings.VoteRequestPeriodMs)
         {

@@ -17,9 +17,15 @@ internal sealed class ElectionSchedule(MonitorState monitor, VoterState votes)
     {
         // The back-off starts when the current leader's attempt has ended, however long that takes.
         if (ActiveLeader() is not null)
+        {
             _notBefore = Math.Max(_notBefore, monitor.Now + _futile.PauseMs);
+        }
+
         if (_futile.HaveConditionsImproved() && _notBefore > monitor.Now + monitor.Timings.ElectionTimeoutMs)
+        {
             (_notBefore, _candidateAt) = (monitor.Now + monitor.Timings.ElectionTimeoutMs, null);
+        }
+
         if (!CanWin() || MayPeersHaveLeaseGrants() || ActiveLeader() is not null || IsAnotherCandidate() || !votes.MayVote || IsWaitingForReplica() || IsRedisLeaderAtWork() || IsMasterStarting() || IsScriptBeingKilled())
         {
             _candidateAt = null;
@@ -50,9 +56,14 @@ internal sealed class ElectionSchedule(MonitorState monitor, VoterState votes)
         _futile.Count();
         _notBefore = Math.Max(_notBefore, monitor.Now + Math.Max(monitor.Timings.ElectionTimeoutMs, _futile.PauseMs));
         if (!ReplicaSelection.IsAnyEligible(monitor))
+        {
             _replicasNotBefore = monitor.Now + _futile.CountNoReplica();
+        }
+
         if (monitor.Voters.IsRedisSentinel(candidate))
+        {
             LostTo(monitor.LeaderEpoch);
+        }
     }
 
     /// <summary>Another sentinel has won this epoch, and will report no progress until its replica is promoted.</summary>
@@ -66,7 +77,9 @@ internal sealed class ElectionSchedule(MonitorState monitor, VoterState votes)
         _futile.Count();
         _notBefore = monitor.Now + _futile.PauseMs + monitor.Jitter(monitor.Timings.ElectionStaggerMs);
         if (forWantOfReplica)
+        {
             _replicasNotBefore = monitor.Now + _futile.CountNoReplica();
+        }
     }
 
     /// <summary>Whether another sentinel is asking for votes. It gets half of the election timeout.</summary>

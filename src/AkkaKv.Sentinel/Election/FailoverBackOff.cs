@@ -38,7 +38,10 @@ internal sealed class FailoverBackOff(MonitorState monitor)
     {
         var now = ReadConditions();
         if (!now.IsBetterThan(_chances))
+        {
             return false;
+        }
+
         _chances = now;
         _count = Math.Min(_count, QuickRetriesMax / 2);
         return true;

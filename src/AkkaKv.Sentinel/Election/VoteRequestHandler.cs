@@ -8,9 +8,15 @@ internal sealed class VoteRequestHandler(MonitorState monitor, VoterState votes,
     public void OnRequest(VoteRequest request)
     {
         if (request.SenderId == monitor.Identity.Id || !monitor.Voters.Includes(request.SenderId))
+        {
             return;
+        }
+
         if (monitor.FindPeer(request.SenderId) is { } peer)
+        {
             peer.HeardAt = monitor.Now;
+        }
+
         if (!request.SparesLease && !leases.IsFree)
         {
             // The master still holds this sentinel's lease grant. Answer when that expires, or when this sentinel also sees that the process is dead.
@@ -19,9 +25,15 @@ internal sealed class VoteRequestHandler(MonitorState monitor, VoterState votes,
         }
         // A candidate with an old configuration gets ours in the reply to its hello.
         if (request.ConfigEpoch >= monitor.ConfigEpoch && Vote(request.SenderId, request.Epoch))
+        {
             leases.VotedForReplacement(isDead: !request.SparesLease);
+        }
+
         if (!votes.MayVote)
+        {
             return;
+        }
+
         monitor.Outbox.Add(new TellPeer(
             request.SenderId,
             new VoteReply(monitor.Settings.Name, monitor.Identity.Id, request.Epoch, monitor.Leader, monitor.LeaderEpoch)));
@@ -31,22 +43,36 @@ internal sealed class VoteRequestHandler(MonitorState monitor, VoterState votes,
     public void AnswerPostponed()
     {
         if (_postponed is not { } postponed || !leases.IsFree)
+        {
             return;
+        }
+
         _postponed = null;
         // After this deadline the candidate has given up.
         if (monitor.Now < postponed.Until)
+        {
             OnRequest(postponed.Request);
+        }
     }
 
     /// <summary>Votes if the rules allow it; the resulting vote is in the monitor's state. Returns true if this call voted for another sentinel.</summary>
     public bool Vote(string candidate, long epoch)
     {
         if (failover.Phase == FailoverPhase.Leading)
+        {
             return false;
+        }
+
         if (schedule.ActiveLeader() is { } leader && leader.Id != candidate)
+        {
             return false;
+        }
+
         if (!votes.TryVote(candidate, epoch) || candidate == monitor.Identity.Id)
+        {
             return false;
+        }
+
         schedule.VotedForOther(candidate);
         return true;
     }

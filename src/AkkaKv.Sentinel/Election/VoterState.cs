@@ -11,17 +11,26 @@ internal sealed class VoterState(MonitorState monitor)
     public void ResumeVotingIfSafe()
     {
         if (!monitor.MayHaveForgotten)
+        {
             return;
+        }
+
         if (!HasHeardFromEveryVoter())
         {
             if (monitor.Now - monitor.StartedAt < monitor.Timings.LostMemoryGraceMs)
+            {
                 return;
+            }
+
             AdoptEpoch(monitor.CurrentEpoch + monitor.Timings.LostMemoryEpochs);
         }
 
         monitor.MayHaveForgotten = false;
         if (monitor.LeaderEpoch < monitor.CurrentEpoch)
+        {
             (monitor.Leader, monitor.LeaderEpoch) = ("", monitor.CurrentEpoch);
+        }
+
         monitor.Persist();
     }
 
@@ -29,7 +38,10 @@ internal sealed class VoterState(MonitorState monitor)
     public void AdoptEpoch(long epoch)
     {
         if (!TryRaise(epoch))
+        {
             return;
+        }
+
         monitor.Persist();
         monitor.Event(EventLevel.Warning, "+new-epoch", $"{epoch}");
     }
@@ -50,15 +62,24 @@ internal sealed class VoterState(MonitorState monitor)
     public bool TryVote(string candidate, long epoch)
     {
         if (!MayVote)
+        {
             return false;
+        }
+
         // Epoch and vote are persisted in one write, because the voter's disk is on the critical path of every failover.
         var isNew = TryRaise(epoch);
         if (isNew)
+        {
             monitor.Event(EventLevel.Warning, "+new-epoch", $"{epoch}");
+        }
+
         if (monitor.LeaderEpoch >= epoch || monitor.CurrentEpoch > epoch)
         {
             if (isNew)
+            {
                 monitor.Persist();
+            }
+
             return false;
         }
         Grant(candidate, epoch);
@@ -68,7 +89,10 @@ internal sealed class VoterState(MonitorState monitor)
     private bool TryRaise(long epoch)
     {
         if (epoch <= monitor.CurrentEpoch)
+        {
             return false;
+        }
+
         monitor.CurrentEpoch = epoch;
         return true;
     }
@@ -85,7 +109,10 @@ internal sealed class VoterState(MonitorState monitor)
     public bool HasHeardFromEveryVoter()
     {
         if (monitor.Voters.AreDiscovered && monitor.Now - monitor.StartedAt < monitor.Timings.FirstGreetingsMs)
+        {
             return false;
+        }
+
         var others = monitor.Voters.Count - (monitor.Voters.Includes(monitor.Identity.Id) ? 1 : 0);
         return monitor.Peers.Count(peer => peer.IsVoter && peer.Hello is not null) >= others;
     }

@@ -26,7 +26,10 @@ internal static class DataLossPlan
     public static WatchedReplica? FindRival(MonitorState monitor)
     {
         if (monitor.MasterEpoch.IsEstablished || monitor.Master.Quorum is not { IsLoading: false } own || !Covers(monitor, own))
+        {
             return null;
+        }
+
         return Reachable(monitor, QuorumReplicaSelection.BootstrapMembers(monitor)).OfType<WatchedReplica>()
             .FirstOrDefault(replica => Covers(monitor, replica.Quorum!) && (replica.Quorum!.IsLoading || Outranks(replica, monitor.Master)));
     }

@@ -58,7 +58,10 @@ internal sealed class FailoverMachine
     public void Start(bool manual, bool coordinated = false, bool askedByMaster = false)
     {
         if (IsRunning)
+        {
             throw new InvalidOperationException("A failover is already in progress.");
+        }
+
         IsManual = manual;
         IsCoordinated = coordinated;
         IsAskedByMaster = askedByMaster;
@@ -75,14 +78,19 @@ internal sealed class FailoverMachine
         Epoch = _campaign.Open();
         Enter(FailoverState.WaitStart);
         foreach (var replica in _monitor.Replicas)
+        {
             replica.Link.RequestInfoSoon();
+        }
     }
 
     /// <summary>Runs the state handlers until the state stops changing.</summary>
     public void Advance()
     {
         if (IsMasterBack)
+        {
             Abort("-failover-abort-master-back");
+        }
+
         FailoverState before;
         do
         {
@@ -120,7 +128,10 @@ internal sealed class FailoverMachine
         var isForward = next == State + 1;
         var isEnd = next == FailoverState.None;
         if (!isForward && !isEnd)
+        {
             throw new InvalidOperationException($"A failover cannot go from {State.Name()} to {next.Name()}.");
+        }
+
         State = next;
         StateSince = _monitor.Now;
     }
@@ -132,7 +143,10 @@ internal sealed class FailoverMachine
     public void OnHandoverRefused(string error)
     {
         if (State != FailoverState.WaitPromotion || !IsCoordinated)
+        {
             return;
+        }
+
         _monitor.Outbox.Add(new WriteLog(EventLevel.Warning, $"The master '{_monitor.Settings.Name}' refuses the handover: {error}"));
         Abort("-failover-abort-handover-refused");
     }
@@ -141,7 +155,9 @@ internal sealed class FailoverMachine
     public void OnReplicaBecameMaster(WatchedReplica replica)
     {
         if (State == FailoverState.WaitPromotion && replica == Promoted && !IsCoordinated)
+        {
             _promotion.Succeeded();
+        }
     }
 
     /// <summary>Gives up; the event says why. The schedule decides when the next try is due.</summary>
@@ -157,7 +173,10 @@ internal sealed class FailoverMachine
     public void Abandon(string outcome)
     {
         if (!IsRunning)
+        {
             return;
+        }
+
         Record(outcome);
         _monitor.NewMaster = null;
         End();

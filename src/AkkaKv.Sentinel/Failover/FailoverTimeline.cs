@@ -43,9 +43,15 @@ public sealed record FailoverTimeline(
         foreach (var (name, at) in Phases())
         {
             if (at is not { } time)
+            {
                 continue;
+            }
+
             if (text.Length > 0)
+            {
                 text.Append(' ');
+            }
+
             text.Append(name).Append(' ').Append(time - (previous ?? time));
             previous = time;
         }

@@ -18,7 +18,10 @@ internal sealed class Promotion(MonitorState monitor, FailoverMachine failover)
         {
             var end = failover.StateSince + TimeoutMs;
             if (!failover.IsCoordinated)
+            {
                 return end;
+            }
+
             return failover.State == FailoverState.SendReplicaOfNoOne
                 ? failover.StateSince + monitor.Timings.HandoverNoticeMs
                 : Math.Min(end, monitor.Now + monitor.Timings.HandoverPollMs);
@@ -38,21 +41,33 @@ internal sealed class Promotion(MonitorState monitor, FailoverMachine failover)
         if (isWaiting && unheard.Count > 0)
         {
             foreach (var instance in unheard)
+            {
                 instance.Link.RequestInfoSoon();
+            }
+
             return;
         }
         var chosen = ranked.Count > 0 ? ranked[0] : null;
         // Prefer an intact replica with a stale report to one whose data may differ.
         if (fresh.Count > 0 && (chosen is { MayDiffer: true } || !fresh[0].MayDiffer))
+        {
             chosen = fresh[0];
+        }
+
         // A coordinated handover needs no quorum check: the master waits until its successor has caught up.
         if (QuorumReplicaSelection.IsNeeded(monitor) && !failover.IsCoordinated)
         {
             var best = QuorumReplicaSelection.Choose(monitor, failover.StartedAt, out var problem);
             if (best is null)
+            {
                 monitor.Outbox.Add(new WriteLog(EventLevel.Warning, $"No replica of '{monitor.Settings.Name}' is promoted: {problem}"));
+            }
+
             if (best is WatchedMaster { ReportedRole: InstanceRole.Replica } master)
+            {
                 RoleChangeCommands.BecomeMaster(master.Link);
+            }
+
             chosen = best as WatchedReplica;
         }
 
@@ -64,7 +79,10 @@ internal sealed class Promotion(MonitorState monitor, FailoverMachine failover)
         if (WaitsForClusterId(chosen))
         {
             foreach (var instance in monitor.Instances.Where(instance => !instance.Link.SharesClusterId))
+            {
                 PollInfo(instance.Link);
+            }
+
             return;
         }
         monitor.Event(EventLevel.Warning, "+selected-slave", chosen.Details);
@@ -74,7 +92,9 @@ internal sealed class Promotion(MonitorState monitor, FailoverMachine failover)
         failover.Enter(FailoverState.SendReplicaOfNoOne);
         monitor.Event(EventLevel.Notice, failover.IsCoordinated ? "+failover-state-send-failover" : "+failover-state-send-slaveof-noone", chosen.Details);
         if (failover.IsCoordinated)
+        {
             monitor.Outbox.Add(new AnnounceHandover(monitor.Settings.Name));
+        }
     }
 
     /// <summary>Orders the promotion; a chosen replica that is lost meanwhile ends this failover, and the next one chooses another.</summary>
@@ -90,7 +110,10 @@ internal sealed class Promotion(MonitorState monitor, FailoverMachine failover)
         if (failover.IsCoordinated)
         {
             if (monitor.Now - failover.StateSince < monitor.Timings.HandoverNoticeMs || !KnowsMasterProcess())
+            {
                 return;
+            }
+
             if (promoted.ReportedRole == InstanceRole.Master && monitor.Master.ReportedRole == InstanceRole.Master)
             {
                 // The replica took over from an earlier master process at this address, and lacks the current process's writes.
@@ -152,7 +175,9 @@ internal sealed class Promotion(MonitorState monitor, FailoverMachine failover)
         monitor.Announce(promoted.Address);
         // A node that pushes its status also disconnects its own clients, after it has answered them.
         if (monitor.Master is { Link.IsUp: true, ReportedRole: InstanceRole.Replica, StatusAt: null })
+        {
             RoleChangeCommands.DisconnectClients(monitor.Master.Link);
+        }
     }
 
     /// <summary>Whether the selection still waits for this instance's INFO. With a quorum it also waits for a live master.</summary>
@@ -167,7 +192,10 @@ internal sealed class Promotion(MonitorState monitor, FailoverMachine failover)
     private bool WaitsForClusterId(WatchedReplica chosen)
     {
         if (!failover.IsCoordinated || failover.IsAskedByMaster || monitor.Master.IsDown || monitor.Now - failover.StateSince >= TimeoutMs)
+        {
             return false;
+        }
+
         var isAboutToCome = monitor.Identity.ClusterId == ClusterIds.Pending
             && monitor.Now - monitor.StartedAt < monitor.Timings.FirstContactMs
             && monitor.LiveVotingPeers + 1 >= monitor.Voters.Count;
@@ -180,7 +208,9 @@ internal sealed class Promotion(MonitorState monitor, FailoverMachine failover)
     private void PollInfo(InstanceLink link)
     {
         if (monitor.Now - (link.InfoRequestedAt ?? 0) >= monitor.Timings.HandoverPollMs)
+        {
             link.RequestInfoSoon();
+        }
     }
 
     /// <summary>Whether INFO has identified the process behind the current connection to the master. It may have restarted since the replica was chosen.</summary>
@@ -195,7 +225,10 @@ internal sealed class Promotion(MonitorState monitor, FailoverMachine failover)
     {
         var hasRestarted = _askedProcess.Length > 0 && monitor.Master.RunId != _askedProcess;
         if (!monitor.Master.IsObjectivelyDown && !hasRestarted)
+        {
             return false;
+        }
+
         _masterGoneSince ??= monitor.Now;
         return monitor.Now - _masterGoneSince >= monitor.Timings.HandoverGraceMs;
     }
@@ -203,6 +236,8 @@ internal sealed class Promotion(MonitorState monitor, FailoverMachine failover)
     private void AbortIfLost(WatchedReplica promoted)
     {
         if (promoted.IsDown || monitor.Now - failover.StateSince >= TimeoutMs)
+        {
             failover.Abort("-failover-abort-slave-timeout");
+        }
     }
 }

@@ -50,7 +50,9 @@ internal static class QuorumReplicaSelection
 
         problem = "";
         if (!isEstablished)
+        {
             return WithMost(monitor, heard);
+        }
 
         // Every acknowledged write is on a majority. So a node has them all if no member of some majority, itself included, has more data.
         return Prefer(monitor, heard, heard.Select(AmountOf).Order().ElementAt(newest.Majority - 1));
@@ -67,10 +69,16 @@ internal static class QuorumReplicaSelection
     public static string? Shortage(MonitorState monitor)
     {
         if (!monitor.MasterEpoch.IsEstablished && !(Newest(monitor) is { Epoch: > 0 } marked && !DataLossPlan.Covers(monitor, marked)))
+        {
             return null;
+        }
+
         var reports = monitor.Replicas.Where(replica => !replica.IsDown && replica.Link.IsUp).Select(replica => replica.Quorum).OfType<QuorumReport>().ToList();
         if ((monitor.Master.Quorum ?? reports.MaxBy(report => report.Epoch)) is not { } newest)
+        {
             return "no data node has reported its quorum state";
+        }
+
         var whole = reports.Where(report => report.IsWhole && newest.Members.Contains(report.Name)).DistinctBy(report => report.Name).Count();
         return whole >= newest.Majority ? null
             : $"{whole} replicas of {newest.Members.Count} data nodes say that they have everything they ever confirmed, and {newest.Majority} are needed. {DataLossPlan.Advice(monitor)}";

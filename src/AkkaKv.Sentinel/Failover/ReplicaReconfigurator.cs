@@ -17,16 +17,24 @@ internal sealed class ReplicaReconfigurator(MonitorState monitor, FailoverMachin
         var isCutShort = promoted.IsDown || failover.MasterResignedAt > failover.StateSince;
         var isTimedOut = monitor.Now - failover.StateSince > monitor.Settings.FailoverTimeoutMs;
         if (!isCutShort && !isTimedOut)
+        {
             Order(promoted.Address);
+        }
+
         if (isTimedOut)
+        {
             monitor.Event(EventLevel.Warning, "+failover-end-for-timeout", monitor.Master.Details);
+        }
+
         if (isTimedOut || isCutShort || !monitor.Replicas.Exists(IsAwaited))
         {
             monitor.Event(EventLevel.Warning, "+failover-end", monitor.Master.Details);
             failover.Enter(FailoverState.UpdateConfiguration);
         }
         if (isTimedOut)
+        {
             OrderRest(promoted.Address);
+        }
     }
 
     public long NextDeadline()
@@ -35,7 +43,9 @@ internal sealed class ReplicaReconfigurator(MonitorState monitor, FailoverMachin
         foreach (var replica in monitor.Replicas)
         {
             if (replica.Reconfiguration == Reconfiguration.Sent)
+            {
                 next = Math.Min(next, replica.ReconfigurationSentAt + monitor.Timings.ReplicaReconfigurationTimeoutMs + 1);
+            }
         }
         return next;
     }
@@ -65,7 +75,10 @@ internal sealed class ReplicaReconfigurator(MonitorState monitor, FailoverMachin
         foreach (var replica in monitor.Replicas)
         {
             if (replica.ReportedRole != InstanceRole.Replica || replica.MasterAddress != newMaster)
+            {
                 continue;
+            }
+
             if (replica.Reconfiguration == Reconfiguration.Sent)
             {
                 replica.Reconfiguration = Reconfiguration.InProgress;
@@ -86,9 +99,15 @@ internal sealed class ReplicaReconfigurator(MonitorState monitor, FailoverMachin
         foreach (var replica in monitor.Replicas)
         {
             if (underWay >= monitor.Settings.ParallelSyncs)
+            {
                 return;
+            }
+
             if (IsNewMaster(replica) || replica.Reconfiguration != Reconfiguration.None || !replica.Link.IsUp || replica.IsDown)
+            {
                 continue;
+            }
+
             Order(replica, newMaster, "+slave-reconf-sent");
             underWay++;
         }
@@ -100,7 +119,9 @@ internal sealed class ReplicaReconfigurator(MonitorState monitor, FailoverMachin
         foreach (var replica in monitor.Replicas)
         {
             if (!IsNewMaster(replica) && replica.Reconfiguration == Reconfiguration.None && replica.Link.IsUp)
+            {
                 Order(replica, newMaster, "+slave-reconf-sent-be");
+            }
         }
     }
 

@@ -28,21 +28,38 @@ internal static class ReplicaSelection
         var master = monitor.Master;
         var pingPeriods = 5 * monitor.Timings.PingPeriodMs;
         if (replica.IsDown || !replica.Link.IsUp || replica.Priority == 0)
+        {
             return false;
+        }
+
         if (replica.Link.LastOkReplyAt is not { } aliveAt || now - aliveAt > pingPeriods)
+        {
             return false;
+        }
+
         var infoValidity = master.IsDown ? pingPeriods : 3 * monitor.Timings.InfoPeriodMs;
         if (replica.RefreshedAt is not { } refreshedAt || now - refreshedAt > infoValidity)
+        {
             return false;
+        }
+
         // A master that no known sentinel promoted has a diverged history. The exception is one that the configured master follows: then all nodes restarted with their roles from before the last failover.
         if (replica.ReportedRole == InstanceRole.Master && replica.CameBack)
+        {
             return master.ReportedRole == InstanceRole.Replica && master.FollowedAddress == replica.Address;
+        }
+
         // While the configured master is alive and still a master, a second master cannot be its successor.
         if (replica.ReportedRole == InstanceRole.Master && master is { IsDown: false, ReportedRole: InstanceRole.Master })
+        {
             return false;
+        }
+
         // If the master is itself a replica, the link may have been down for an unknown time, so skip the link checks.
         if (master.ReportedRole == InstanceRole.Replica)
+        {
             return true;
+        }
 
         // The replica has none of the master's data. If promoted, it would serve an empty keyspace and make the old master discard its files, so the master gets time to return. With a quorum, the members' reports decide instead.
         if (replica is { ReportedRole: InstanceRole.Replica, Offset: 0, HasSynchronized: false } && !QuorumReplicaSelection.IsNeeded(monitor)
@@ -59,13 +76,25 @@ internal static class ReplicaSelection
     {
         var order = RankOfRole(master, right) - RankOfRole(master, left);
         if (order == 0)
+        {
             order = left.MayDiffer.CompareTo(right.MayDiffer);
+        }
+
         if (order == 0)
+        {
             order = left.Priority.CompareTo(right.Priority);
+        }
+
         if (order == 0)
+        {
             order = right.Offset.CompareTo(left.Offset);
+        }
+
         if (order == 0)
+        {
             order = CompareRunIds(left.RunId, right.RunId);
+        }
+
         return order != 0 ? order : string.CompareOrdinal(left.Address.ToString(), right.Address.ToString());
     }
 

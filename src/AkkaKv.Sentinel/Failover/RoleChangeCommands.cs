@@ -38,7 +38,10 @@ internal static class RoleChangeCommands
         // Fails inside the transaction on an instance without a configuration file; that is expected and harmless.
         link.Send(CommandTag.Discard, "CONFIG", "REWRITE");
         if (disconnects)
+        {
             DisconnectClients(link);
+        }
+
         link.Send(CommandTag.RoleChange, "EXEC");
         link.RequestInfo();
     }

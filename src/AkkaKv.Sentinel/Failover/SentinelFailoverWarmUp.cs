@@ -22,7 +22,9 @@ public sealed class SentinelFailoverWarmUp
         var settings = new MasterSettings { Name = Name, Address = At(FirstMasterPort), Quorum = 2, DownAfterMs = 1_000 };
         var state = new MasterState(Name, settings.Address, 0, 0, "", 0, [At(2), At(3)], [], null);
         foreach (var id in Ids)
+        {
             _monitors.Add(new MasterMonitor(new SentinelIdentity(id, new HostPort(id, 1)), settings, new SentinelTimings(), DeclaredVoters.Of(Ids), state, _now, seed: 1));
+        }
     }
 
     /// <summary>Returns whether both monitors have switched to a new master that has its lease.</summary>
@@ -42,7 +44,9 @@ public sealed class SentinelFailoverWarmUp
     private void Pass(long durationMs)
     {
         for (var end = _now + durationMs; _now < end; _now += StepMs)
+        {
             TellAll(TimePassed.Instance);
+        }
     }
 
     private void AskForLease(long epoch) =>
@@ -52,7 +56,9 @@ public sealed class SentinelFailoverWarmUp
     {
         _monitors.ForEach(monitor => Tell(monitor, input));
         while (_pending.TryDequeue(out var step))
+        {
             step();
+        }
     }
 
     private void Tell(MasterMonitor monitor, SentinelInput input) => _pending.Enqueue(() =>
@@ -60,7 +66,9 @@ public sealed class SentinelFailoverWarmUp
         var outbox = new SentinelOutbox();
         monitor.Step(_now, input, outbox);
         foreach (var effect in outbox)
+        {
             Perform(monitor, effect);
+        }
     });
 
     private void Perform(MasterMonitor monitor, SentinelEffect effect)
@@ -88,9 +96,15 @@ public sealed class SentinelFailoverWarmUp
     private SentinelInput Answer(int port, SendCommand send)
     {
         if (IsDead(port))
+        {
             return new LinkLost(send.Link, LinkFailure.Reset);
+        }
+
         if (send.Arguments is [_, "NO", "ONE"])
+        {
             _masterPort = port;
+        }
+
         return send.Tag != CommandTag.Info ? new ReplyArrived(send.Link, send.Tag, ReplyKind.Status, "PONG") : new ReplyArrived(send.Link, send.Tag, ReplyKind.Text, $"""
             run_id:{port}
             role:{(port == _masterPort ? "master" : "slave")}

@@ -31,13 +31,18 @@ internal sealed class UnfitMasterDetector(MonitorState monitor)
 
         // A mark of a newer epoch shows that a master has reached a majority since: the next obstacle is a new incident.
         if (master.Quorum?.Epoch > _blockedEpoch)
+        {
             (_attempts, _hasTried) = (0, false);
+        }
 
         var answers = master is { ReportedRole: InstanceRole.Master, Link.IsUp: true };
         var obstacle = answers ? LastingObstacle(master) : null;
         var reason = obstacle ?? (answers && master.Quorum is not null ? Rivalry() : null) ?? (master.IsElsewhere ? Departure() : null);
         if (reason is not null && !master.IsDeposed)
+        {
             monitor.Outbox.Add(new WriteLog(EventLevel.Warning, $"The master '{monitor.Settings.Name}' at {master.Address} answers, but counts as down: {reason}"));
+        }
+
         _hasTried |= obstacle is not null;
         master.IsBlocked = obstacle is not null;
         master.IsDeposed = reason is not null;
@@ -77,9 +82,15 @@ internal sealed class UnfitMasterDetector(MonitorState monitor)
         }
 
         if (quorum.IsCutOff && HasMajority(master, quorum, needsClusterPort: false))
+        {
             return "it does not hear from a majority of its data nodes, which run and have all their data. Check the network between the data nodes";
+        }
+
         if (master is { HasLostLease: true, PushesStatus: false } && HasMajority(master, quorum, needsClusterPort: true))
+        {
             return "it gets no lease, because it does not reach the sentinels' cluster port, while its replicas do. Check the network between it and the sentinels";
+        }
+
         return null;
     }
 

@@ -53,7 +53,10 @@ internal sealed class LeaseGrantor
     {
         var isOvertaken = request.RunId == _returned.RunId && request.Term <= _returned.Term;
         if (isOvertaken || !_monitor.Voters.Includes(_monitor.Identity.Id))
+        {
             return;
+        }
+
         _waiting.RemoveAll(waiting => waiting.Request.Address == request.Address);
         _waiting.Add((request, _monitor.Now));
     }
@@ -63,7 +66,9 @@ internal sealed class LeaseGrantor
         _returned = (returned.RunId, returned.Term);
         _waiting.RemoveAll(waiting => waiting.Request.RunId == returned.RunId && waiting.Request.Term <= returned.Term);
         if (_holder is { } holder && holder.RunId == returned.RunId && holder.Term <= returned.Term)
+        {
             Release();
+        }
     }
 
     /// <summary>Records a vote to replace the master. Until the failover ends, a master presumed dead gets no lease, and a live one only if it has not restarted.</summary>
@@ -73,25 +78,40 @@ internal sealed class LeaseGrantor
     public void ReleaseEnded()
     {
         if (_holder is not { } holder || !_witness.HasEnded())
+        {
             return;
+        }
+
         Release();
         _monitor.Outbox.Add(new WriteLog(EventLevel.Notice, $"The process of the master {holder.Address} has exited, so the failover need not wait for its lease to expire"));
         if (_monitor.Master.RunId == holder.RunId)
+        {
             _monitor.Master.Link.ProcessEnded();
+        }
     }
 
     /// <summary>Releases expired grants. Call before votes are decided.</summary>
     public void Expire()
     {
         if (_holder is { } holder && (_monitor.Now >= _until || IsDead(holder)))
+        {
             Release();
+        }
+
         if (_monitor.Now - _monitor.StartedAt >= _monitor.Timings.LeaseMaxMs)
+        {
             ForgetFormerHolder();
+        }
         else if (IsFirstStart())
+        {
             _monitor.HasUnknownLeaseHolder = false;
+        }
+
         // The grant to another node has expired by now. It is cleared on disk later than necessary, so that the write does not delay a failover.
         if (_monitor.PromisedElsewhereSince is { } since && _monitor.Now - since >= _monitor.Timings.LeaseMaxMs)
+        {
             _monitor.Persist();
+        }
     }
 
     /// <summary>Answers the waiting requests that can be granted. Call at the end of a step, so that the state behind a grant is persisted first.</summary>
@@ -101,7 +121,9 @@ internal sealed class LeaseGrantor
         {
             var (request, arrivedAt) = _waiting[index];
             if (_monitor.Now - arrivedAt >= LengthMs || request.RunId == EndedRunId)
+            {
                 _waiting.RemoveAt(index);
+            }
             else if (IsMaster(request) && IsFreeFor(request) && (request.Epoch == 0 || _votes.MayVote))
             {
                 _waiting.RemoveAt(index);
@@ -129,7 +151,10 @@ internal sealed class LeaseGrantor
         var isRenewal = _holder?.RunId == request.RunId;
         _until = isRenewal ? Math.Max(_until, arrivedAt + LengthMs) : arrivedAt + LengthMs;
         if (!isRenewal)
+        {
             _holderSince = _monitor.Now;
+        }
+
         _holder = request;
         _witness.Watch(request);
         _lastHolder = request.RunId;
@@ -154,7 +179,10 @@ internal sealed class LeaseGrantor
     private bool IsFreeFor(LeaseRequest request)
     {
         if (_holder is { } holder)
+        {
             return holder.RunId == request.RunId;
+        }
+
         return !_monitor.HasUnknownLeaseHolder && (_formerHolder is null || AddressOf(request) == _formerHolder);
     }
 
@@ -163,13 +191,18 @@ internal sealed class LeaseGrantor
     {
         _monitor.HasUnknownLeaseHolder = false;
         if (_formerHolder is not null)
+        {
             (_formerHolder, _monitor.LeaseHolder) = (null, null);
+        }
     }
 
     private bool IsMaster(LeaseRequest request)
     {
         if (Find(request) is { IsDown: true })
+        {
             return false;
+        }
+
         var address = AddressOf(request);
         return address == _monitor.CurrentAddress ? !IsBeingReplaced(request) : IsSuccessor(address);
     }
@@ -184,10 +217,16 @@ internal sealed class LeaseGrantor
     private bool IsBeingReplaced(LeaseRequest request)
     {
         if (_monitor.NewMaster is not null)
+        {
             return false;
+        }
+
         var isNewcomer = request.RunId != _lastHolder;
         if (_failover.IsRunning)
+        {
             return !_failover.IsManual || isNewcomer;
+        }
+
         return _replacement is { } replacement
             && (replacement.IsDead || isNewcomer)
             && _monitor.LeaderEpoch > _monitor.ConfigEpoch
@@ -198,7 +237,10 @@ internal sealed class LeaseGrantor
     private bool IsSuccessor(HostPort address)
     {
         if (_failover.State >= FailoverState.SendReplicaOfNoOne)
+        {
             return _failover.Promoted?.Address == address;
+        }
+
         return _schedule.ActiveLeader() is { Hello: { } hello }
             && hello.Successor == address
             && hello.SenderId == _monitor.Leader

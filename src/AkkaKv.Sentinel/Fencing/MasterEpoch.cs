@@ -23,7 +23,10 @@ public sealed record MasterEpoch(long Number, string Holder, bool IsEstablished)
     public MasterEpoch After(MasterEpoch heard)
     {
         if (heard.Number > Number)
+        {
             return heard with { IsEstablished = heard.IsEstablished || (IsEstablished && !heard.IsAfterLoss) };
+        }
+
         return heard.Number == Number && heard.Holder == Holder && heard.IsEstablished ? heard : this;
     }
 

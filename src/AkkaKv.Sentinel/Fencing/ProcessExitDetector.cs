@@ -24,7 +24,10 @@ internal sealed class ProcessExitDetector(MonitorState monitor)
     public void Watch(LeaseRequest holder)
     {
         if (_watched?.RunId == holder.RunId)
+        {
             return;
+        }
+
         _watched = holder;
         _wasPresent = Probe(holder) == BeaconState.Present;
     }
@@ -33,9 +36,15 @@ internal sealed class ProcessExitDetector(MonitorState monitor)
     public bool HasEnded()
     {
         if (_watched is not { } holder || !monitor.Settings.TrustHardEvidence)
+        {
             return false;
+        }
+
         if (!IsReported(holder.RunId) && !(IsWorthProbing && Probe(holder) == BeaconState.Absent))
+        {
             return false;
+        }
+
         EndedRunId = holder.RunId;
         return true;
     }
@@ -45,7 +54,9 @@ internal sealed class ProcessExitDetector(MonitorState monitor)
         foreach (var peer in monitor.Peers)
         {
             if (peer.Hello is { EndedRunId.Length: > 0 } hello && hello.EndedRunId == runId)
+            {
                 return true;
+            }
         }
 
         return false;

@@ -14,9 +14,15 @@ public sealed class UnwatchedLeaseGrantor(string myId, DeclaredVoters voters)
     {
         var isPromised = _promises.TryGetValue(message.MasterName, out var promise) && now < promise.Until;
         if (message is LeaseReturned && isPromised && promise.Holder.RunId == message.RunId && promise.Holder.Term <= message.Term)
+        {
             _promises.Remove(message.MasterName);
+        }
+
         if (message is not LeaseRequest request || !voters.Includes(myId) || (isPromised && promise.Holder.RunId != request.RunId))
+        {
             return null;
+        }
+
         _promises[request.MasterName] = (request, now + LengthMs);
 
         // Nothing is persisted here, so report the quorum as established: the master must not conclude that the shard is new.

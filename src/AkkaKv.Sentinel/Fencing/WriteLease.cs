@@ -67,9 +67,14 @@ public sealed class WriteLease(string masterName, string runId, int term, HostPo
     public LeaseRequest? Ask(long now)
     {
         if (now < _askAt)
+        {
             return null;
+        }
+
         if (now >= HeldUntil && RefusesFrom == long.MaxValue)
+        {
             RefusesFrom = now + (HeldUntil == long.MinValue ? FirstWriteWaitMs : WriteWaitMs);
+        }
 
         // Align renewals to the beat. Counted from now, they would drift off it when they are as frequent as retries.
         _askAt = now < HeldUntil ? AlignedPeriod.After(now, RetryMs) : now + RetryMs;
@@ -80,7 +85,10 @@ public sealed class WriteLease(string masterName, string runId, int term, HostPo
     public void OnGrant(LeaseGrant grant, long now)
     {
         if (grant.RunId != runId || grant.Term != term)
+        {
             return;
+        }
+
         if (grant.LengthMs == 0)
         {
             ClaimHigherEpoch(grant.Epoch, now);
@@ -88,10 +96,16 @@ public sealed class WriteLease(string masterName, string runId, int term, HostPo
         }
 
         if (Epoch > 0 && grant.Epoch != Epoch)
+        {
             return;
+        }
+
         var until = grant.AskedAt + grant.LengthMs - (grant.LengthMs / 10);
         if (_grants.TryGetValue(grant.SentinelId, out var known) && known.Until >= until)
+        {
             return;
+        }
+
         _grants[grant.SentinelId] = (until, grant.Needed, grant.IsEstablished, grant.SlotMap, grant.AskedAt);
         SlotMap = _grants.Values.Where(promise => promise.Until > now).Select(promise => promise.SlotMap).DefaultIfEmpty(0).Max();
         var end = MajorityExpiry(now);
@@ -108,7 +122,10 @@ public sealed class WriteLease(string masterName, string runId, int term, HostPo
         }
 
         if (end <= now)
+        {
             return;
+        }
+
         (HeldUntil, _confirmedFrom) = (end, null);
         RefusesFrom = long.MaxValue;
         _askAt = Math.Max(_askAt, Math.Min(AlignedPeriod.After(grant.AskedAt, Math.Max(1, grant.LengthMs / 4)), HeldUntil));
@@ -118,7 +135,10 @@ public sealed class WriteLease(string masterName, string runId, int term, HostPo
     private void ClaimHigherEpoch(long taken, long now)
     {
         if (Epoch == 0 || taken < Epoch || now < HeldUntil)
+        {
             return;
+        }
+
         Epoch = taken + 1;
         // Nothing is committed in the new epoch yet; to claim so would undo a loss that a user has just accepted.
         Establishes = false;
@@ -133,11 +153,17 @@ public sealed class WriteLease(string masterName, string runId, int term, HostPo
     {
         var alive = _grants.Values.Where(grant => grant.Until > now && grant.AskedAt >= askedFrom).ToList();
         if (alive.Count == 0)
+        {
             return HeldUntil;
+        }
+
         // If sentinels disagree on the number of voters, use the largest.
         var needed = alive.Max(grant => grant.Needed);
         if (needed == 0)
+        {
             return Epoch == 0 ? long.MaxValue : HeldUntil;
+        }
+
         return alive.Count < needed ? HeldUntil : alive.Select(grant => grant.Until).OrderDescending().ElementAt(needed - 1);
     }
 }

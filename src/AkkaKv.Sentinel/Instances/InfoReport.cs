@@ -49,7 +49,9 @@ internal sealed class InfoReport
             var line = info.AsSpan()[range].TrimEnd('\r');
             var colon = line.IndexOf(':');
             if (colon > 0)
+            {
                 report.Read(line[..colon], line[(colon + 1)..]);
+            }
         }
         return report;
     }
@@ -117,7 +119,10 @@ internal sealed class InfoReport
                 break;
             default:
                 if (field.StartsWith("slave") && field.Length > 5 && char.IsAsciiDigit(field[5]))
+                {
                     ReadReplica(value);
+                }
+
                 break;
         }
     }
@@ -132,17 +137,28 @@ internal sealed class InfoReport
         {
             var part = value[range];
             if (part.StartsWith("ip="))
+            {
                 host = part[3..].ToString();
+            }
             else if (part.StartsWith("port="))
+            {
                 port = (int)Number(part[5..]);
+            }
             else if (position == 0 && !part.Contains('='))
+            {
                 host = part.ToString();
+            }
             else if (position == 1 && !part.Contains('='))
+            {
                 port = (int)Number(part);
+            }
+
             position++;
         }
         if (!string.IsNullOrEmpty(host) && port is > 0 and <= 65535)
+        {
             Replicas.Add(new HostPort(host, port));
+        }
     }
 
     private static long Number(ReadOnlySpan<char> text) =>

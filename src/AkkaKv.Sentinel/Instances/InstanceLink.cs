@@ -118,9 +118,15 @@ internal sealed class InstanceLink
                     RequestInfoSoon();
                 }
                 if (now >= PingDueAt)
+                {
                     Ping();
+                }
+
                 if (now >= InfoDueAt(infoPeriodMs))
+                {
                     RequestInfo();
+                }
+
                 return;
         }
     }
@@ -139,7 +145,10 @@ internal sealed class InstanceLink
         _failedAttempts = 0;
         _wasUp = true;
         foreach (var login in _monitor.Settings.Credentials.ToCommands())
+        {
             Send(CommandTag.Introduction, login);
+        }
+
         Introduce();
         Ping();
         RequestInfo();
@@ -171,7 +180,10 @@ internal sealed class InstanceLink
     {
         var wasUp = _state == LinkState.Up;
         if (reason == LinkFailure.Refused && _wasUp)
+        {
             (IsRefusedAfterLoss, RefusedAttemptAt) = (true, _stateSince);
+        }
+
         Drop();
         // Retry a broken link at once: the result distinguishes a restarting host from a dead process.
         _failedAttempts = wasUp ? 0 : _failedAttempts + 1;
@@ -205,7 +217,9 @@ internal sealed class InstanceLink
     public void RequestInfoSoon()
     {
         if (IsUp && _infoAsked.Count == 0)
+        {
             RequestInfo();
+        }
     }
 
     /// <summary>Asks for INFO at that time, unless it has been asked for in between.</summary>
@@ -214,7 +228,10 @@ internal sealed class InstanceLink
     public void Send(CommandTag tag, params string[] arguments)
     {
         if (_isForeign && tag is not (CommandTag.Introduction or CommandTag.Ping or CommandTag.Info))
+        {
             return;
+        }
+
         PendingCommands++;
         arguments[0] = _monitor.Settings.CommandNames.Of(arguments[0]);
         _monitor.Outbox.Add(new SendCommand(Number, tag, arguments));
@@ -225,13 +242,22 @@ internal sealed class InstanceLink
     {
         PendingCommands = Math.Max(0, PendingCommands - 1);
         if (reply.Tag == CommandTag.Info && _infoAsked.TryDequeue(out var asked))
+        {
             InfoAnswerAskedAt = asked;
+        }
+
         if (reply.Tag != CommandTag.Ping)
+        {
             return;
+        }
+
         LastReplyAt = _monitor.Now;
         _lastError = reply.Kind == ReplyKind.Error ? reply.Text : "";
         if (_isForeign || !IsSignOfLife(reply))
+        {
             return;
+        }
+
         NoteLateness();
         LastOkReplyAt = _monitor.Now;
         PingPendingSince = null;
@@ -249,7 +275,10 @@ internal sealed class InstanceLink
     public void Close()
     {
         if (_state == LinkState.Closed)
+        {
             return;
+        }
+
         _monitor.Outbox.Add(new CloseLink(Number));
         Drop();
     }
@@ -284,7 +313,9 @@ internal sealed class InstanceLink
     private void NoteLateness()
     {
         if (LastOkReplyAt is not null && !IsRefusedAfterLoss && SilentSince is { } since)
+        {
             _monitor.DownTimeout.RecordDelay(_monitor.Now - since);
+        }
     }
 
     private bool IsHalfOpen(long now) => now >= HalfOpenAt;

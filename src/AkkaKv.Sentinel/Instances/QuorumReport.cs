@@ -36,13 +36,21 @@ public sealed record QuorumReport(string Name, long Epoch, bool IsWhole, IReadOn
             hasUnmarkedKeys |= part is "unmarked_keys=1";
             isCutOff |= part is "cut_off=1";
             if (part.StartsWith("name="))
+            {
                 name = part[5..].ToString();
+            }
             else if (part.StartsWith("epoch="))
+            {
                 _ = long.TryParse(part[6..], NumberStyles.None, CultureInfo.InvariantCulture, out epoch);
+            }
             else if (part.StartsWith("whole="))
+            {
                 isWhole = part[6..] is "1";
+            }
             else if (part.StartsWith("members="))
+            {
                 members = part[8..].ToString().Split(' ', StringSplitOptions.RemoveEmptyEntries);
+            }
         }
 
         return members.Length == 0 ? null : new QuorumReport(name, epoch, isWhole, members) { IsLoading = isLoading, HasUnmarkedKeys = hasUnmarkedKeys, IsCutOff = isCutOff };

@@ -75,7 +75,10 @@ internal abstract class WatchedInstance
     public void ReportRole(InstanceRole role)
     {
         if (role == ReportedRole)
+        {
             return;
+        }
+
         ReportedRole = role;
         RoleReportedSince = Monitor.Now;
         var isExpected = role == ExpectedRole;
@@ -92,7 +95,9 @@ internal abstract class WatchedInstance
         CameBack = true;
         Monitor.Event(EventLevel.Warning, "+sdown", Details);
         if (Link.IsUp)
+        {
             KillBusyScript();
+        }
     }
 
     public void MarkUp()
@@ -106,7 +111,10 @@ internal abstract class WatchedInstance
     public void KillBusyScript()
     {
         if (!IsDown || ScriptKillSent || !Link.IsInScript)
+        {
             return;
+        }
+
         ScriptKillSentAt = Monitor.Now;
         Link.Send(CommandTag.Discard, "SCRIPT", "KILL");
     }

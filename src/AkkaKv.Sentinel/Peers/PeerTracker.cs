@@ -25,7 +25,10 @@ internal sealed class PeerTracker(
     public PeerSentinel? Meet(string id, HostPort address)
     {
         if (id == monitor.Identity.Id)
+        {
             return null;
+        }
+
         if (monitor.FindPeer(id) is { } known)
         {
             if (known.Address != address)
@@ -38,9 +41,14 @@ internal sealed class PeerTracker(
             return known;
         }
         if (monitor.Voters.AreDiscovered)
+        {
             ForgetFormer(address);
+        }
         else
+        {
             ForgetDuplicate(id, address);
+        }
+
         var peer = new PeerSentinel(monitor, id, address);
         monitor.Peers.Add(peer);
         monitor.Event(EventLevel.Notice, "+sentinel", peer.Details);
@@ -54,12 +62,18 @@ internal sealed class PeerTracker(
     {
         Confirm(hello);
         if (Meet(hello.SenderId, hello.SenderAddress) is not { } peer)
+        {
             return;
+        }
+
         peer.HeardAt = monitor.Now;
         peer.Hello = hello;
         peer.HelloAt = monitor.Now;
         if (hello.Phase == FailoverPhase.None)
+        {
             peer.CandidacyHeardAt = null;
+        }
+
         peer.Leader = hello.Leader;
         peer.LeaderEpoch = hello.LeaderEpoch;
         votes.AdoptEpoch(hello.CurrentEpoch);
@@ -70,13 +84,22 @@ internal sealed class PeerTracker(
         }
 
         if (hello.ConfigEpoch > monitor.ConfigEpoch)
+        {
             Adopt(hello, peer);
+        }
         else if (hello.ConfigEpoch < monitor.ConfigEpoch)
+        {
             monitor.Outbox.Add(new TellPeer(peer.Id, Hello()));
+        }
         else if (hello.MasterAddress != monitor.CurrentAddress)
+        {
             Dispute(hello, peer);
+        }
         else
+        {
             MeetReplicas(hello);
+        }
+
         YieldTo(hello);
     }
 
@@ -84,10 +107,16 @@ internal sealed class PeerTracker(
     public void OnRecalled(NewerConfigurationReported recalled)
     {
         if (recalled.ConfigEpoch <= monitor.ConfigEpoch || failover.IsRunning || schedule.ActiveLeader() is not null)
+        {
             return;
+        }
+
         votes.AdoptEpoch(recalled.ConfigEpoch);
         if (!monitor.Instances.Any(instance => instance.Address == recalled.Master))
+        {
             return;
+        }
+
         monitor.ConfigEpoch = recalled.ConfigEpoch;
         if (recalled.Master == monitor.Master.Address)
         {
@@ -105,7 +134,10 @@ internal sealed class PeerTracker(
     public void OnNotice(CandidacyNotice notice)
     {
         if (monitor.FindPeer(notice.SenderId) is not { } peer)
+        {
             return;
+        }
+
         peer.HeardAt = monitor.Now;
         peer.CandidacyHeardAt = monitor.Now;
     }
@@ -116,7 +148,10 @@ internal sealed class PeerTracker(
         ForgetReplaced();
         var hello = Hello();
         if (hello == _lastSent && monitor.Now < NextDeadline)
+        {
             return;
+        }
+
         _lastSent = hello;
         _lastSentAt = monitor.Now;
         monitor.Outbox.Add(new TellPeers(hello));
@@ -150,12 +185,18 @@ internal sealed class PeerTracker(
         foreach (var instance in monitor.Instances)
         {
             if (!IsConnectedReplica(instance))
+            {
                 continue;
+            }
+
             count++;
             isSame &= _replicas.Contains(instance.Address);
         }
         if (!isSame || count != _replicas.Addresses.Count)
+        {
             _replicas = new AddressSet(monitor.Instances.Where(IsConnectedReplica).Select(instance => instance.Address));
+        }
+
         return _replicas;
     }
 
@@ -182,25 +223,35 @@ internal sealed class PeerTracker(
     private void MeetReplicas(SentinelHello hello)
     {
         foreach (var address in hello.Replicas.Addresses)
+        {
             monitor.MeetReplica(address);
+        }
     }
 
     /// <summary>Marks the master as confirmed if another sentinel names it too, which rules out a local configuration mistake.</summary>
     private void Confirm(SentinelHello hello)
     {
         if (monitor.Master.IsConfirmed || hello.SenderId == monitor.Identity.Id || hello.MasterAddress != monitor.Master.Address)
+        {
             return;
+        }
+
         monitor.Master.IsConfirmed = true;
         // Otherwise the flag is persisted anyway: together with a newly discovered peer, or implicitly for an elected master.
         if (monitor.ConfigEpoch == 0 && monitor.FindPeer(hello.SenderId) is not null)
+        {
             monitor.Persist();
+        }
     }
 
     /// <summary>Logs two configurations with the same epoch, which only differing configured addresses can cause. Redis stays silent; here the warning repeats until a failover or the reported roles resolve it.</summary>
     private void Dispute(SentinelHello hello, PeerSentinel peer)
     {
         if (monitor.Now - _disputeLoggedAt < 10_000)
+        {
             return;
+        }
+
         _disputeLoggedAt = monitor.Now;
         monitor.Outbox.Add(new WriteLog(
             EventLevel.Warning,
@@ -245,7 +296,10 @@ internal sealed class PeerTracker(
     private void ForgetReplaced()
     {
         if (monitor.Peers.Find(peer => !peer.IsDown && monitor.Peers.Exists(gone => gone.IsDown && gone.Address == peer.Address)) is not { } present)
+        {
             return;
+        }
+
         ForgetDuplicate(present.Id, present.Address);
         monitor.Persist();
     }

@@ -59,7 +59,10 @@ internal sealed class ReconnectingLink(MonitorState monitor, HostPort address)
     public void Close()
     {
         if (Number == 0)
+        {
             return;
+        }
+
         monitor.Outbox.Add(new CloseLink(Number));
         Failed();
     }

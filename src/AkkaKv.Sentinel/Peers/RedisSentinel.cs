@@ -34,7 +34,10 @@ internal sealed class RedisSentinel(MonitorState monitor, string id, HostPort ad
         Link.Opened();
         _asked.Clear();
         foreach (var login in monitor.Identity.Credentials.ToCommands())
+        {
             Link.Send(CommandTag.Introduction, login);
+        }
+
         Link.Send(CommandTag.Introduction, "CLIENT", "SETNAME", monitor.Identity.ConnectionName("cmd"));
         Ping();
     }
@@ -44,19 +47,27 @@ internal sealed class RedisSentinel(MonitorState monitor, string id, HostPort ad
     {
         Link.Maintain();
         if (!Link.IsUp)
+        {
             return;
+        }
+
         if (monitor.Now - Link.HeardAt > Math.Max(monitor.Settings.DownAfterMs, 4 * PingPeriodMs))
         {
             Link.Close();
             return;
         }
         if (monitor.Now - _pingedAt >= PingPeriodMs)
+        {
             Ping();
+        }
+
         var isNewCandidacy = candidacy != 0 && candidacy != _askedEpoch;
         var isNewlyDown = monitor.Master.IsDown && _askedAt < monitor.Master.DownSince;
         _askedEpoch = candidacy;
         if (isNewCandidacy || isNewlyDown || monitor.Now >= AskDueAt)
+        {
             Ask();
+        }
     }
 
     /// <summary>Records an answer. Returns the epoch of the vote request; 0 for a plain down query.</summary>
@@ -71,7 +82,9 @@ internal sealed class RedisSentinel(MonitorState monitor, string id, HostPort ad
     public void Greet(string greeting)
     {
         if (Link.IsUp)
+        {
             Link.Send(CommandTag.Discard, "PUBLISH", RedisSentinelHello.Channel, greeting);
+        }
     }
 
     private void Ping()

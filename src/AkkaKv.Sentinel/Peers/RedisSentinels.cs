@@ -17,12 +17,21 @@ internal sealed class RedisSentinels(MonitorState monitor, PeerTracker peers, Fa
         get
         {
             if (!monitor.Voters.HasRedisSentinels)
+            {
                 return long.MaxValue;
+            }
+
             var next = _greetedAt + PeerSentinel.RedisHelloPeriodMs;
             foreach (var sentinel in _sentinels.Values)
+            {
                 next = Math.Min(next, sentinel.NextDeadline);
+            }
+
             foreach (var link in _listening.Values)
+            {
                 next = Math.Min(next, link.NextDeadline);
+            }
+
             return next;
         }
     }
@@ -31,7 +40,10 @@ internal sealed class RedisSentinels(MonitorState monitor, PeerTracker peers, Fa
     public void Maintain()
     {
         if (!monitor.Voters.HasRedisSentinels)
+        {
             return;
+        }
+
         Listen();
         Converse();
         Greet();
@@ -68,12 +80,17 @@ internal sealed class RedisSentinels(MonitorState monitor, PeerTracker peers, Fa
     public bool Answered(ReplyArrived reply)
     {
         if (Find(reply.Link) is not { } sentinel)
+        {
             return FindListening(reply.Link) is not null;
+        }
+
         if (reply is { Tag: CommandTag.Ping, Kind: ReplyKind.Status })
         {
             sentinel.Link.Heard();
             if (monitor.FindPeer(sentinel.Id) is { } peer)
+            {
                 peer.HeardAt = monitor.Now;
+            }
         }
         return true;
     }
@@ -82,9 +99,15 @@ internal sealed class RedisSentinels(MonitorState monitor, PeerTracker peers, Fa
     public void OnGreeting(string payload)
     {
         if (RedisSentinelHello.Parse(payload) is not { } greeting || greeting.MasterName != monitor.Settings.Name)
+        {
             return;
+        }
+
         foreach (var link in _listening.Values.Where(link => link.IsUp))
+        {
             link.Heard();
+        }
+
         if (greeting.SenderId == monitor.Identity.Id)
         {
             NoticeTwin(greeting);
@@ -114,25 +137,44 @@ internal sealed class RedisSentinels(MonitorState monitor, PeerTracker peers, Fa
     public void OnOpinion(MasterDownReplyArrived opinion)
     {
         if (Find(opinion.Link) is not { } sentinel)
+        {
             return;
+        }
+
         var askedEpoch = sentinel.Answered(opinion);
         if (monitor.FindPeer(sentinel.Id) is not { } peer)
+        {
             return;
+        }
+
         peer.HeardAt = monitor.Now;
         if (opinion.Leader.Length > 0)
+        {
             (peer.Leader, peer.LeaderEpoch) = (opinion.Leader, opinion.LeaderEpoch);
+        }
+
         if (peer.Hello is { } hello)
+        {
             peer.Hello = hello with { MasterDown = opinion.IsDown, MasterAddress = monitor.Master.Address, Leader = peer.Leader, LeaderEpoch = peer.LeaderEpoch };
+        }
+
         if (askedEpoch != 0)
+        {
             failover.OnVote(new VoteReply(monitor.Settings.Name, sentinel.Id, askedEpoch, opinion.Leader, opinion.LeaderEpoch));
+        }
     }
 
     public void Close()
     {
         foreach (var link in _listening.Values)
+        {
             link.Close();
+        }
+
         foreach (var sentinel in _sentinels.Values)
+        {
             sentinel.Link.Close();
+        }
     }
 
     private void Listen()
@@ -140,7 +182,9 @@ internal sealed class RedisSentinels(MonitorState monitor, PeerTracker peers, Fa
         foreach (var instance in monitor.Instances)
         {
             if (!_listening.ContainsKey(instance.Address))
+            {
                 _listening.Add(instance.Address, new ReconnectingLink(monitor, instance.Address));
+            }
         }
         foreach (var (address, link) in _listening.ToList())
         {
@@ -152,7 +196,10 @@ internal sealed class RedisSentinels(MonitorState monitor, PeerTracker peers, Fa
             }
             // This sentinel's own hello comes back every two seconds, so a silent connection is broken.
             if (link.IsUp && monitor.Now - link.HeardAt > 3 * PeerSentinel.RedisHelloPeriodMs)
+            {
                 link.Close();
+            }
+
             link.Maintain();
         }
     }
@@ -162,7 +209,10 @@ internal sealed class RedisSentinels(MonitorState monitor, PeerTracker peers, Fa
         foreach (var peer in monitor.Peers.Where(peer => peer.IsRedisSentinel))
         {
             if (_sentinels.TryGetValue(peer.Id, out var known) && known.Link.Address == peer.Address)
+            {
                 continue;
+            }
+
             known?.Link.Close();
             _sentinels[peer.Id] = new RedisSentinel(monitor, peer.Id, peer.Address);
         }
@@ -183,16 +233,23 @@ internal sealed class RedisSentinels(MonitorState monitor, PeerTracker peers, Fa
     {
         var greeting = Greeting();
         if (greeting == _lastGreeting && monitor.Now - _greetedAt < PeerSentinel.RedisHelloPeriodMs)
+        {
             return;
+        }
+
         _lastGreeting = greeting;
         _greetedAt = monitor.Now;
         foreach (var instance in monitor.Instances)
         {
             if (instance.Link.IsUp)
+            {
                 instance.Link.Send(CommandTag.Discard, "PUBLISH", RedisSentinelHello.Channel, greeting);
+            }
         }
         foreach (var sentinel in _sentinels.Values)
+        {
             sentinel.Greet(greeting);
+        }
     }
 
     private string Greeting() => new RedisSentinelHello(
@@ -202,7 +259,10 @@ internal sealed class RedisSentinels(MonitorState monitor, PeerTracker peers, Fa
     {
         var settings = monitor.Settings;
         foreach (var login in settings.Credentials.ToCommands())
+        {
             link.Send(CommandTag.Introduction, [settings.CommandNames.Of(login[0]), .. login[1..]]);
+        }
+
         link.Send(CommandTag.Introduction, settings.CommandNames.Of("CLIENT"), "SETNAME", monitor.Identity.ConnectionName("pubsub"));
         link.Send(CommandTag.Discard, settings.CommandNames.Of("SUBSCRIBE"), RedisSentinelHello.Channel);
     }
@@ -211,7 +271,10 @@ internal sealed class RedisSentinels(MonitorState monitor, PeerTracker peers, Fa
     private void Notice(RedisSentinelHello greeting)
     {
         if (monitor.Voters.Includes(greeting.SenderId) || !_strangers.Add(greeting.SenderId))
+        {
             return;
+        }
+
         monitor.Outbox.Add(new WriteLog(
             EventLevel.Warning,
             $"Sentinel {greeting.SenderId} at {greeting.SenderAddress} watches '{greeting.MasterName}' too and is no declared voter: it can fail over by itself."));
@@ -221,7 +284,10 @@ internal sealed class RedisSentinels(MonitorState monitor, PeerTracker peers, Fa
     private void NoticeTwin(RedisSentinelHello greeting)
     {
         if (_ownAddress.WasAnnounced(greeting.SenderAddress) || !_strangers.Add($"{greeting.SenderAddress}"))
+        {
             return;
+        }
+
         monitor.Outbox.Add(new WriteLog(
             EventLevel.Warning,
             $"Another sentinel of '{greeting.MasterName}', at {greeting.SenderAddress}, has the id of this one: start one of them without its data directory, and without a declared id."));

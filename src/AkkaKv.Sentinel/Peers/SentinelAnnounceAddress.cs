@@ -12,7 +12,9 @@ internal sealed class SentinelAnnounceAddress(MonitorState monitor)
     public void ConnectedFrom(string host)
     {
         if (host.Length > 0 && (_localHost.Length == 0 || !IsLoopback(host)))
+        {
             _localHost = host;
+        }
     }
 
     /// <summary>The address to announce now.</summary>
@@ -20,7 +22,10 @@ internal sealed class SentinelAnnounceAddress(MonitorState monitor)
     {
         var address = monitor.Identity.Address;
         if (address.Host is "*" or "0.0.0.0" or "::" or "::*" && _localHost.Length > 0)
+        {
             address = address with { Host = _localHost };
+        }
+
         _told.Add(address);
         return address;
     }

@@ -9,11 +9,20 @@ internal static class QuorumCheck
         var voting = (state.Voters.Includes(state.Identity.Id) ? 1 : 0) + state.LiveVotingPeers;
         var problems = new List<string>();
         if (voting < state.Settings.Quorum)
+        {
             problems.Add("Not enough available Sentinels to reach the specified quorum for this master");
+        }
+
         if (voting < state.Voters.Majority)
+        {
             problems.Add("Not enough available Sentinels to reach the majority and authorize a failover");
+        }
+
         if (QuorumReplicaSelection.Shortage(state) is { } shortage)
+        {
             problems.Add($"Not enough data nodes to replace this master without a loss: {shortage}");
+        }
+
         return (1 + state.Peers.Count(peer => !peer.IsDown), problems);
     }
 }

@@ -16,9 +16,15 @@ internal static class InstanceFields
         fields.Add("flags", MasterFlags(monitor));
         AddLink(fields, state, master.Link, monitor.Failover.IsRunning ? monitor.Failover.State.Name() : null);
         if (master.IsDown)
+        {
             fields.Add("s-down-time", state.Now - master.DownSince);
+        }
+
         if (master.IsObjectivelyDown)
+        {
             fields.Add("o-down-time", state.Now - master.ObjectivelyDownSince);
+        }
+
         fields.Add("down-after-milliseconds", state.Settings.DownAfterMs);
         AddReport(fields, state, master);
         fields.Add("config-epoch", state.ConfigEpoch);
@@ -28,9 +34,15 @@ internal static class InstanceFields
         fields.Add("failover-timeout", state.Settings.FailoverTimeoutMs);
         fields.Add("parallel-syncs", state.Settings.ParallelSyncs);
         if (state.Settings.NotificationScript is { } notification)
+        {
             fields.Add("notification-script", notification);
+        }
+
         if (state.Settings.ClientReconfigScript is { } reconfig)
+        {
             fields.Add("client-reconfig-script", reconfig);
+        }
+
         fields.WriteTo(reply);
     }
 
@@ -42,7 +54,10 @@ internal static class InstanceFields
         fields.Add("flags", ReplicaFlags(replica));
         AddLink(fields, state, replica.Link, null);
         if (replica.IsDown)
+        {
             fields.Add("s-down-time", state.Now - replica.DownSince);
+        }
+
         fields.Add("down-after-milliseconds", state.Settings.DownAfterMs);
         AddReport(fields, state, replica);
         fields.Add("master-link-down-time", replica.MasterLinkDownMs);
@@ -62,13 +77,22 @@ internal static class InstanceFields
         AddIdentity(fields, peer.Address, peer.Id);
         var flags = new List<string>();
         if (peer.IsDown)
+        {
             flags.Add("s_down");
+        }
+
         flags.Add("sentinel");
         // There is no dedicated connection to a peer, so silence is the only sign that it is unreachable.
         if (peer.IsDown)
+        {
             flags.Add("disconnected");
+        }
+
         if (peer.SeesMasterDown)
+        {
             flags.Add("master_down");
+        }
+
         fields.Add("flags", string.Join(',', flags));
         fields.Add("link-pending-commands", 0);
         fields.Add("link-refcount", 1);
@@ -76,7 +100,10 @@ internal static class InstanceFields
         fields.Add("last-ok-ping-reply", state.Now - peer.HeardAt);
         fields.Add("last-ping-reply", state.Now - peer.HeardAt);
         if (peer.IsDown)
+        {
             fields.Add("s-down-time", state.Now - peer.DownSince);
+        }
+
         fields.Add("down-after-milliseconds", state.Settings.DownAfterMs);
         fields.Add("last-hello-message", state.Now - (peer.Hello is null ? peer.HeardAt : peer.HelloAt));
         fields.Add("voted-leader", peer.Leader.Length > 0 ? peer.Leader : "?");
@@ -89,18 +116,36 @@ internal static class InstanceFields
         var master = monitor.State.Master;
         var flags = new List<string>();
         if (master.IsDown)
+        {
             flags.Add("s_down");
+        }
+
         if (master.IsObjectivelyDown)
+        {
             flags.Add("o_down");
+        }
+
         flags.Add("master");
         if (!master.Link.IsUp || master.Link.IsLoginRefused)
+        {
             flags.Add("disconnected");
+        }
+
         if (monitor.Failover.IsRunning)
+        {
             flags.Add("failover_in_progress");
+        }
+
         if (monitor.Failover is { IsRunning: true, IsManual: true })
+        {
             flags.Add("force_failover");
+        }
+
         if (master.ScriptKillSent)
+        {
             flags.Add("script_kill_sent");
+        }
+
         return string.Join(',', flags);
     }
 
@@ -108,12 +153,21 @@ internal static class InstanceFields
     {
         var flags = new List<string>();
         if (replica.IsDown)
+        {
             flags.Add("s_down");
+        }
+
         flags.Add("slave");
         if (!replica.Link.IsUp || replica.Link.IsLoginRefused)
+        {
             flags.Add("disconnected");
+        }
+
         if (replica.IsPromoted)
+        {
             flags.Add("promoted");
+        }
+
         switch (replica.Reconfiguration)
         {
             case Reconfiguration.Sent:
@@ -127,7 +181,10 @@ internal static class InstanceFields
                 break;
         }
         if (replica.ScriptKillSent)
+        {
             flags.Add("script_kill_sent");
+        }
+
         return string.Join(',', flags);
     }
 
@@ -143,7 +200,10 @@ internal static class InstanceFields
         fields.Add("link-pending-commands", link.PendingCommands);
         fields.Add("link-refcount", 1);
         if (failoverState is not null)
+        {
             fields.Add("failover-state", failoverState);
+        }
+
         fields.Add("last-ping-sent", link.PingPendingSince is { } pending ? state.Now - pending : 0);
         fields.Add("last-ok-ping-reply", state.Now - (link.LastOkReplyAt ?? link.CreatedAt));
         fields.Add("last-ping-reply", state.Now - (link.LastReplyAt ?? link.CreatedAt));

@@ -25,7 +25,10 @@ public static class MasterCommands
             case "sentinels":
                 reply.Array(monitor.State.Peers.Count);
                 foreach (var peer in monitor.State.Peers)
+                {
                     InstanceFields.WriteSentinel(monitor.State, peer, reply);
+                }
+
                 break;
             case "ckquorum":
                 CheckQuorum(monitor.State, reply);
@@ -66,7 +69,9 @@ public static class MasterCommands
         var announced = monitor.State.Replicas.FindAll(replica => replica.IsAnnounced);
         reply.Array(announced.Count);
         foreach (var replica in announced)
+        {
             InstanceFields.WriteReplica(monitor.State, replica, reply);
+        }
     }
 
     private static void WriteLossPlan(MonitorState state, ReplyWriter reply)
@@ -74,16 +79,22 @@ public static class MasterCommands
         var lines = DataLossPlan.Describe(state);
         reply.Array(lines.Count);
         foreach (var line in lines)
+        {
             reply.Bulk(line);
+        }
     }
 
     private static void CheckQuorum(MonitorState state, ReplyWriter reply)
     {
         var (usable, problems) = QuorumCheck.Of(state);
         if (problems.Count == 0)
+        {
             reply.SimpleString(Bytes($"OK {usable} usable Sentinels. Quorum and failover authorization can be reached"));
+        }
         else
+        {
             reply.Error($"NOQUORUM {usable} usable Sentinels. {string.Join(". ", problems)}");
+        }
     }
 
     private static void StartFailover(MasterMonitor monitor, long now, bool isCoordinated, ReplyWriter reply, SentinelOutbox outbox)
@@ -146,7 +157,9 @@ public static class MasterCommands
         {
             (leader, leaderEpoch) = monitor.Vote(now, request[5], epoch, outbox);
             if (leader.Length == 0)
+            {
                 leader = "*";
+            }
         }
         WriteOpinion(reply, isDown, leader, leaderEpoch);
     }
@@ -169,9 +182,13 @@ public static class MasterCommands
             reply.Array(2);
             reply.Integer(instance.RefreshedAt is { } refreshed ? state.Now - refreshed : 0);
             if (instance.InfoText is { } text)
+            {
                 reply.Bulk(text);
+            }
             else
+            {
                 reply.NullBulk();
+            }
         }
     }
 

@@ -58,11 +58,20 @@ internal static class MasterOptions
                 return settings with { ClientReconfigScript = text };
         }
         if (!SentinelArguments.TryParse(value, out var number))
+        {
             return null;
+        }
+
         if (option is "master-reboot-down-after-period" or "primary-reboot-down-after-period")
+        {
             return number < 0 ? null : settings with { MasterRebootDownAfterMs = number };
+        }
+
         if (number <= 0)
+        {
             return null;
+        }
+
         return option switch
         {
             "down-after-milliseconds" => settings with { DownAfterMs = number },

@@ -33,7 +33,10 @@ public static class NamePattern
             }
         }
         while (p < pattern.Length && pattern[p] == '*')
+        {
             p++;
+        }
+
         return p == pattern.Length;
     }
 
@@ -60,12 +63,18 @@ public static class NamePattern
         position++;
         var isNegated = position < pattern.Length && pattern[position] == '^';
         if (isNegated)
+        {
             position++;
+        }
+
         var isMember = false;
         while (position < pattern.Length && pattern[position] != ']')
         {
             if (pattern[position] == '\\' && position + 1 < pattern.Length)
+            {
                 position++;
+            }
+
             var low = pattern[position++];
             var high = low;
             if (position + 1 < pattern.Length && pattern[position] == '-' && pattern[position + 1] != ']')
@@ -76,7 +85,10 @@ public static class NamePattern
             isMember |= character >= Math.Min(low, high) && character <= Math.Max(low, high);
         }
         if (position < pattern.Length)
+        {
             position++;
+        }
+
         return isMember != isNegated;
     }
 }

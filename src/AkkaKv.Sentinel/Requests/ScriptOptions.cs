@@ -16,7 +16,10 @@ internal static class ScriptOptions
         {
             var isNotification = request.Is(index, "notification-script");
             if (!isNotification && !request.Is(index, "client-reconfig-script"))
+            {
                 continue;
+            }
+
             if (directory.Options.DenyScriptsReconfig)
             {
                 reply.Error(Denied);

@@ -14,7 +14,9 @@ public sealed class SentinelArguments
     {
         _items = new string[request.Count];
         for (var index = 0; index < _items.Length; index++)
+        {
             _items[index] = Encoding.UTF8.GetString(request[index]);
+        }
     }
 
     /// <summary>Creates a request from its arguments.</summary>
@@ -37,7 +39,10 @@ public sealed class SentinelArguments
     {
         var items = new byte[_items.Length][];
         for (var index = 0; index < items.Length; index++)
+        {
             items[index] = Encoding.UTF8.GetBytes(_items[index]);
+        }
+
         return new OwnedArguments(items).View;
     }
 

@@ -13,16 +13,28 @@ public static class SentinelClientFilter
     {
         matches = _ => true;
         if (request.Count == 2)
+        {
             return null;
+        }
+
         if (request.Count == 4 && request.Is(2, "type"))
+        {
             return OfType(request[3], out matches);
+        }
+
         if (request.Count < 4 || !request.Is(2, "id"))
+        {
             return Syntax;
+        }
+
         var ids = new HashSet<long>();
         for (var index = 3; index < request.Count; index++)
         {
             if (!request.TryNumber(index, out var id))
+            {
                 return "ERR Invalid client ID";
+            }
+
             ids.Add(id);
         }
         matches = session => ids.Contains(session.Id);
@@ -36,7 +48,10 @@ public static class SentinelClientFilter
         var skipsMe = true;
         matches = session => conditions.TrueForAll(condition => condition(session)) && !(skipsMe && session == killer);
         if (request.Count % 2 != 0)
+        {
             return Syntax;
+        }
+
         for (var index = 2; index + 1 < request.Count; index += 2)
         {
             var value = request[index + 1];
@@ -53,7 +68,10 @@ public static class SentinelClientFilter
                     break;
                 case "type":
                     if (OfType(value, out var isOfType) is { } error)
+                    {
                         return error;
+                    }
+
                     conditions.Add(isOfType);
                     break;
                 case "user" when !users.Has(value):

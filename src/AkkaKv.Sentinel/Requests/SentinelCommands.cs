@@ -56,7 +56,10 @@ public static class SentinelCommands
         }
         var master = directory.Masters.FirstOrDefault(known => known.Address.Host == request[2] && known.Address.Port == port);
         if (master is not null)
+        {
             return new SentinelRoute(row, [master.Name]);
+        }
+
         MasterCommands.WriteOpinion(reply, isDown: false, "*", 0);
         return null;
     }
@@ -87,7 +90,10 @@ public static class SentinelCommands
                 var plan = directory.Plan;
                 reply.Array(plan.Count);
                 foreach (var line in plan)
+                {
                     reply.Bulk(line);
+                }
+
                 break;
             case "flushconfig":
                 AnswerWhenSaved(directory, reply);
@@ -124,19 +130,33 @@ public static class SentinelCommands
     private static void Monitor(ISentinelDirectory directory, SentinelArguments request, ReplyWriter reply)
     {
         if (!request.TryNumber(5, out var quorum))
+        {
             reply.Error("ERR Invalid quorum");
+        }
         else if (!request.TryNumber(4, out var port))
+        {
             reply.Error("ERR Invalid port");
+        }
         else if (quorum <= 0)
+        {
             reply.Error("ERR Quorum must be 1 or greater.");
+        }
         else if (!directory.CanResolve(request[3]))
+        {
             reply.Error("ERR Invalid IP address or hostname specified");
+        }
         else if (directory.Masters.Any(master => master.Name == request[2]))
+        {
             reply.Error("ERR Duplicate master name.");
+        }
         else if (port is <= 0 or > 65535)
+        {
             reply.Error("ERR Invalid port number.");
+        }
         else if (request[2].Length == 0)
+        {
             reply.Error("ERR Invalid master name");
+        }
         else
         {
             directory.Watch(new MasterSettings
@@ -155,9 +175,13 @@ public static class SentinelCommands
     internal static void AnswerWhenSaved(ISentinelDirectory directory, ReplyWriter reply)
     {
         if (directory.Flush() is { } problem)
+        {
             reply.Error(NotSaved(problem));
+        }
         else
+        {
             reply.Ok();
+        }
     }
 
     /// <summary>The error for a change that could not be saved.</summary>
@@ -178,7 +202,10 @@ public static class SentinelCommands
     {
         var names = directory.Masters.Select(master => master.Name).Where(name => NamePattern.Matches(pattern, name)).ToList();
         foreach (var name in names)
+        {
             directory.Reset(name);
+        }
+
         reply.Integer(names.Count);
     }
 

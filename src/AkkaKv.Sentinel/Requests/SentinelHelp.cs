@@ -12,14 +12,21 @@ internal static class SentinelHelp
         foreach (var row in SentinelSubcommand.All)
         {
             if (row.Syntax is null)
+            {
                 continue;
+            }
+
             lines.Add(row.Syntax);
             foreach (var line in row.Summary)
+            {
                 lines.Add(IsSyntax(line) ? line : "    " + line);
+            }
         }
         reply.Array(lines.Count);
         foreach (var line in lines)
+        {
             reply.SimpleString(Encoding.UTF8.GetBytes(line));
+        }
     }
 
     // CONFIG and FAILOVER have two forms in one row; the second form's syntax is among the summary lines.

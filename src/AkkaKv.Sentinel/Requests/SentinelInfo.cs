@@ -64,15 +64,23 @@ public static class SentinelInfo
     {
         var wanted = asked.ToArray().Select(section => section.ToLowerInvariant()).ToHashSet();
         if (wanted.Count == 0 || wanted.Overlaps(["default", "all", "everything"]))
+        {
             wanted = [.. Sections];
+        }
+
         var text = new StringBuilder();
         foreach (var section in Sections.Where(wanted.Contains))
         {
             if (text.Length > 0)
+            {
                 text.Append("\r\n");
+            }
+
             text.Append("# ").Append(section == "cpu" ? "CPU" : char.ToUpperInvariant(section[0]) + section[1..]).Append("\r\n");
             foreach (var (name, value) in Fields(section, facts, masters))
+            {
                 text.Append(name).Append(':').Append(value).Append("\r\n");
+            }
         }
         return text.ToString();
     }

@@ -43,7 +43,10 @@ public sealed record SentinelOptions
         yield return ("sentinel-user", SentinelUser);
         yield return ("sentinel-pass", SentinelPassword);
         if (Balance is not { } balance)
+        {
             yield break;
+        }
+
         yield return ("balance", balance ? "yes" : "no");
         yield return ("balance-except", BalanceExcept);
         yield return ("awaits-restore", AwaitsRestore ? "yes" : "no");

@@ -93,7 +93,10 @@ public sealed class SentinelSession
         if (SentinelPortTable.Value.Find(bytes[0]) is null)
         {
             if (HttpRequestDetector.Begins(bytes[0]))
+            {
                 return SessionResult.Close;
+            }
+
             Reply.Error(UnknownCommand(request));
             return SessionResult.Replied;
         }
@@ -169,7 +172,10 @@ public sealed class SentinelSession
             case "publish":
                 // Redis Sentinels send each other hellos this way.
                 if (request[1] == RedisSentinelHello.Channel)
+                {
                     return SessionResult.Forward;
+                }
+
                 Reply.Error("ERR Only HELLO messages are accepted by Sentinel instances.");
                 break;
             case "shutdown" when ShutdownMistake(request) is { } mistake:
@@ -187,7 +193,10 @@ public sealed class SentinelSession
         var words = request.From(1).ToArray().Select(word => word.ToLowerInvariant()).ToHashSet();
         var isKnown = words.IsSubsetOf(["nosave", "save", "now", "force", "abort"]) && !(words.Contains("nosave") && words.Contains("save"));
         if (!isKnown || (words.Contains("abort") && words.Count > 1))
+        {
             return "ERR syntax error";
+        }
+
         return words.Contains("abort") ? "ERR No shutdown in progress." : null;
     }
 
@@ -216,14 +225,22 @@ public sealed class SentinelSession
     private void Authenticate(SentinelArguments request, long now)
     {
         if (request.Count > 3)
+        {
             Reply.Error("ERR syntax error");
+        }
         else if (request.Count == 2 && _access.NeedsNoPassword)
+        {
             Reply.Error("ERR AUTH <password> called without any password configured for the default user. "
                 + "Are you sure your configuration is correct?");
+        }
         else if (TryLogin(request, request.Count == 3 ? request[1] : "default", request[^1], now))
+        {
             Reply.Ok();
+        }
         else
+        {
             Reply.Error("WRONGPASS invalid username-password pair or user is disabled.");
+        }
     }
 
     private bool TryLogin(SentinelArguments request, string user, string password, long now) =>
@@ -277,7 +294,10 @@ public sealed class SentinelSession
             return;
         }
         if (name is not null && !TrySetName(name))
+        {
             return;
+        }
+
         Reply.RespVersion = version;
         Reply.Map(_access.Zone.Length == 0 ? 6 : 7);
         Reply.Bulk("server");
@@ -293,7 +313,10 @@ public sealed class SentinelSession
         Reply.Bulk("modules");
         Reply.Array(0);
         if (_access.Zone.Length == 0)
+        {
             return;
+        }
+
         Reply.Bulk("availability_zone");
         Reply.Bulk(_access.Zone);
     }
@@ -313,7 +336,10 @@ public sealed class SentinelSession
                 break;
             case "setname":
                 if (TrySetName(request[2]))
+                {
                     Reply.Ok();
+                }
+
                 break;
             case "setinfo":
                 // From Redis 7.2. Current client libraries always send it; the values are ignored.
@@ -371,7 +397,10 @@ public sealed class SentinelSession
         foreach (var argument in request.From(1))
         {
             if (arguments.Length >= ShownMax)
+            {
                 break;
+            }
+
             var room = ShownMax - arguments.Length;
             arguments.Append('\'').Append(argument.Length > room ? argument[..room] : argument).Append("' ");
         }

@@ -8,11 +8,17 @@ internal static class SentinelSettingsCommands
     public static void Config(ISentinelDirectory directory, SentinelArguments request, ReplyWriter reply)
     {
         if (request.Is(2, "get") && request.Count >= 4)
+        {
             Get(directory, request.From(3).ToArray(), reply);
+        }
         else if (request.Is(2, "set") && request.Count >= 5 && request.Count % 2 == 1)
+        {
             Set(directory, request.From(3), reply);
+        }
         else
+        {
             reply.Error("ERR Only SENTINEL CONFIG GET <option> / SET <option> <value> are supported.");
+        }
     }
 
     public static void Debug(ISentinelDirectory directory, SentinelArguments request, ReplyWriter reply)

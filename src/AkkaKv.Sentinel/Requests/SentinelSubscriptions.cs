@@ -24,7 +24,10 @@ internal sealed class SentinelSubscriptions(ReplyWriter reply)
         {
             var list = patterns ? _patterns : _channels;
             if (!list.Contains(name))
+            {
                 list.Add(name);
+            }
+
             Confirm(patterns ? "psubscribe" : "subscribe", name);
         }
     }
@@ -61,7 +64,10 @@ internal sealed class SentinelSubscriptions(ReplyWriter reply)
         foreach (var pattern in _patterns)
         {
             if (!NamePattern.Matches(pattern, channel))
+            {
                 continue;
+            }
+
             reply.Push(4);
             reply.Bulk("pmessage");
             reply.Bulk(pattern);
@@ -77,9 +83,14 @@ internal sealed class SentinelSubscriptions(ReplyWriter reply)
         reply.Push(3);
         reply.Bulk(kind);
         if (name is null)
+        {
             reply.NullBulk();
+        }
         else
+        {
             reply.Bulk(name);
+        }
+
         reply.Integer(_channels.Count + _patterns.Count);
     }
 }

@@ -12,7 +12,9 @@ internal static class TimelineFields
     {
         reply.Array(state.Timelines.Count);
         foreach (var timeline in Enumerable.Reverse(state.Timelines))
+        {
             Write(FailoverReport.Of(timeline, state.Now), reply);
+        }
     }
 
     private static void Write(FailoverReport failover, ReplyWriter reply)
@@ -25,7 +27,9 @@ internal static class TimelineFields
         Write("outcome", failover.Outcome, reply);
         Write("began-ms-ago", failover.BeganMsAgo, reply);
         foreach (var (name, ms) in failover.Steps)
+        {
             Write(name, ms, reply);
+        }
     }
 
     private static void Write(string name, string value, ReplyWriter reply)

@@ -15,7 +15,9 @@ internal sealed class ConfigurationSwitch(MonitorState monitor)
         var (from, to) = (monitor.Shown(former.Address), monitor.Shown(address));
         monitor.Event(EventLevel.Warning, "+switch-master", $"{name} {from.Host} {from.Port} {to.Host} {to.Port}");
         if (address == former.Address)
+        {
             return;
+        }
 
         var promoted = monitor.FindReplica(address);
         var others = monitor.Replicas.Where(replica => replica != promoted).ToList();
@@ -24,7 +26,10 @@ internal sealed class ConfigurationSwitch(MonitorState monitor)
         if (keepsFormer)
         {
             foreach (var replica in others)
+            {
                 Add(new WatchedReplica(monitor, replica));
+            }
+
             Add(new WatchedReplica(monitor, former));
         }
         else
@@ -37,16 +42,23 @@ internal sealed class ConfigurationSwitch(MonitorState monitor)
         {
             // Delay INFO: clients are waiting for these nodes right now, and it would only repeat their status reports.
             if (former.IsDown && instance.PushesStatus)
+            {
                 instance.Link.RequestInfoBy(monitor.Now + monitor.Timings.UrgentInfoPeriodMs);
+            }
             else
+            {
                 instance.Link.RequestInfoSoon();
+            }
         }
     }
 
     private void LetGo(IEnumerable<WatchedInstance> strangers)
     {
         foreach (var stranger in strangers)
+        {
             stranger.Link.Close();
+        }
+
         monitor.Outbox.Add(new WriteLog(
             EventLevel.Warning,
             $"No other sentinel knew the former master of '{monitor.Settings.Name}': it is left alone. Correct the declared address."));

@@ -13,14 +13,19 @@ internal sealed class InstanceReportHandler(MonitorState monitor, FailoverMachin
     public void Refresh()
     {
         foreach (var instance in monitor.Instances.Where(instance => monitor.Now - instance.Link.InfoRequestedAt >= RefreshPeriodMs))
+        {
             instance.Link.RequestInfoSoon();
+        }
     }
 
     public void OnInfo(WatchedInstance instance, string text)
     {
         var report = InfoReport.Parse(text);
         if (!instance.Link.Identify(report.ClusterId))
+        {
             return;
+        }
+
         instance.InfoText = text;
         instance.InfoAt = monitor.Now;
         Apply(instance, report, instance.Link.InfoAnswerAskedAt ?? monitor.Now);
@@ -36,9 +41,15 @@ internal sealed class InstanceReportHandler(MonitorState monitor, FailoverMachin
             return;
         }
         if ((status.Role == InstanceRole.Replica && status.MasterAddress == monitor.Master.Address) || IsOfForgottenShard(status) || IsFormerMaster(status) || HasMissedFailover(status))
+        {
             MeetReplica(status.Address);
+        }
+
         if (monitor.FindReplica(status.Address) is not { } replica)
+        {
             return;
+        }
+
         replica.StatusAt = monitor.Now;
         Apply(replica, InfoReport.From(status), monitor.Now);
     }
@@ -47,7 +58,9 @@ internal sealed class InstanceReportHandler(MonitorState monitor, FailoverMachin
     public void OnLeaseRequest(LeaseRequest request)
     {
         if (failover.Promoted is { } chosen && chosen.RunId == request.RunId && !monitor.InTilt)
+        {
             failover.OnReplicaBecameMaster(chosen);
+        }
     }
 
     /// <summary>A sentinel that lost its state knows only the declared master, which may be gone. The other members name it, whichever node they follow.</summary>
@@ -71,7 +84,9 @@ internal sealed class InstanceReportHandler(MonitorState monitor, FailoverMachin
         {
             var isMeant = instance.RunId.Length > 0 && atWork.RunId.Length > 0 ? instance.RunId == atWork.RunId : instance.Address == atWork.Address;
             if (isMeant && atWork.ForMs <= monitor.Settings.StuckAfterMs)
+            {
                 instance.Link.OnBusyNotice();
+            }
         }
     }
 
@@ -79,10 +94,16 @@ internal sealed class InstanceReportHandler(MonitorState monitor, FailoverMachin
     private void TakeNodeTimeout(long timeoutMs)
     {
         if (timeoutMs <= 0 || timeoutMs == _nodeTimeoutMs)
+        {
             return;
+        }
+
         _nodeTimeoutMs = timeoutMs;
         if (timeoutMs == monitor.Settings.DownAfterMs)
+        {
             return;
+        }
+
         monitor.Settings = monitor.Settings with { DownAfterMs = timeoutMs };
         monitor.Event(EventLevel.Warning, "+set", $"{monitor.Master.Details} down-after-milliseconds {timeoutMs}");
     }
@@ -91,7 +112,9 @@ internal sealed class InstanceReportHandler(MonitorState monitor, FailoverMachin
     {
         monitor.MeetReplica(address);
         if (monitor.FindReplica(address) is { } replica)
+        {
             replica.IsReported = true;
+        }
     }
 
     private void Apply(WatchedInstance instance, InfoReport report, long askedAt)
@@ -101,7 +124,10 @@ internal sealed class InstanceReportHandler(MonitorState monitor, FailoverMachin
         instance.RefreshAskedAt = askedAt;
         instance.Quorum = report.Quorum;
         if (report.Role is { } role)
+        {
             instance.ReportRole(role);
+        }
+
         switch (instance)
         {
             // The node's quorum, master and replicas belong to another shard, and must not influence this shard's failover.
@@ -114,7 +140,10 @@ internal sealed class InstanceReportHandler(MonitorState monitor, FailoverMachin
                 master.Offset = report.MasterOffset ?? master.Offset;
                 master.FollowedAddress = report.Role == InstanceRole.Replica && report.MasterLinkUp ? MasterOf(report) : null;
                 foreach (var address in report.Replicas)
+                {
                     MeetReplica(address);
+                }
+
                 break;
             case WatchedReplica replica:
                 ApplyTo(replica, report);
@@ -125,15 +154,24 @@ internal sealed class InstanceReportHandler(MonitorState monitor, FailoverMachin
     private void ApplyRunId(WatchedInstance instance, string? runId)
     {
         if (string.IsNullOrEmpty(runId) || runId == instance.RunId)
+        {
             return;
+        }
+
         var isReboot = instance.RunId.Length > 0;
         instance.RunId = runId;
         if (!isReboot)
+        {
             return;
+        }
+
         instance.CameBack = true;
         (instance as WatchedReplica)?.Restarted();
         if (instance is WatchedMaster master && monitor.Settings.MasterRebootDownAfterMs > 0)
+        {
             master.RestartedAt = monitor.Now;
+        }
+
         monitor.Event(EventLevel.Notice, "+reboot", instance.Details);
     }
 
@@ -158,7 +196,9 @@ internal sealed class InstanceReportHandler(MonitorState monitor, FailoverMachin
         {
             replica.Offset = report.MasterOffset ?? replica.Offset;
             if (!monitor.InTilt)
+            {
                 failover.OnReplicaBecameMaster(replica);
+            }
         }
     }
 

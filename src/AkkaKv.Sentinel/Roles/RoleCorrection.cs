@@ -16,32 +16,52 @@ internal sealed class RoleCorrection(MonitorState monitor, FailoverMachine failo
     public void Check()
     {
         if (failover.IsRunning)
+        {
             return;
+        }
+
         _secondEntries.Forget();
         if (!HasMajorityAgreement())
+        {
             return;
+        }
+
         FollowDeclaredMaster();
         if (!MasterLooksSane())
+        {
             return;
+        }
+
         foreach (var replica in monitor.Replicas)
+        {
             Check(replica);
+        }
     }
 
     private void Check(WatchedReplica replica)
     {
         if (!replica.Link.IsUp || replica.IsDown || replica.RefreshedAt is null)
+        {
             return;
+        }
+
         var isMaster = replica.ReportedRole == InstanceRole.Master;
         if (!isMaster && (replica.MasterAddress is null || replica.MasterAddress == monitor.Master.Address))
         {
             if (replica.MasterAddress is not null)
+            {
                 replica.CameBack = false;
+            }
+
             return;
         }
         var since = isMaster ? replica.RoleReportedSince : replica.MasterAddressSince;
         var isAtOnce = replica.CameBack && monitor.CurrentEpoch == monitor.ConfigEpoch;
         if (!isAtOnce && (monitor.Now - since <= GraceMs || (!isMaster && IsLeadersTurn(replica))))
+        {
             return;
+        }
+
         // The master may have handed over to this replica, and its report may have been lost. Wait until the master has confirmed its role since then.
         if (isMaster && !isAtOnce && monitor.Master.RefreshedAt <= since)
         {
@@ -49,7 +69,10 @@ internal sealed class RoleCorrection(MonitorState monitor, FailoverMachine failo
             return;
         }
         if (_orderedAt.TryGetValue(replica.Address, out var orderedAt) && monitor.Now - orderedAt < RepeatMs)
+        {
             return;
+        }
+
         _orderedAt[replica.Address] = monitor.Now;
         RoleChangeCommands.Follow(replica.Link, monitor.Master.Address);
         monitor.Event(EventLevel.Notice, isMaster ? "+convert-to-slave" : "+fix-slave-config", replica.Details);
@@ -65,12 +88,21 @@ internal sealed class RoleCorrection(MonitorState monitor, FailoverMachine failo
         var master = monitor.Master;
         // A node that was seen as master has handed over since. That needs an election, because sentinels that learn of it at different times would contradict each other.
         if (monitor.ConfigEpoch != 0 || master.WasMaster || master.FollowedAddress is not { } truth || truth == master.Address)
+        {
             return;
+        }
+
         if (monitor.Now - master.RoleReportedSince <= GraceMs)
+        {
             return;
+        }
+
         // If two nodes replicate from each other, neither is a master. That needs a failover, which all sentinels follow.
         if (monitor.FindReplica(truth) is { ReportedRole: InstanceRole.Replica, RefreshedAt: not null })
+        {
             return;
+        }
+
         configuration.SwitchTo(truth);
     }
 
@@ -89,9 +121,15 @@ internal sealed class RoleCorrection(MonitorState monitor, FailoverMachine failo
         foreach (var peer in monitor.Peers)
         {
             if (!peer.IsVoter || peer.Hello is not { } hello || monitor.Now - peer.HelloAt > 2 * peer.HelloPeriodMs)
+            {
                 continue;
+            }
+
             if (hello.ConfigEpoch > monitor.ConfigEpoch || hello.Phase == FailoverPhase.Leading)
+            {
                 return false;
+            }
+
             known++;
         }
         return known >= monitor.Voters.Majority;

@@ -14,7 +14,10 @@ internal static class PendingScripts
             reply.Bulk("argv");
             reply.Array(job.Arguments.Count);
             foreach (var argument in job.Arguments)
+            {
                 reply.Bulk(argument);
+            }
+
             reply.Bulk("flags");
             reply.Bulk(job.IsRunning ? "running" : "scheduled");
             reply.Bulk("pid");

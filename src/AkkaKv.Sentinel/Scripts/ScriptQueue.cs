@@ -35,7 +35,10 @@ public sealed class ScriptQueue
     {
         _jobs.Add(new ScriptJob(++_lastNumber, arguments));
         if (_jobs.Count > QueueMax && _jobs.Find(job => !job.IsRunning) is { } oldest)
+        {
             _jobs.Remove(oldest);
+        }
+
         Advance(now, outbox);
     }
 
@@ -53,9 +56,15 @@ public sealed class ScriptQueue
         foreach (var job in _jobs)
         {
             if (running >= RunningMax)
+            {
                 return;
+            }
+
             if (job.IsRunning || job.StartAt > now)
+            {
                 continue;
+            }
+
             job.IsRunning = true;
             job.StartAt = now;
             job.Tries++;
@@ -68,7 +77,10 @@ public sealed class ScriptQueue
     public void Started(long number, int processId, List<ScriptEffect> outbox)
     {
         if (Find(number) is not { } job)
+        {
             return;
+        }
+
         job.ProcessId = processId;
         outbox.Add(new ScriptEvent(EventLevel.Debug, "+script-child", $"{processId}"));
     }
@@ -77,7 +89,10 @@ public sealed class ScriptQueue
     public void Failed(long now, long number, List<ScriptEffect> outbox)
     {
         if (Find(number) is not { } job)
+        {
             return;
+        }
+
         outbox.Add(new ScriptEvent(EventLevel.Warning, "-script-error", $"{job.Path} {NotStartedCode} 0"));
         _jobs.Remove(job);
         Advance(now, outbox);
@@ -92,7 +107,10 @@ public sealed class ScriptQueue
     public void Ended(long now, long number, int exitCode, int signal, List<ScriptEffect> outbox)
     {
         if (Find(number) is not { } job)
+        {
             return;
+        }
+
         outbox.Add(new ScriptEvent(EventLevel.Debug, "-script-child", $"{job.ProcessId} {exitCode} {signal}"));
         if ((exitCode == 1 || signal != 0) && job.Tries < TriesMax)
         {
@@ -103,7 +121,10 @@ public sealed class ScriptQueue
         else
         {
             if (exitCode != 0 || signal != 0)
+            {
                 outbox.Add(new ScriptEvent(EventLevel.Warning, "-script-error", $"{job.Path} {signal} {exitCode}"));
+            }
+
             _jobs.Remove(job);
         }
         Advance(now, outbox);

@@ -19,7 +19,9 @@ internal sealed class BallotBackOff(ulong seed)
     public void NoteSetback(Ballot ballot)
     {
         if (ballot > _lastSetback)
+        {
             (_lastSetback, _setbacks) = (ballot, Math.Min(_setbacks + 1, FreeSetbacks + DoublingsMax));
+        }
     }
 
     /// <summary>Clears the back-off after a ballot has succeeded.</summary>

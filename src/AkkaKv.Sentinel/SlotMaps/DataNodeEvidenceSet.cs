@@ -42,19 +42,26 @@ public sealed class DataNodeEvidenceSet
     public void Hear(SlotMap map)
     {
         if (map.Version > (Newest?.Version ?? 0))
+        {
             Newest = map;
+        }
     }
 
     /// <summary>Forgets the nodes that have fallen silent. The other members of this class reflect the last call.</summary>
     public void Expire(long now)
     {
         if (now < _expireAt)
+        {
             return;
+        }
+
         _expireAt = now + ExpireEveryMs;
         foreach (var (node, heard) in _nodes)
         {
             if (now - heard.LastAt >= SilenceMaxMs)
+            {
                 _nodes.Remove(node);
+            }
         }
     }
 
@@ -68,7 +75,10 @@ public sealed class DataNodeEvidenceSet
     public string? ObstacleToBootstrap(IReadOnlyList<string> shards, long now)
     {
         if (HasPast)
+        {
             return "a data node has seen a slot map and has not sent it yet";
+        }
+
         var missing = shards.Where(shard => !CanServe(shard)).ToList();
         var hasWaited = missing.Count < shards.Count && _nodes.Values.Any(node => now - node.FirstAt >= OtherShardsMs);
         return missing.Count == 0 || hasWaited ? null : $"too few data nodes of {string.Join(", ", missing)} have reported whether the cluster is new";
@@ -78,7 +88,10 @@ public sealed class DataNodeEvidenceSet
     public string? ObstacleToRestoring(SlotMap map)
     {
         if (_nodes.Values.Any(node => node.Witness.MapVersion > map.Version))
+        {
             return $"a data node has seen a newer slot map than version {map.Version} and has not sent it yet";
+        }
+
         var missing = map.Shards.Where((shard, index) => map.HasSlots(index) && !HasTestified(shard)).ToList();
         return missing.Count == 0 ? null : $"too few data nodes of {string.Join(", ", missing)} have confirmed that version {map.Version} is the newest slot map";
     }

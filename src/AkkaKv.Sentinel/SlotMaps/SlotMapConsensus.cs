@@ -93,7 +93,10 @@ public sealed class SlotMapConsensus
     public void Propose(SlotMap next)
     {
         if (!MayPropose)
+        {
             throw new InvalidOperationException("Only a voter can change the slot map.");
+        }
+
         _wanted = next;
         _tryAt = _now;
     }
@@ -103,7 +106,10 @@ public sealed class SlotMapConsensus
     {
         _now = Math.Max(now, _now);
         if (!MayPropose)
+        {
             return;
+        }
+
         if (_missingWitnesses is not null && FindMissingWitnesses(NewestKnown()) is null)
         {
             _missingWitnesses = null;
@@ -124,17 +130,33 @@ public sealed class SlotMapConsensus
 
         // Expire the ballot first, so that a late answer is ignored.
         if (_now >= _ballotEndsAt)
+        {
             (_ballot, _proposed) = (Ballot.None, null);
+        }
+
         if (_now >= _tryAt)
+        {
             Open();
+        }
+
         if (message is SlotMapChosen chosen)
+        {
             Learn(chosen.Ballot, chosen.Map);
+        }
         else if (message is not null && _voters.Includes(_myId) && _voters.Includes(message.SenderId))
+        {
             Take(message);
+        }
+
         if (_now >= _tryAt)
+        {
             Open();
+        }
+
         if (_now >= _repeatAt)
+        {
             Repeat();
+        }
     }
 
     private void Take(SlotMessage message)
@@ -186,14 +208,20 @@ public sealed class SlotMapConsensus
 
         // If the proposer does not finish, this sentinel must: its lease grants name this version from now on.
         if (proposed.Map.Version > (Chosen?.Version ?? 0))
+        {
             _tryAt = Math.Min(_tryAt, _now + (2 * BallotMaxMs) + _pauses.DrawShort());
+        }
+
         Answer(proposed.SenderId, new SlotMapAccepted(_myId, proposed.Ballot) { PromisesNext = true });
     }
 
     private void Open()
     {
         if (TryProposeWithoutPrepare())
+        {
             return;
+        }
+
         _ballot = new Ballot(Math.Max(_largestHeard.Number, _memory.Promised.Number) + 1, _myId);
         _joined.Clear();
         _newcomers.Clear();
@@ -212,7 +240,10 @@ public sealed class SlotMapConsensus
         var (ready, wanted) = (_ready, _wanted);
         _ready = null;
         if (ready is not { } next || wanted?.Version != next.Version + 1 || next.Ballot < _memory.Promised)
+        {
             return false;
+        }
+
         _ballot = next.Ballot;
         _joined.Clear();
         _joined.UnionWith(_promisedNext);
@@ -243,19 +274,31 @@ public sealed class SlotMapConsensus
     {
         NoteIfLate(joined.Ballot);
         if (joined.Ballot != _ballot || _proposed is not null)
+        {
             return;
+        }
+
         _joined.Add(joined.SenderId);
         if (joined.Accepted is not { } accepted)
+        {
             _newcomers.Add(joined.SenderId);
+        }
         else if (_latest.Map is null || joined.AcceptedIn > _latest.In)
+        {
             _latest = (joined.AcceptedIn, accepted);
+        }
+
         if (!IsEnough(_joined))
+        {
             return;
+        }
 
         var newest = NewestKnown();
         _missingWitnesses = _newcomers.Count >= _voters.Majority ? FindMissingWitnesses(newest) : null;
         if (_missingWitnesses is not null)
+        {
             return;
+        }
 
         // The last accepted map may have reached only a minority. It is proposed again unless the wanted map directly follows it.
         var next = _wanted ?? _first;
@@ -291,14 +334,26 @@ public sealed class SlotMapConsensus
     {
         NoteIfLate(accepted.Ballot);
         if (accepted.Ballot != _ballot || _proposed is not { } map)
+        {
             return;
+        }
+
         _accepted.Add(accepted.SenderId);
         if (accepted.PromisesNext)
+        {
             _promisedNext.Add(accepted.SenderId);
+        }
+
         if (_joined.Count == _voters.Count ? _accepted.Count < _voters.Majority : !IsEnough(_accepted))
+        {
             return;
+        }
+
         if (IsEnough(_promisedNext))
+        {
             _ready = (_ballot.Following(), map.Version);
+        }
+
         Learn(_ballot, map);
         End();
         Repeat();
@@ -307,10 +362,16 @@ public sealed class SlotMapConsensus
     private void OnRefused(SlotBallotRefused refused)
     {
         if (refused.Promised > _largestHeard)
+        {
             _largestHeard = refused.Promised;
+        }
+
         _pauses.NoteSetback(refused.Ballot);
         if (refused.Ballot != _ballot)
+        {
             return;
+        }
+
         _ballot = Ballot.None;
         _tryAt = _now + _pauses.DrawShort() + _pauses.DrawBackOff();
     }
@@ -318,7 +379,9 @@ public sealed class SlotMapConsensus
     private void NoteIfLate(Ballot answered)
     {
         if (answered != _ballot && answered > _chosenIn)
+        {
             _pauses.NoteSetback(answered);
+        }
     }
 
     /// <summary>Whether these are all voters, or a majority of voters that cannot have lost their state.</summary>
@@ -338,26 +401,42 @@ public sealed class SlotMapConsensus
     {
         // Drop a proposal whose version has already been chosen.
         if (_wanted?.Version <= map.Version)
+        {
             _wanted = null;
+        }
 
         // Also for a repeated map: a newcomer that first received it too soon after its start would otherwise stay a newcomer.
         if (!(ballot < _chosenIn) && (_memory.Accepted is not null || _now - _startedAt >= ForgottenMs) && ballot > _memory.AcceptedIn && _voters.Includes(_myId))
+        {
             Remember(new SlotConsensusState(ballot > _memory.Promised ? ballot : _memory.Promised, ballot, map));
+        }
+
         if (ballot > _chosenIn)
+        {
             _chosenIn = ballot;
+        }
+
         if (map.Version <= (Chosen?.Version ?? 0))
+        {
             return;
+        }
+
         (Chosen, _hasNone, _missingWitnesses) = (map, false, null);
         _outbox.Add(new SlotMapLearned(map));
         _repeatAt = _now + RepeatMs;
         if (AcceptedVersion <= map.Version)
+        {
             End();
+        }
     }
 
     private void Repeat()
     {
         if (Chosen is null)
+        {
             return;
+        }
+
         _outbox.Add(new SendSlotMessage(null, new SlotMapChosen(_myId, _chosenIn, Chosen)));
         _repeatAt = _now + RepeatMs;
     }
@@ -365,10 +444,16 @@ public sealed class SlotMapConsensus
     private void Remember(SlotConsensusState memory)
     {
         if (memory == _memory)
+        {
             return;
+        }
+
         _memory = memory;
         if (memory.Promised > _largestHeard)
+        {
             _largestHeard = memory.Promised;
+        }
+
         _outbox.Add(new PersistSlotState(memory));
     }
 
@@ -376,8 +461,12 @@ public sealed class SlotMapConsensus
     private void Answer(string sentinelId, SlotMessage answer)
     {
         if (sentinelId == _myId)
+        {
             Take(answer);
+        }
         else
+        {
             _outbox.Add(new SendSlotMessage(sentinelId, answer));
+        }
     }
 }

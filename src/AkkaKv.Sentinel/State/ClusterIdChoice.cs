@@ -30,7 +30,10 @@ public sealed class ClusterIdChoice(string myId, IReadOnlyList<string> voters)
     {
         _witnesses.Hear(node, witness, now);
         if (!ClusterIds.IsId(clusterId))
+        {
             return;
+        }
+
         _recorded[node] = clusterId;
         _recordedSince ??= now;
     }

@@ -22,7 +22,10 @@ public sealed record ClusterRecord(string ClusterId, SlotMap? Map)
             using var document = JsonDocument.Parse(bytes);
             var root = document.RootElement;
             if (root.GetProperty("format").GetInt32() is var format and not Format)
+            {
                 throw new FormatException($"it has format {format}, and this version reads format {Format}");
+            }
+
             var id = root.GetProperty("cluster-id").GetString() ?? "";
             return id == ClusterIds.Pending || ClusterIds.IsId(id)
                 ? new ClusterRecord(id, root.TryGetProperty("slots", out var slots) ? SlotConsensusStateCodec.ReadMap(slots) : null)

@@ -23,20 +23,38 @@ public static class SentinelStateCodec
             json.WriteString("myid", state.MyId);
             json.WriteStartArray("masters");
             foreach (var master in state.Masters)
+            {
                 WriteMaster(json, master);
+            }
+
             json.WriteEndArray();
             json.WriteStartArray("removed");
             foreach (var name in state.Removed)
+            {
                 json.WriteStringValue(name);
+            }
+
             json.WriteEndArray();
             if (state.Options is { } options)
+            {
                 WriteOptions(json, options);
+            }
+
             if (state is { Options: not null, PeerPasswordMark: { } mark })
+            {
                 json.WriteString("configured-peer-password", mark);
+            }
+
             if (state.AwaitsRestore)
+            {
                 json.WriteBoolean("awaits-restore", true);
+            }
+
             if (state.Slots is { } slots)
+            {
                 SlotConsensusStateCodec.Write(json, slots);
+            }
+
             json.WriteEndObject();
         }
         stream.WriteByte((byte)'\n');
@@ -53,7 +71,10 @@ public static class SentinelStateCodec
             var root = document.RootElement;
             var format = root.GetProperty("format").GetInt32();
             if (format != Format)
+            {
                 throw new FormatException($"The sentinel state has format {format}; this version reads format {Format}.");
+            }
+
             return new SentinelState(
                 Text(root, "myid"),
                 [.. root.GetProperty("masters").EnumerateArray().Select(ReadMaster)],
@@ -81,11 +102,20 @@ public static class SentinelStateCodec
         json.WriteString("leader", master.Leader);
         json.WriteNumber("leader-epoch", master.LeaderEpoch);
         if (master.MayHaveForgotten)
+        {
             json.WriteBoolean("may-have-forgotten", true);
+        }
+
         if (master.IsConfirmed)
+        {
             json.WriteBoolean("confirmed", true);
+        }
+
         if (master.HasPromisedElsewhere)
+        {
             json.WriteBoolean("has-promised-elsewhere", true);
+        }
+
         if (master.MasterEpoch is { Number: > 0 } epoch)
         {
             json.WriteStartObject("master-epoch");
@@ -96,7 +126,10 @@ public static class SentinelStateCodec
         }
         json.WriteStartArray("known-replicas");
         foreach (var replica in master.Replicas)
+        {
             WriteAddress(json, null, replica);
+        }
+
         json.WriteEndArray();
         json.WriteStartArray("known-sentinels");
         foreach (var sentinel in master.Sentinels)
@@ -108,7 +141,10 @@ public static class SentinelStateCodec
         }
         json.WriteEndArray();
         if (master.RunTimeSettings is { } settings)
+        {
             WriteSettings(json, settings);
+        }
+
         json.WriteEndObject();
     }
 
@@ -151,7 +187,10 @@ public static class SentinelStateCodec
         json.WriteNumber("stuck-after", settings.StuckAfterMs);
         json.WriteStartObject("renamed-commands");
         foreach (var (command, name) in settings.CommandNames.Renamed)
+        {
             json.WriteString(command, name);
+        }
+
         json.WriteEndObject();
         json.WriteEndObject();
     }
@@ -184,7 +223,9 @@ public static class SentinelStateCodec
         if (settings.TryGetProperty("renamed-commands", out var commands))
         {
             foreach (var command in commands.EnumerateObject())
+            {
                 names = names.With(command.Name, command.Value.GetString() ?? command.Name);
+            }
         }
         return names;
     }
@@ -193,7 +234,10 @@ public static class SentinelStateCodec
     {
         json.WriteStartObject("options");
         foreach (var (name, value) in options.List())
+        {
             json.WriteString(name, value);
+        }
+
         json.WriteEndObject();
     }
 
@@ -202,16 +246,24 @@ public static class SentinelStateCodec
     {
         var read = new SentinelOptions();
         foreach (var option in options.EnumerateObject())
+        {
             read = read.With(option.Name, option.Value.GetString() ?? "") ?? read;
+        }
+
         return read;
     }
 
     private static void WriteAddress(Utf8JsonWriter json, string? name, HostPort address)
     {
         if (name is null)
+        {
             json.WriteStartObject();
+        }
         else
+        {
             json.WriteStartObject(name);
+        }
+
         json.WriteString("host", address.Host);
         json.WriteNumber("port", address.Port);
         json.WriteEndObject();

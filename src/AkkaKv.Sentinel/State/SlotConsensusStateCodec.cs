@@ -37,7 +37,9 @@ internal static class SlotConsensusStateCodec
 
         json.WriteEndArray();
         if (map.Moves.Count > 0)
+        {
             WriteMoves(json, map.Moves);
+        }
     }
 
     /// <exception cref="FormatException">The JSON is not a valid slot map.</exception>

@@ -29,7 +29,10 @@ internal sealed class AdminSession(TlsContext? tls, string[] login, bool isDryRu
     public bool MayChange()
     {
         if (isDryRun)
+        {
             Say("Nothing was changed (--dry-run).");
+        }
+
         return !isDryRun;
     }
 
@@ -46,7 +49,9 @@ internal sealed class AdminSession(TlsContext? tls, string[] login, bool isDryRu
 
                 // Ignore ERR, which means that this node has no password. Sentinels often have none even if data nodes do.
                 if (login.Length > 0 && await client.CallAsync(deadline.Token, login).ConfigureAwait(false) is { IsError: true } refusal && !refusal.Text.StartsWith("ERR", StringComparison.Ordinal))
+                {
                     throw new AdminException($"{address}: {refusal.Text}");
+                }
             }
             RespValue reply = await client.CallAsync(deadline.Token, request).ConfigureAwait(false);
             return reply.IsError ? throw new AdminException($"{address}: {reply.Text}") : reply;
@@ -72,9 +77,15 @@ internal sealed class AdminSession(TlsContext? tls, string[] login, bool isDryRu
         {
             await Task.Delay(PollInterval).ConfigureAwait(false);
             if (await look().ConfigureAwait(false) is not { } progress)
+            {
                 return true;
+            }
+
             if (progress == shown)
+            {
                 continue;
+            }
+
             Say("  " + (shown = progress));
             still.Restart();
         }
@@ -85,6 +96,8 @@ internal sealed class AdminSession(TlsContext? tls, string[] login, bool isDryRu
     public void Dispose()
     {
         foreach (RespClient client in _clients.Values)
+        {
             client.Dispose();
+        }
     }
 }

@@ -16,15 +16,26 @@ internal sealed class ManualSlotMove(AdminSession session)
         ListedNode target = nodes.First(one => one.Id == masterId);
         var moves = nodes.Where(one => one != target).Select(one => (From: one.Address, Slots: one.Owned(slots))).Where(move => move.Slots.Count > 0).ToList();
         foreach ((HostPort from, List<SlotRange> part) in moves)
+        {
             session.Say($"The slots {string.Join(' ', part)} move from {from} to {target.Address}.");
+        }
+
         if (!session.MayChange())
+        {
             return;
+        }
 
         // Cancel an earlier drain, or the shard would give the slots away again.
         if (target.SlotCount == 0)
+        {
             await session.CallAsync(target.Address, "CLUSTER", "LEAVE", "OFF").ConfigureAwait(false);
+        }
+
         foreach ((HostPort from, List<SlotRange> part) in moves)
+        {
             await MoveAsync(from, part, target).ConfigureAwait(false);
+        }
+
         session.Say($"{target.Address} has the slots {string.Join(' ', SlotRange.Join(slots))}.");
     }
 
@@ -46,9 +57,15 @@ internal sealed class ManualSlotMove(AdminSession session)
             return own?.Field("state") is "success" or "failed" or "cancelled" ? null : Progress(moves[0]);
         }).ConfigureAwait(false);
         if (!isOver)
+        {
             throw new AdminException($"The move does not advance. CLUSTER GETSLOTMIGRATIONS at {from} shows it, CLUSTER CANCELSLOTMIGRATIONS ends it.");
+        }
+
         if (own!.Field("state") != "success")
+        {
             throw new AdminException($"{Progress(own!)}. {own!.Field("message")}");
+        }
+
         session.Say($"  {Progress(own!)}; requests waited {own!.Field("write_pause_ms")} ms");
 
         Task<RespValue> MovesAsync() => session.CallAsync(from, "CLUSTER", "GETSLOTMIGRATIONS");

@@ -30,11 +30,17 @@ internal sealed class NodeDrain(AdminSession session)
         QuorumReport? quorum = QuorumReport.TryRead((await InfoAsync(master, "replication").ConfigureAwait(false)).GetValueOrDefault("quorum_standing"));
         staying.RemoveAll(one => quorum?.Members.Contains(one.Address.ToString()) == false);
         if (isWholeShard || staying.Count < (quorum?.Majority ?? 1))
+        {
             await EmptyAsync(master, shard, hasOthers: nodes.Exists(one => one is { IsMaster: true, IsDown: false } && one != master)).ConfigureAwait(false);
+        }
         else if (node.IsMaster)
+        {
             await HandOverAsync(master, staying).ConfigureAwait(false);
+        }
         else
+        {
             session.Say($"{node.Address} is a replica, and its shard goes on without it. It can be stopped.");
+        }
     }
 
     /// <summary>The nodes that report that they have the shard's data. A replica that is still loading does not count.</summary>
@@ -44,7 +50,9 @@ internal sealed class NodeDrain(AdminSession session)
         foreach (ListedNode node in nodes.Where(node => !node.IsDown))
         {
             if (node.IsMaster || (await InfoAsync(node, "replication").ConfigureAwait(false)).GetValueOrDefault("master_link_status") == "up")
+            {
                 inStep.Add(node);
+            }
         }
         return inStep;
     }
@@ -54,10 +62,16 @@ internal sealed class NodeDrain(AdminSession session)
         HostPort successor = await ChooseAsync(replicas).ConfigureAwait(false) ?? throw new AdminException($"All replicas of {master.Address} have priority 0. With --shard its slots go to other shards.");
         session.Say($"{master.Address} gives its role to {successor}. No slots move.");
         if (!session.MayChange())
+        {
             return;
+        }
+
         await session.CallAsync(master.Address, "FAILOVER", "TO", successor.Host, $"{successor.Port}", "TIMEOUT", HandoverMaxMs).ConfigureAwait(false);
         if (!await session.FollowAsync(async () => (await ListedNode.AskItselfAsync(session, successor).ConfigureAwait(false)).IsMaster ? null : "handing over").ConfigureAwait(false))
+        {
             throw new AdminException($"{successor} has not taken over. The log of {master.Address} says why.");
+        }
+
         session.Say($"{master.Address} is a replica now. It can be stopped.");
     }
 
@@ -68,7 +82,9 @@ internal sealed class NodeDrain(AdminSession session)
         foreach (ListedNode replica in replicas)
         {
             if (long.TryParse((await InfoAsync(replica, "replication").ConfigureAwait(false)).GetValueOrDefault("slave_priority"), out long priority) && priority > 0 && priority < best.Priority)
+            {
                 best = (replica.Address, priority);
+            }
         }
         return best.Address;
     }
@@ -77,11 +93,17 @@ internal sealed class NodeDrain(AdminSession session)
     private async Task EmptyAsync(ListedNode master, List<ListedNode> shard, bool hasOthers)
     {
         if (!hasOthers)
+        {
             throw new AdminException($"No other shard can take the slots of {master.Address}. Start more data nodes first.");
+        }
+
         string size = (await InfoAsync(master, "memory").ConfigureAwait(false))["used_memory_human"];
         session.Say($"The shard of {master.Address} gives its {master.SlotCount} slots ({size}) to the shards that have fewest and are not pinned.");
         if (!session.MayChange())
+        {
             return;
+        }
+
         HashSet<string> earlier = [.. (await MovesAsync(master.Address).ConfigureAwait(false)).Items.Select(move => move.Field("name"))];
         await session.CallAsync(master.Address, "CLUSTER", "LEAVE", "ON").ConfigureAwait(false);
         if (!await session.FollowAsync(() => ProgressAsync(master.Address, earlier)).ConfigureAwait(false))
@@ -96,9 +118,15 @@ internal sealed class NodeDrain(AdminSession session)
     {
         ListedNode node = await ListedNode.AskItselfAsync(session, master).ConfigureAwait(false);
         if (!node.IsMaster)
+        {
             throw new AdminException("The shard has another master now, and keeps the slots that are left. Run the command again.");
+        }
+
         if (node.SlotCount == 0)
+        {
             return null;
+        }
+
         RespValue[] moves = [.. (await MovesAsync(master).ConfigureAwait(false)).Items.Where(move => !earlierMoves.Contains(move.Field("name")))];
         if (Array.Find(moves, move => move.Field("state") == "failed") is { } failed)
         {

@@ -19,7 +19,9 @@ internal sealed class SlotBalanceControl(AdminSession session, HostPort sentinel
         session.Say($"The balance is {(options.Field(Balance) == "yes" ? "on" : "paused")}. Pinned: {Listed(options.Field(Pinned))}.");
         RespValue plan = await session.CallAsync(sentinel, "SENTINEL", "PLAN").ConfigureAwait(false);
         foreach (string line in plan.Items.Select(item => item.Text).DefaultIfEmpty("Nothing is about to move."))
+        {
             session.Say(line);
+        }
     }
 
     /// <summary>Pauses or resumes balancing.</summary>
@@ -36,7 +38,10 @@ internal sealed class SlotBalanceControl(AdminSession session, HostPort sentinel
         string[] before = (await OptionsAsync().ConfigureAwait(false)).Field(Pinned).Split(' ', StringSplitOptions.RemoveEmptyEntries);
         string[] known = await ShardsAsync().ConfigureAwait(false);
         if (shards.Except(known).Except(before).FirstOrDefault() is { } unknown)
+        {
             throw new AdminException($"There is no shard '{unknown}'. There are: {Listed(string.Join(' ', known))}.");
+        }
+
         string after = string.Join(' ', isPinned ? before.Union(shards) : before.Except(shards));
         session.Say($"Pinned from now on: {Listed(after)}.");
         await SetAsync(Pinned, after).ConfigureAwait(false);
@@ -47,7 +52,10 @@ internal sealed class SlotBalanceControl(AdminSession session, HostPort sentinel
     private async Task<RespValue> OptionsAsync()
     {
         if ((await session.CallAsync(sentinel, "ROLE").ConfigureAwait(false)).Items is not [{ Text: "sentinel" }, ..])
+        {
             throw new AdminException($"{sentinel} is not a sentinel. Give the address of one.");
+        }
+
         RespValue options = await session.CallAsync(sentinel, "SENTINEL", "CONFIG", "GET", "balance*").ConfigureAwait(false);
         return options.Items.Count > 0 ? options : throw new AdminException($"The cluster of {sentinel} has no shards.");
     }
@@ -58,10 +66,16 @@ internal sealed class SlotBalanceControl(AdminSession session, HostPort sentinel
     private async Task SetAsync(string option, string value)
     {
         if (await ShardsAsync().ConfigureAwait(false) is not [var any, ..])
+        {
             throw new AdminException($"{sentinel} watches no shard yet, and cannot name the other sentinels.");
+        }
+
         RespValue others = await session.CallAsync(sentinel, "SENTINEL", "SENTINELS", any).ConfigureAwait(false);
         if (!session.MayChange())
+        {
             return;
+        }
+
         var failures = new List<string>();
         foreach (HostPort one in others.Items.Select(other => new HostPort(other.Field("ip"), int.Parse(other.Field("port"), CultureInfo.InvariantCulture))).Prepend(sentinel))
         {
@@ -76,6 +90,8 @@ internal sealed class SlotBalanceControl(AdminSession session, HostPort sentinel
             }
         }
         if (failures.Count > 0)
+        {
             throw new AdminException($"Not all sentinels were updated; run the command again when they are back. {string.Join("; ", failures)}");
+        }
     }
 }

@@ -55,21 +55,32 @@ internal sealed class CopyCommand
         var job = new CopyJob(run.Loop, from, to, options, run.Progress);
         using var triggers = new CutoverTriggers(() => run.Loop.Post(job.RequestCutover));
         if (parsed.GetValue(_cutover))
+        {
             job.RequestCutover();
+        }
         else
+        {
             triggers.ReadInput(run.Loop.Log);
+        }
+
         var report = await job.RunAsync(run.Stop);
 
         // A script that has asked for the cutover takes exit code 0 to mean that it has happened.
         if (!report.IsCutOver && (parsed.GetValue(_cutover) || triggers.HasFired))
+        {
             throw new OperationCanceledException();
+        }
+
         return JobResults.Of(report) with { Afterwards = () => job.GuardPauseAsync(run.Stop) };
     }
 
     private async Task<JobResult> PromoteAsync(JobRun run)
     {
         if (_from.IsGiven(run.Arguments) || run.Arguments.GetValue(_cutover))
+        {
             throw new BackupException(BackupFailureKind.Usage, "--promote is for a source that is lost, and takes only --to. With a source, use --cutover");
+        }
+
         await CopyJob.PromoteAsync(run.Loop, _to.Read(run.Arguments), acceptsIncomplete: run.Arguments.GetValue(_force), run.Stop);
         return new JobResult(["Promoted. The target no longer follows, and expires and evicts keys again."], () => new() { ["is_promoted"] = true });
     }

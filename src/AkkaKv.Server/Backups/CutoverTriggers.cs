@@ -31,7 +31,9 @@ internal sealed class CutoverTriggers : IDisposable
     {
         log.Info(_signal is null ? "To cut over, type: cutover" : $"To cut over, run: kill -USR1 {Environment.ProcessId}");
         if (_signal is null || Console.IsInputRedirected)
+        {
             new Thread(ReadLines) { IsBackground = true, Name = "cutover" }.Start();
+        }
     }
 
     public void Dispose() => _signal?.Dispose();
@@ -43,7 +45,9 @@ internal sealed class CutoverTriggers : IDisposable
             while (Console.ReadLine() is { } line)
             {
                 if (line.Trim().Equals("cutover", StringComparison.OrdinalIgnoreCase))
+                {
                     Fire();
+                }
             }
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)

@@ -51,13 +51,18 @@ internal sealed class JobOutput(bool isJson) : ILog
         {
             var fields = result.Fields();
             if (result.ExitCode != 0)
+            {
                 (fields["exit_code"], fields["message"]) = (result.ExitCode, result.Lines.Last());
+            }
+
             WriteEvent(result.ExitCode == 0 ? "done" : "error", fields);
             return;
         }
 
         foreach (var line in result.Lines)
+        {
             WriteLine(result.ExitCode == 0 ? Console.Out : Console.Error, line);
+        }
     }
 
     public void Debug(string format, params object?[] arguments)
@@ -92,7 +97,10 @@ internal sealed class JobOutput(bool isJson) : ILog
         lock (_gate)
         {
             if (_showsProgress)
+            {
                 Console.Error.Write(EraseLine);
+            }
+
             _showsProgress = false;
             writer.WriteLine(string.Concat(line.Select(character => char.IsControl(character) ? $"\\x{(int)character:x2}" : $"{character}")));
         }

@@ -49,7 +49,10 @@ internal sealed record JobRun(ParseResult Arguments, JobEventLoop Loop, JobProgr
     public ServerAccess WatchCertificates(ServerAccess access)
     {
         if (access.Tls is not { } tls)
+        {
             return access;
+        }
+
         _certificates.Add(new CertificateReloader(tls, [], _files, Loop.Machine, Loop.Log));
         _certificates[^1].Start();
         return access;
@@ -64,7 +67,10 @@ internal sealed record JobRun(ParseResult Arguments, JobEventLoop Loop, JobProgr
             var meter = new ProgressMeter(Progress, Loop.NowMs);
             var running = job(this);
             while (await Task.WhenAny(running, Loop.DelayAsync(output.ProgressIntervalMs, CancellationToken.None)) != running)
+            {
                 output.Show(meter.Read(Loop.NowMs, Loop.Machine.Clock.UnixMs()));
+            }
+
             return await running;
         }
         catch (BackupException failure)

@@ -26,9 +26,15 @@ internal sealed class MetricsOption
     public HttpPort? Open(JobRun run)
     {
         if (run.Arguments.GetValue(_address) is not { } text)
+        {
             return null;
+        }
+
         if (!HostPort.TryParse(text, out var address))
+        {
             throw new BackupException(BackupFailureKind.Usage, $"--metrics: expected host:port, found '{text}'");
+        }
+
         var startedAtMs = run.Loop.Machine.Clock.UnixMs();
         try
         {

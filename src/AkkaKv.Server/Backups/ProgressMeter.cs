@@ -23,7 +23,10 @@ internal sealed class ProgressMeter(JobProgress progress, long startedAtMs)
         _readings.Enqueue((_last.AtMs, _last.DoneBytes));
         _last = (phase, nowMs, done);
         while (_readings.Count > 1 && nowMs - _readings.Peek().AtMs > WindowMs)
+        {
             _readings.Dequeue();
+        }
+
         var first = _readings.Peek();
         var rate = (done - first.DoneBytes) * 1000 / Math.Max(1, nowMs - first.AtMs);
         return new ProgressSample(

@@ -43,15 +43,24 @@ internal static class RestoreCommand
     private static List<string> FindFiles(string[] sources)
     {
         if (sources.FirstOrDefault(word => word.StartsWith("--", StringComparison.Ordinal)) is { } option)
+        {
             throw new BackupException(BackupFailureKind.Usage, $"There is no option {option.Split('=')[0]}. See akkakv restore --help");
+        }
+
         if (sources is [var url] && StoreOption.IsUrl(url))
+        {
             return [];
+        }
+
         if (sources is [var directory] && Directory.Exists(directory))
         {
             // Only an archive has folders. Beside other files, an RDB file may be just the base of a log.
             var entries = new DirectoryInfo(directory).GetFileSystemInfos("*", new EnumerationOptions { IgnoreInaccessible = true });
             if (entries.Any(entry => entry is DirectoryInfo))
+            {
                 return [];
+            }
+
             return entries.FirstOrDefault(entry => entry.Extension != ".rdb") is { } other
                 ? throw new BackupException(BackupFailureKind.Usage, $"{other.FullName} is not an RDB file. Name the RDB files one by one. For an append-only file, start a server on it and use akkakv copy")
                 : [.. entries.Select(entry => entry.FullName).Order(StringComparer.Ordinal)];

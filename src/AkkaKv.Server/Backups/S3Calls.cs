@@ -39,7 +39,9 @@ internal sealed class S3Calls(Func<AmazonS3Client> connect, string bucket, TimeS
     public void Dispose()
     {
         if (_client.IsValueCreated)
+        {
             _client.Value.Dispose();
+        }
     }
 
     private static (BackupFailureKind Failure, string Reason) Explain(Exception error) => error switch

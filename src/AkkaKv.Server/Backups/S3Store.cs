@@ -28,10 +28,16 @@ internal sealed class S3Store : IArchiveStore, IDisposable
     {
         string[] parts = url.StartsWith(Scheme, StringComparison.OrdinalIgnoreCase) ? url[Scheme.Length..].TrimEnd('/').Split('/') : [""];
         if (parts.Any(part => part is "" or "." or "..") || !parts[0].All(symbol => char.IsAsciiLetterOrDigit(symbol) || symbol is '-' or '.' or '_'))
+        {
             throw new BackupException(BackupFailureKind.Usage, "An archive in S3 is named s3://bucket/prefix, without credentials, a port or empty parts.");
+        }
+
         endpoint ??= Variable("AWS_ENDPOINT_URL_S3") ?? Variable("AWS_ENDPOINT_URL");
         if (endpoint is not null && !(Uri.TryCreate(endpoint, UriKind.Absolute, out Uri? address) && address is { Scheme: "http" or "https", UserInfo: "" }))
+        {
             throw new BackupException(BackupFailureKind.Usage, "The S3 endpoint must be a URL without credentials, such as https://minio.example.com:9000.");
+        }
+
         region ??= Variable("AWS_REGION") ?? Variable("AWS_DEFAULT_REGION");
         return new S3Store(new S3Calls(() => Connect(endpoint, credentials, region), parts[0], timeout ?? DefaultTimeout), string.Concat(parts[1..].Select(part => $"{part}/")));
     }
@@ -106,9 +112,14 @@ internal sealed class S3Store : IArchiveStore, IDisposable
             ResponseChecksumValidation = ResponseChecksumValidation.WHEN_REQUIRED,
         };
         if (endpoint is not null)
+        {
             (config.ServiceURL, config.ForcePathStyle, config.AuthenticationRegion) = (endpoint, true, region ?? "us-east-1");
+        }
         else if (region is not null)
+        {
             config.RegionEndpoint = RegionEndpoint.GetBySystemName(region);
+        }
+
         return credentials is null ? new AmazonS3Client(config) : new AmazonS3Client(credentials, config);
     }
 

@@ -27,7 +27,10 @@ internal sealed class S3Upload(S3Calls calls, string key) : IUpload
     public async Task WriteAsync(ReadOnlyMemory<byte> part, CancellationToken stop)
     {
         if (_parts.Count == PartsMax)
+        {
             throw new BackupException(BackupFailureKind.Other, $"s3://{calls.Bucket}/{key} needs more than {PartsMax} parts. Use more shards, or an archive in a directory.");
+        }
+
         _uploadId ??= (await calls.RunAsync("write", key, 0, stop, (s3, limit) => s3.InitiateMultipartUploadAsync(calls.Bucket, key, limit))).UploadId;
         int number = _parts.Count + 1;
         var request = new UploadPartRequest { BucketName = calls.Bucket, Key = key, UploadId = _uploadId, PartNumber = number, InputStream = S3Calls.AsStream(part), UseChunkEncoding = false };
@@ -55,7 +58,10 @@ internal sealed class S3Upload(S3Calls calls, string key) : IUpload
         }
 
         if (!_hasLastPart)
+        {
             await WriteAsync(lastPart, stop);
+        }
+
         _hasLastPart = true;
         await calls.RunAsync("write", key, _parts.Count * JoinBytesPerPart, stop, JoinAsync);
     }
@@ -75,7 +81,9 @@ internal sealed class S3Upload(S3Calls calls, string key) : IUpload
             // An attempt whose answer was lost may have completed it.
             IsLost = !await ExistsAsync(s3, limit);
             if (IsLost)
+            {
                 throw;
+            }
         }
 
         return true;

@@ -46,11 +46,20 @@ internal sealed class ServerOptions
     {
         // The error does not echo the text, because a URL may hold a password.
         if (parsed.GetValue(_address) is not { } text || text.AsSpan().ContainsAny('@', '/') || !HostPort.TryParse(text, out var address))
+        {
             throw new BackupException(BackupFailureKind.Usage, $"{_address.Name} needs HOST:PORT, such as 127.0.0.1:6379");
+        }
+
         if (_tls.Load(parsed, out var tls) is { } problem)
+        {
             throw new BackupException(BackupFailureKind.Usage, problem);
+        }
+
         if (tls is null && _tls.HasCertificate(parsed))
+        {
             throw new BackupException(BackupFailureKind.Usage, $"TLS needs {_address.Name}-ca-file");
+        }
+
         var fromFile = parsed.GetValue(_password) is null ? ReadSecret(parsed, _passwordFile) : null;
         var sentinelPassword = ReadSecret(parsed, _sentinelPasswordFile);
         return new ServerAccess
@@ -71,7 +80,10 @@ internal sealed class ServerOptions
     public static string? ReadSecret(ParseResult parsed, Option<string?> option)
     {
         if (parsed.GetValue(option) is not { } path)
+        {
             return null;
+        }
+
         try
         {
             using var file = File.OpenText(path);

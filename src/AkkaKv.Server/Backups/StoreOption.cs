@@ -21,9 +21,15 @@ internal sealed class StoreOption
     public IArchiveStore Open(JobRun run, string archive)
     {
         if (archive.StartsWith(S3Store.Scheme, StringComparison.Ordinal))
+        {
             return S3Store.Open(archive, run.Arguments.GetValue(_endpoint));
+        }
+
         if (archive.Length == 0 || IsUrl(archive) || run.Arguments.GetValue(_endpoint) is not null)
+        {
             throw new BackupException(BackupFailureKind.Usage, "An archive is a directory or s3://bucket/prefix. Only the latter has an --endpoint");
+        }
+
         return new DirectoryStore(run.Loop, Path.GetFullPath(archive));
     }
 }

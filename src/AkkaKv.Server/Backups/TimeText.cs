@@ -19,7 +19,10 @@ internal static class TimeText
     public static long? ParseTime(string text)
     {
         if (decimal.TryParse(text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var unix))
+        {
             return unix < UnixSecondsMax ? (long)(unix * 1000) : unix < UnixSecondsMax * 1000 ? (long)unix : null;
+        }
+
         return DateTimeOffset.TryParseExact(text, Formats, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time) ? time.ToUnixTimeMilliseconds() : null;
     }
 

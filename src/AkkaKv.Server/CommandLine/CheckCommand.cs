@@ -17,10 +17,16 @@ internal static class CheckCommand
         {
             LoadedConfiguration loaded = CheckCertificates(options.Load(parsed));
             if (ConfigurationOptions.Report(loaded, Console.Error))
+            {
                 return ExitCodes.WrongConfiguration;
+            }
+
             EffectiveConfiguration.Write(loaded.Effective, Console.Out);
             foreach (string doubt in StartupWarnings.ListWarnings(loaded))
+            {
                 Console.Error.WriteLine($"warning: {doubt}");
+            }
+
             return ExitCodes.Ok;
         });
         return command;
@@ -32,7 +38,10 @@ internal static class CheckCommand
         try
         {
             if (loaded.Settings is { } settings)
+            {
                 _ = new TlsContext(settings.Tls);
+            }
+
             return loaded;
         }
         catch (TlsFailure failure)

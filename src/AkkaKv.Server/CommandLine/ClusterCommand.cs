@@ -54,7 +54,10 @@ internal sealed class ClusterCommand
         command.SetAction(async (parsed, _) =>
         {
             if (!_tls.TryLoad(parsed, out TlsContext? tls))
+            {
                 return ExitCodes.WrongConfiguration;
+            }
+
             string password = Environment.GetEnvironmentVariable(PasswordVariable) ?? "";
             string[] login = parsed.GetValue(_user) is { } user ? ["AUTH", user, password] : password.Length > 0 ? ["AUTH", password] : [];
             using var session = new AdminSession(tls, login, parsed.GetValue(_dryRun), Console.Out);
@@ -78,7 +81,10 @@ internal sealed class ClusterCommand
         CustomParser = result =>
         {
             if (!HostPort.TryParse(result.Tokens[0].Value, out HostPort address))
+            {
                 result.AddError($"{name}: expected host:port, found '{result.Tokens[0].Value}'");
+            }
+
             return address;
         },
     };
@@ -89,9 +95,13 @@ internal sealed class ClusterCommand
         foreach (string text in result.Tokens.SelectMany(token => token.Value.Split(',')))
         {
             if (SlotRange.TryParse(text, out SlotRange range))
+            {
                 ranges.Add(range);
+            }
             else
+            {
                 result.AddError($"SLOTS: expected a slot from 0 to {KeySlot.Count - 1} or a range such as 0-999, found '{text}'");
+            }
         }
         return [.. ranges];
     }

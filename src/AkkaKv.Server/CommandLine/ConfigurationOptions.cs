@@ -37,7 +37,10 @@ internal sealed class ConfigurationOptions
     public static bool Report(LoadedConfiguration loaded, TextWriter error)
     {
         foreach (string problem in loaded.Problems)
+        {
             error.WriteLine(problem);
+        }
+
         return loaded.Problems.Count > 0;
     }
 }

@@ -48,7 +48,10 @@ internal static class ConvertCommand
             var conversion = new RdbConversion(SystemDisk.Instance, SystemClock.Instance, SystemWorkers.Instance, parsed.GetValue(databases)) { DropsIndexes = parsed.GetValue(withoutIndexes) };
             string? problem = conversion.Convert(parsed.GetValue(source)!, parsed.GetValue(target)!, Servers[parsed.GetValue(server)!], parsed.GetValue(aof) ? "appendonly.aof" : null);
             if (problem is null)
+            {
                 return ExitCodes.Ok;
+            }
+
             Console.Error.WriteLine($"Not converted: {problem}");
             return ExitCodes.Failed;
         });

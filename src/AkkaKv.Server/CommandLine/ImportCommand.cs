@@ -36,7 +36,10 @@ internal static class ImportCommand
         settings.Override(translated.Layer);
         IReadOnlyList<string> problems = ConfigurationLoader.Check(SystemDisk.Instance, settings);
         foreach (string line in translated.Notes.Concat(translated.Errors.Select(wrong => wrong.Message)).Concat(problems))
+        {
             error.WriteLine(line);
+        }
+
         EffectiveConfiguration.Write(settings, output, masksSecrets: false);
         return problems.Count == 0 && translated.Errors.Count == 0 ? ExitCodes.Ok : ExitCodes.WrongConfiguration;
     }

@@ -30,7 +30,9 @@ internal static class LocalCommand
         var verbose = new Option<bool>("--verbose") { Description = "Show the log lines of all processes." };
         var tls = new Option<bool>("--tls") { Description = "TLS on all ports, with certificates made for it in the data directory." };
         foreach (Option option in (Option[])[basePort, shards, replicas, sentinels, dataDir, sets, verbose, tls])
+        {
             command.Add(option);
+        }
 
         command.SetAction(async (parsed, _) =>
         {
@@ -56,7 +58,9 @@ internal static class LocalCommand
         option.Validators.Add(result =>
         {
             if (result.Tokens.Count == 1 && (!int.TryParse(result.Tokens[0].Value, out int given) || given < min || given > max))
+            {
                 result.AddError($"{name}: expected a whole number from {min} to {max}, found '{result.Tokens[0].Value}'");
+            }
         });
         return option;
     }

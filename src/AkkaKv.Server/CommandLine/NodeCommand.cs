@@ -38,7 +38,10 @@ internal static class NodeCommand
         ThreadPoolWarmUp.FillPool();
         using var signals = new StopSignals(ignoreInterrupt: endWithInput, ignoreHangUp: true);
         if (endWithInput)
+        {
             StopWithInput(signals);
+        }
+
         var shell = new ServerProcessEnvironment(load, signals);
         var process = new NodeProcess(Machine.Real, shell);
         process.Start();

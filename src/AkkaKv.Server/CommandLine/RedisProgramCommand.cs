@@ -19,7 +19,10 @@ internal static class RedisProgramCommand
     public static string[]? ArgumentsOf(string[] arguments)
     {
         if (arguments is [var first, ..] && Programs.Contains(first))
+        {
             return arguments;
+        }
+
         string name = Path.GetFileNameWithoutExtension(ProgramName.Current);
         return Programs.Contains(name) ? [name, .. arguments] : null;
     }
@@ -54,13 +57,21 @@ internal static class RedisProgramCommand
         string origin = Environment.CurrentDirectory;
         string file = line.File is null ? "" : Path.GetFullPath(line.File);
         if (settings is null || !Enter(settings) || Load(settings, file) is not { } first)
+        {
             return ExitCodes.Failed;
+        }
+
         if (!Daemon.IsCurrentProcess)
         {
             foreach (string note in settings.Notes)
+            {
                 await Console.Error.WriteLineAsync(note).ConfigureAwait(false);
+            }
+
             if (settings.Process.IsDaemon && !OperatingSystem.IsWindows())
+            {
                 return Daemon.Start(arguments, input, origin);
+            }
         }
 
         using PidFile? pidFile = PidFile.Write(settings.Process);
@@ -73,7 +84,10 @@ internal static class RedisProgramCommand
     private static bool Enter(TranslatedSettings settings)
     {
         if (settings.Directory is not { } directive)
+        {
             return true;
+        }
+
         try
         {
             Directory.SetCurrentDirectory(directive.Words[0]);
@@ -106,7 +120,10 @@ internal static class RedisProgramCommand
         {
             TranslatedSettings settings = RedisConfTranslator.Translate(line.Read(input), isSentinel, isForThisProcess: true);
             if (settings.Errors is not [var first, ..])
+            {
                 return settings;
+            }
+
             first.Write(Console.Error);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
@@ -129,9 +146,13 @@ internal static class RedisProgramCommand
         foreach (string problem in loaded.Problems)
         {
             if (translated.Find(problem) is { } directive)
+            {
                 new RedisConfException(directive, problem[(directive.Location.Length + 2)..]).Write(Console.Error);
+            }
             else
+            {
                 Console.Error.WriteLine(problem);
+            }
         }
         return loaded.Settings is not { } settings ? null : loaded with
         {

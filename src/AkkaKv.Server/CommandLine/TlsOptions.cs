@@ -21,14 +21,19 @@ internal sealed class TlsOptions
         _certFile = File($"{prefix}cert-file", "The client certificate.");
         _keyFile = File($"{prefix}key-file", "The client certificate's private key.");
         foreach (Option option in (Option[])[_caFile, _certFile, _keyFile])
+        {
             command.Add(option);
+        }
     }
 
     /// <summary>Loads the certificate files; the context is null without TLS. Returns false if a file is unusable, after printing why.</summary>
     public bool TryLoad(ParseResult parsed, out TlsContext? tls)
     {
         if (Load(parsed, out tls) is not { } problem)
+        {
             return true;
+        }
+
         Console.Error.WriteLine(problem);
         return false;
     }

@@ -27,7 +27,10 @@ internal sealed class StatusClient(TlsContext? tls, string[] login)
 
         // The error does not echo the text, because a URL may hold a password.
         if (url is null && (address.AsSpan().ContainsAny('@', '/') || !HostPort.TryParse(address, out port)))
+        {
             throw new AdminException("ADDRESS: expected host:port, such as 127.0.0.1:7000, or an HTTP URL without a login");
+        }
+
         using var deadline = new CancellationTokenSource(Patience);
         try
         {
@@ -76,14 +79,22 @@ internal sealed class StatusClient(TlsContext? tls, string[] login)
             {
                 (reply, mayLogIn) = (await client.CallAsync(cancel, login).ConfigureAwait(false), false);
                 if (!reply.IsError)
+                {
                     continue;
+                }
             }
 
             if (reply.IsError)
+            {
                 throw new AdminException($"{address}: {reply.Text}{(NeedsLogin(reply) && login.Length == 0 ? " Give the password by --password-file or REDISCLI_AUTH." : "")}");
+            }
+
             var value = new InfoLines(reply.Text)[IStatusSource.Section];
             if (value != IStatusSource.Pending)
+            {
                 return value.Length > 0 ? value : throw new AdminException($"{address} reports no status: it runs an earlier release, or is not AkkaKv. Ask an upgraded process");
+            }
+
             await Task.Delay(PollInterval, cancel).ConfigureAwait(false);
         }
 

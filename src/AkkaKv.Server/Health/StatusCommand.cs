@@ -51,9 +51,15 @@ internal sealed class StatusCommand
     private async Task<int> RunAsync(ParseResult parsed)
     {
         if (_tls.Load(parsed, out var tls) is { } problem)
+        {
             throw new AdminException(problem);
+        }
+
         if (tls is null && _tls.HasCertificate(parsed))
+        {
             throw new AdminException("TLS needs --ca-file");
+        }
+
         var password = ServerOptions.ReadSecret(parsed, _passwordFile) ?? Environment.GetEnvironmentVariable("REDISCLI_AUTH") ?? "";
         string[] login = parsed.GetValue(_user) is { } user ? ["AUTH", user, password] : password.Length > 0 ? ["AUTH", password] : [];
         var json = await new StatusClient(tls, login).FetchAsync(parsed.GetValue(_address)!).ConfigureAwait(false);

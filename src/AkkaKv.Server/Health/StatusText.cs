@@ -27,12 +27,21 @@ internal sealed class StatusText(ClusterStatus status, bool showsAll, int width)
         Paragraph(status.Health.ToString().ToUpperInvariant(), status.Summary);
         _page.Line();
         foreach (var problem in status.Problems)
+        {
             WriteProblem(problem);
+        }
+
         if (status.Problems.Length > 0)
+        {
             _page.Line();
+        }
+
         WriteOverview();
         if (status.Shards.Length > 0)
+        {
             WriteShards();
+        }
+
         return _page.ToString();
     }
 
@@ -75,22 +84,33 @@ internal sealed class StatusText(ClusterStatus status, bool showsAll, int width)
         var hasRoom = showsAll || _page.LineCount < AdviceLines;
         Paragraph(Word(problem.Severity), hasRoom ? problem.Text : $"{problem.Text} Advice: --all.");
         if (!hasRoom)
+        {
             return;
+        }
+
         Paragraph("", problem.Advice);
 
         // Commands are neither wrapped nor shortened, so that they can be pasted.
         var commands = problem.Command?.Split('\n') ?? [];
         var shown = showsAll || commands.Length <= ItemsMax ? commands.Length : 1;
         foreach (var command in commands[..shown])
+        {
             _page.Line($"{"",LabelWidth}$ {command}");
+        }
+
         if (shown < commands.Length)
+        {
             Paragraph("", $"and {commands.Length - shown} more like it (--all)");
+        }
     }
 
     private void WriteOverview()
     {
         if (status.Totals is { MemoryBytes: not null } totals)
+        {
             Paragraph("Total", $"{Count(totals.Keys, "key")}, {Memory(totals)} of memory, {Number(totals.RequestsPerSecond)} requests/s, {Count(totals.Clients, "client")}");
+        }
+
         List("Zones", [.. status.Zones.OrderByDescending(zone => zone.NodesDown).Select(Describe)]);
         List("Sentinels", [.. status.Sentinels.OrderByDescending(one => one.State).Select(one => $"{(one.Address.Length > 0 ? one.Address : one.Name)} {Word(one.State)}")]);
         List("Spares", [.. status.Spares.Select(spare => $"{spare.Address} in {spare.Zone}")]);
@@ -109,23 +129,32 @@ internal sealed class StatusText(ClusterStatus status, bool showsAll, int width)
         {
             var nodes = fitsAll || shard.Health != HealthLevel.Healthy ? shard.Nodes : [];
             if (rows.Count > 1 && rows.Count + 1 + nodes.Length > room)
+            {
                 break;
+            }
+
             left.Dequeue();
             var lag = nodes.Length == 0 ? Size(shard.Nodes.Max(node => node.LagBytes)) : "";
             rows.Add([shard.Name, Word(shard.Health), "", "", lag, Memory(shard), shard.Slots.Length == 0 ? "-" : Number(CountSlots(shard.Slots)), Number(shard.Keys), Number(shard.RequestsPerSecond)]);
             foreach (var node in nodes)
+            {
                 rows.Add([$"  {Shorten(node.Address)}", Word(node.State), node.Role, Shorten(node.Zone), node.Role == "master" ? "" : Size(node.LagBytes), Size(node.MemoryBytes), "", "", ""]);
+            }
         }
 
         _page.Table(rows);
         if (left.Count > 0)
+        {
             _page.Line($"and {Count(left.Count, "more shard")}: {string.Join(", ", left.CountBy(shard => shard.Health).Select(like => $"{like.Value} {Word(like.Key)}"))} (--all)");
+        }
     }
 
     private void List(string label, string[] items)
     {
         if (items.Length > 0)
+        {
             Paragraph(label, showsAll || items.Length <= ItemsMax ? string.Join("; ", items) : $"{string.Join("; ", items[..ItemsMax])}; and {items.Length - ItemsMax} more");
+        }
     }
 
     private void Paragraph(string label, string text) => _page.Paragraph(label.PadRight(LabelWidth), Shorten(text));

@@ -34,7 +34,9 @@ internal sealed class TextPage(int width)
     {
         int[] widths = [.. rows[0].Select((_, column) => rows.Max(row => row[column].Length))];
         foreach (var row in rows)
+        {
             Line(string.Join("  ", row.Select((cell, column) => cell.PadRight(widths[column]))));
+        }
     }
 
     public override string ToString() => string.Join(Environment.NewLine, _lines).TrimEnd();

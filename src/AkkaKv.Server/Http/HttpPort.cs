@@ -30,7 +30,9 @@ internal sealed class HttpPort : IDisposable
         _answer = answer;
         _acceptors = TcpAcceptors.Open(host, port, ConnectionsMax, socket => _ = ServeAsync(socket));
         foreach (TcpAcceptor acceptor in _acceptors)
+        {
             acceptor.Start();
+        }
     }
 
     /// <summary>Where it listens.</summary>
@@ -40,7 +42,10 @@ internal sealed class HttpPort : IDisposable
     public void Dispose()
     {
         foreach (TcpAcceptor acceptor in _acceptors)
+        {
             acceptor.Dispose();
+        }
+
         _stop.Cancel();
     }
 
@@ -53,7 +58,9 @@ internal sealed class HttpPort : IDisposable
                 // Leave the socket thread, which also serves data clients and must not be delayed.
                 await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
                 if (Interlocked.Increment(ref _connections) <= ConnectionsMax)
+                {
                     await ServeRequestsAsync(socket).ConfigureAwait(false);
+                }
             }
             catch (Exception e) when (e is SocketException or OperationCanceledException)
             {
@@ -81,7 +88,10 @@ internal sealed class HttpPort : IDisposable
             {
                 int received = await socket.ReceiveAsync(buffer.AsMemory(filled), deadline.Token).ConfigureAwait(false);
                 if (received == 0)
+                {
                     return;
+                }
+
                 filled += received;
             }
             await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
@@ -90,9 +100,15 @@ internal sealed class HttpPort : IDisposable
                 : await _answer(request.Path).ConfigureAwait(false);
             ReadOnlyMemory<byte> bytes = response.ToBytes(withBody: request.Method != "HEAD", request.KeepsAlive);
             while (bytes.Length > 0)
+            {
                 bytes = bytes[await socket.SendAsync(bytes, deadline.Token).ConfigureAwait(false)..];
+            }
+
             if (!request.KeepsAlive)
+            {
                 return;
+            }
+
             buffer.AsSpan(length, filled - length).CopyTo(buffer);
             filled -= length;
         }

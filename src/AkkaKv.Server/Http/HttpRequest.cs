@@ -38,26 +38,42 @@ internal readonly record struct HttpRequest(string Method, string Path, bool Kee
 
         // A RESP request has no empty line, and its client should not have to wait to learn that this is the wrong port.
         if (received is [(byte)'*', ..])
+        {
             return HttpReadStatus.Refused;
+        }
+
         if (length < 4)
+        {
             return received.Length < LengthMax ? HttpReadStatus.Incomplete : HttpReadStatus.Refused;
+        }
+
         ReadOnlySpan<byte> head = received[..(length - 2)];
         int lineEnd = head.IndexOf("\r\n"u8);
         if (!TryReadLine(head[..lineEnd], out string method, out string path, out bool isNewest))
+        {
             return HttpReadStatus.Refused;
+        }
+
         bool keepsAlive = isNewest;
         for (head = head[(lineEnd + 2)..]; head.Length > 0; head = head[(lineEnd + 2)..])
         {
             lineEnd = head.IndexOf("\r\n"u8);
             int colon = head[..lineEnd].IndexOf((byte)':');
             if (colon <= 0 || head[..colon].ContainsAny(TokenEnds))
+            {
                 return HttpReadStatus.Refused;
+            }
+
             ReadOnlySpan<byte> value = head[(colon + 1)..lineEnd].Trim(" \t"u8);
             if (Ascii.EqualsIgnoreCase(head[..colon], "connection"u8))
+            {
                 keepsAlive = isNewest ? !Ascii.EqualsIgnoreCase(value, "close"u8) : Ascii.EqualsIgnoreCase(value, "keep-alive"u8);
+            }
             else if (Ascii.EqualsIgnoreCase(head[..colon], "transfer-encoding"u8)
                 || (Ascii.EqualsIgnoreCase(head[..colon], "content-length"u8) && !value.SequenceEqual("0"u8)))
+            {
                 return HttpReadStatus.Refused;
+            }
         }
         request = new HttpRequest(method, path, keepsAlive);
         return HttpReadStatus.Ok;
@@ -68,11 +84,17 @@ internal readonly record struct HttpRequest(string Method, string Path, bool Kee
         method = path = "";
         isNewest = line.EndsWith(" HTTP/1.1"u8);
         if (!isNewest && !line.EndsWith(" HTTP/1.0"u8))
+        {
             return false;
+        }
+
         line = line[..^" HTTP/1.1".Length];
         int space = line.IndexOf((byte)' ');
         if (space <= 0 || space + 1 >= line.Length || line[space + 1] != '/')
+        {
             return false;
+        }
+
         ReadOnlySpan<byte> target = line[(space + 1)..];
         int query = target.IndexOf((byte)'?');
         method = Encoding.Latin1.GetString(line[..space]);

@@ -33,7 +33,10 @@ internal sealed record HttpResponse(int Status, string ContentType, byte[] Body)
         byte[] bytes = new byte[head.Length + (withBody ? Body.Length : 0)];
         Encoding.Latin1.GetBytes(head, bytes);
         if (withBody)
+        {
             Body.CopyTo(bytes.AsSpan(head.Length));
+        }
+
         return bytes;
     }
 

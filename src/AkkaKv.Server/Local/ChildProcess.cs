@@ -86,16 +86,25 @@ internal sealed class ChildProcess : IDisposable
         info.RedirectStandardInput = info.RedirectStandardOutput = info.RedirectStandardError = true;
         // Do not pass AKKAKV_ variables on, since they are meant for a single node. --set applies a setting to all.
         foreach (string variable in info.Environment.Keys.Where(name => name.StartsWith("AKKAKV_", StringComparison.Ordinal)).ToArray())
+        {
             info.Environment.Remove(variable);
+        }
+
         info.Environment.Remove(SystemdNotifier.Variable);
         ThreadPoolWarmUp.KeepCompiler(info.Environment);
         // Without this, each node would recompile its idle code paths, which takes longer than its start.
         if (isOneOfMany)
+        {
             info.Environment.TryAdd("DOTNET_TieredCompilation", "0");
+        }
+
         Process process = Process.Start(info) ?? throw new InvalidOperationException($"{info.FileName} did not start");
         // Lower the data nodes' priority: a sentinel works for all shards, but would otherwise get no more processor time than one node.
         if (isOneOfMany)
+        {
             process.PriorityClass = ProcessPriorityClass.BelowNormal;
+        }
+
         return new ChildProcess(plan, process, logFile, echo);
     }
 

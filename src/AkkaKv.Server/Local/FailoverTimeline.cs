@@ -23,7 +23,9 @@ internal sealed class FailoverTimeline
         _ended = nowMs;
         // A sentinel may see the broken connection before this process hears of its child's end: that is the same failure.
         foreach (string stale in _first.Where(step => nowMs - step.Value > SameFailureMs).Select(step => step.Key).ToArray())
+        {
             _first.Remove(stale);
+        }
     }
 
     /// <summary>Takes one event; returns the lines to show when it completes a failover, else null.</summary>
@@ -34,14 +36,25 @@ internal sealed class FailoverTimeline
     {
         string[] words = payload.Split(' ');
         if (name == "+sdown" && words[0] != "master")
+        {
             return null;
+        }
+
         if (Array.TrueForAll(Steps, step => step.Event != name))
+        {
             return null;
+        }
+
         if (name == "+switch-master" && (words.Length < 5 || payload == _lastSwitch))
+        {
             return null; // the other sentinels report the same switch
+        }
+
         _first.TryAdd(name, nowMs);
         if (name != "+switch-master")
+        {
             return null;
+        }
 
         _lastSwitch = payload;
         string text = $"master is now {words[3]}:{words[4]} (it was {words[1]}:{words[2]})" + Describe();
@@ -54,14 +67,20 @@ internal sealed class FailoverTimeline
     {
         long? detected = _first.TryGetValue("+sdown", out long seen) ? seen : null;
         if ((_ended ?? detected) is not { } zero)
+        {
             return "";
+        }
+
         zero = Math.Min(zero, detected ?? zero);
         var steps = new List<string>();
         long later = long.MaxValue;
         foreach ((string name, string step) in Steps.Reverse())
         {
             if (!_first.TryGetValue(name, out long at))
+            {
                 continue;
+            }
+
             // Events arrive over separate connections and may be reordered, so no step is dated later than the one that follows it.
             later = Math.Min(later, at);
             steps.Insert(0, $"{step} {later - zero} ms");

@@ -39,7 +39,10 @@ internal sealed class LocalCertificates
     {
         var certificates = new LocalCertificates(directory);
         if (!File.Exists(certificates.KeyFile))
+        {
             certificates.Create();
+        }
+
         return certificates;
     }
 
@@ -66,7 +69,10 @@ internal sealed class LocalCertificates
         File.WriteAllText(CertFile, certificate.ExportCertificatePem());
         var access = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write };
         if (!OperatingSystem.IsWindows())
+        {
             access.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+        }
+
         using var writer = new StreamWriter(KeyFile, access);
         writer.Write(key.ExportPkcs8PrivateKeyPem());
     }

@@ -29,7 +29,9 @@ internal abstract class LocalConsole
         public override void Say(string line)
         {
             lock (_oneAtATime)
+            {
                 Console.Out.WriteLine(line);
+            }
         }
 
         public override void Warn(string line) => Say(line);
@@ -38,7 +40,9 @@ internal abstract class LocalConsole
         {
             int[] widths = [.. Enumerable.Range(0, rows[0].Length).Select(column => rows.Max(row => row[column].Length))];
             foreach (string[] row in rows)
+            {
                 Say(string.Join("  ", row.Select((cell, column) => cell.PadRight(widths[column]))).TrimEnd());
+            }
         }
     }
 
@@ -61,7 +65,10 @@ internal abstract class LocalConsole
         {
             var table = new Table().Border(TableBorder.Rounded).AddColumns([.. rows[0].Select(cell => Markup.Escape(cell))]);
             foreach (string[] row in rows.Skip(1))
+            {
                 table.AddRow([.. row.Select(cell => Markup.Escape(cell))]);
+            }
+
             AnsiConsole.Write(table);
         }
     }

@@ -123,10 +123,15 @@ internal sealed class LocalPlan
         {
             processes.Add(Plan(LocalRole.Master, "data", first, Data(first, replicaOf: null, options)));
             for (int port = first + 1; port <= first + options.Replicas; port++)
+            {
                 processes.Add(Plan(LocalRole.Replica, "data", port, Data(port, hasShards ? null : $"{Host}:{first}", options)));
+            }
         }
         foreach (int port in sentinelPorts)
+        {
             processes.Add(Plan(LocalRole.Sentinel, "sentinel", port, Sentinel(port, hasShards ? null : masterPort, sentinelPorts, options)));
+        }
+
         return new LocalPlan
         {
             MasterNames = hasShards ? [.. Enumerable.Range(1, options.Shards).Select(shard => string.Create(CultureInfo.InvariantCulture, $"shard{shard}"))] : [MasterName],

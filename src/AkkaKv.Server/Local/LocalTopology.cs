@@ -34,19 +34,27 @@ internal sealed class LocalTopology(LocalOptions options, LocalConsole screen)
             if (problems.Count > 0)
             {
                 foreach (string problem in problems)
+                {
                     Console.Error.WriteLine(problem);
+                }
+
                 Console.Error.WriteLine("Nothing was started. Stop what uses the port, or choose others with --base-port.");
                 return ExitCodes.Failed;
             }
             if (!WriteConfiguration(plan, directory))
+            {
                 return ExitCodes.WrongConfiguration;
+            }
+
             return await RunAsync(plan, directory, stop).ConfigureAwait(false);
         }
         finally
         {
             await StopAsync().ConfigureAwait(false);
             if (options.DataDir is null)
+            {
                 Directory.Delete(directory, recursive: true);
+            }
         }
     }
 
@@ -75,7 +83,10 @@ internal sealed class LocalTopology(LocalOptions options, LocalConsole screen)
         {
             Console.Error.WriteLine(failure.Message);
             foreach (string line in await failure.Child.LastLinesAsync(10).ConfigureAwait(false))
+            {
                 Console.Error.WriteLine("  " + line);
+            }
+
             return ExitCodes.Failed;
         }
 
@@ -100,15 +111,24 @@ internal sealed class LocalTopology(LocalOptions options, LocalConsole screen)
     {
         var access = new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.Write };
         if (!OperatingSystem.IsWindows())
+        {
             access.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite; // it holds the cluster's secret
+        }
+
         foreach (PlannedProcess process in plan.Processes)
         {
             string file = ConfigurationFile(process, directory);
             using (var writer = new StreamWriter(file, access))
+            {
                 writer.Write(process.Hocon);
+            }
+
             LoadedConfiguration loaded = ConfigurationLoader.Load(SystemDisk.Instance, [file], options.Sets, new Hashtable());
             if (ConfigurationOptions.Report(loaded, Console.Error))
+            {
                 return false;
+            }
+
             plan.Passwords[process.Address] = (process.Role == LocalRole.Sentinel ? loaded.Settings!.Sentinel.Password : loaded.Settings!.Gateway.Password).Current;
         }
         return true;
@@ -141,7 +161,10 @@ internal sealed class LocalTopology(LocalOptions options, LocalConsole screen)
         while (!await isReady().ConfigureAwait(false))
         {
             if (_children.Find(other => other.HasEnded) is { } ended)
+            {
                 throw new StartFailedException(ended, $"{ended.Plan.Name} {ended.Ending} while starting. Its last lines:");
+            }
+
             if (patience.IsOver(_clock.Elapsed, _children.Sum(other => other.Lines), child.ProcessorTime))
             {
                 await child.StopAsync(StopPatience).ConfigureAwait(false);
@@ -178,20 +201,30 @@ internal sealed class LocalTopology(LocalOptions options, LocalConsole screen)
     {
         string? text;
         lock (_timeline)
+        {
             text = _timeline.Observe(_clock.ElapsedMilliseconds, channel, payload);
+        }
+
         if (text is not null && !_stopping)
+        {
             screen.Say(text);
+        }
     }
 
     private async Task WatchAsync(ChildProcess child, string directory)
     {
         await child.Ended.ConfigureAwait(false);
         if (_stopping)
+        {
             return;
+        }
+
         lock (_timeline)
         {
             if (child.Plan.Role is LocalRole.Master or LocalRole.Replica)
+            {
                 _timeline.ProcessEnded(_clock.ElapsedMilliseconds);
+            }
         }
         screen.Warn($"{child.Plan.Name} ({child.Plan.Address}, pid {child.Id}) {child.Ending}. To start it again:");
         screen.Say("  " + OwnExecutable.ShellLine(ChildProcess.Arguments(ConfigurationFile(child.Plan, directory), options)));
@@ -208,7 +241,10 @@ internal sealed class LocalTopology(LocalOptions options, LocalConsole screen)
             foreach ((ChildProcess child, bool stopped) in group.Zip(clean))
             {
                 if (!stopped)
+                {
                     screen.Warn($"{child.Plan.Name} did not stop within {StopPatience.TotalSeconds:0} s and was killed");
+                }
+
                 child.Dispose();
             }
         }

@@ -13,7 +13,10 @@ internal static class OwnExecutable
     {
         var info = new ProcessStartInfo(Command[0]);
         foreach (string argument in Command.Skip(1).Concat(arguments))
+        {
             info.ArgumentList.Add(argument);
+        }
+
         return info;
     }
 

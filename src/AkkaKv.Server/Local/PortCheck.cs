@@ -13,11 +13,19 @@ internal static class PortCheck
         foreach (PlannedProcess process in plan.Processes)
         {
             if (Problem(process.Address.Port) is { } reason)
+            {
                 problems.Add($"port {process.Address.Port} of {process.Name}: {reason}");
+            }
+
             if (Problem(process.RemotingPort) is { } remotingReason)
+            {
                 problems.Add($"port {process.RemotingPort} of {process.Name} (cluster): {remotingReason}");
+            }
+
             if (Problem(process.HttpPort) is { } httpReason)
+            {
                 problems.Add($"port {process.HttpPort} of {process.Name} (http): {httpReason}");
+            }
         }
         return problems;
     }

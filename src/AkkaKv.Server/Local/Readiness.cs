@@ -52,7 +52,10 @@ internal static class Readiness
         {
             using RespClient client = await RespClient.ConnectAsync(process.Address, plan.Tls, deadline.Token).ConfigureAwait(false);
             if (plan.Passwords.GetValueOrDefault(process.Address) is { Length: > 0 } password)
+            {
                 await client.CallAsync(deadline.Token, "AUTH", password).ConfigureAwait(false);
+            }
+
             return await ask(client, deadline.Token).ConfigureAwait(false);
         }
         catch (Exception e) when (e is SocketException or IOException or OperationCanceledException)
@@ -69,7 +72,10 @@ internal static class Readiness
     {
         Dictionary<string, string> info = (await client.CallAsync(cancel, "INFO", "replication").ConfigureAwait(false)).InfoFields();
         if (!await KnowsShardsAsync(client, plan, cancel).ConfigureAwait(false))
+        {
             return false;
+        }
+
         // A topology that is started again with its old state may have another master than the plan's.
         return info.GetValueOrDefault("role") == "master"
             ? info.GetValueOrDefault("connected_slaves") == plan.Replicas.ToString(null, null)
@@ -84,7 +90,9 @@ internal static class Readiness
             RespValue replicas = await client.CallAsync(cancel, "SENTINEL", "REPLICAS", master).ConfigureAwait(false);
             RespValue others = await client.CallAsync(cancel, "SENTINEL", "SENTINELS", master).ConfigureAwait(false);
             if (quorum.IsError || replicas.Items.Count != plan.Replicas || others.Items.Count != plan.Sentinels.Count() - 1)
+            {
                 return false;
+            }
         }
         return true;
     }

@@ -20,13 +20,18 @@ internal static class SentinelEvents
             {
                 using RespClient client = await RespClient.ConnectAsync(sentinel, tls, cancel).ConfigureAwait(false);
                 if (password.Length > 0)
+                {
                     await client.CallAsync(cancel, "AUTH", password).ConfigureAwait(false);
+                }
+
                 await client.CallAsync(cancel, "PSUBSCRIBE", "*").ConfigureAwait(false);
                 while (true)
                 {
                     RespValue message = await client.ReceiveAsync(cancel).ConfigureAwait(false);
                     if (message.Items.Count == 4 && message[0].Text == "pmessage")
+                    {
                         observe(message[2].Text, message[3].Text);
+                    }
                 }
             }
             catch (Exception e) when (e is SocketException or IOException || (e is OperationCanceledException && !cancel.IsCancellationRequested))

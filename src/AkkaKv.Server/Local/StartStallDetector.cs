@@ -22,7 +22,10 @@ internal sealed class StartStallDetector(TimeSpan stillMax)
     {
         var hasWorked = processorTime < ProcessorTimeNeeded && processorTime - _processorTime > (now - _movedAt) * IdleShare;
         if (progress != _progress || hasWorked)
+        {
             (_movedAt, _progress, _processorTime) = (now, progress, processorTime);
+        }
+
         return now - _movedAt > stillMax;
     }
 }

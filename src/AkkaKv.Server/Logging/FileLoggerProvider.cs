@@ -22,7 +22,9 @@ internal sealed class FileLoggerProvider(string path, ConsoleFormatter formatter
         try
         {
             lock (_gate)
+            {
                 File.AppendAllText(path, line.ToString());
+            }
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

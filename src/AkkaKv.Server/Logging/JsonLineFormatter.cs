@@ -29,7 +29,10 @@ internal sealed class JsonLineFormatter() : ConsoleFormatter(FormatterName)
             json.WriteNumber("pid", Environment.ProcessId);
             json.WriteString("message", entry.Formatter(entry.State, entry.Exception));
             if (entry.Exception is { } exception)
+            {
                 json.WriteString("error", exception.ToString());
+            }
+
             json.WriteEndObject();
         }
         output.Write(Encoding.UTF8.GetString(line.GetBuffer(), 0, (int)line.Length));

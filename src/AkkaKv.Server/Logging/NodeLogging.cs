@@ -26,16 +26,24 @@ internal static class NodeLogging
         ConsoleFormatter formatter = settings.Format == LogFormat.Json ? new JsonLineFormatter() : new RedisLineFormatter();
         LoggerFactory loggers = Create(level, settings.File.Length > 0 ? new FileLoggerProvider(settings.File, formatter) : ForConsole(formatter));
         if (settings.Syslog.Enabled)
+        {
             AddSyslog(loggers, settings.Syslog);
+        }
+
         return loggers;
     }
 
     private static void AddSyslog(LoggerFactory loggers, SyslogSettings settings)
     {
         if (SyslogLoggerProvider.Create(settings, out string? problem) is { } provider)
+        {
             loggers.AddProvider(provider);
+        }
+
         if (problem is not null)
+        {
             NodeLog.Doubt(loggers.CreateLogger(ProcessCategory), problem);
+        }
     }
 
     /// <summary>Builds the factory by hand: the container of <see cref="LoggerFactory.Create"/> would take a tenth of a node's start time. Only the process's own lines are filtered here; actors filter theirs at the source, so that CONFIG SET loglevel can change the level.</summary>

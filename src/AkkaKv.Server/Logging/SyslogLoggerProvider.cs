@@ -75,7 +75,9 @@ internal sealed partial class SyslogLoggerProvider : ILoggerProvider
             int priority = Priority(logLevel);
             Write(priority, formatter(state, exception).ReplaceLineEndings("\\n"));
             foreach (string line in exception?.ToString().Split('\n') ?? [])
+            {
                 Write(priority, line);
+            }
         }
     }
 }

@@ -119,20 +119,34 @@ internal static class InfoMetrics
         foreach ((string section, string name, string value) in info.Lines)
         {
             if (section == "Commandstats")
+            {
                 WriteCommand(name["cmdstat_".Length..], value, info, text);
+            }
             else if (section == "Errorstats")
+            {
                 text.Counter("redis_errors_total", "Error replies by their first word", InfoLines.NumberOf(InfoLines.Parts(value)["count"]), ("err", name["errorstat_".Length..]));
+            }
             else if (section == "Keyspace")
+            {
                 WriteDatabase(name, InfoLines.Parts(value), text);
+            }
             else if (SameName.Contains(name))
+            {
                 text.Gauge("redis_" + name, Help(name), InfoLines.NumberOf(value));
+            }
             else if (Gauges.TryGetValue(name, out string? gauge))
+            {
                 text.Gauge("redis_" + gauge, Help(name), InfoLines.NumberOf(value));
+            }
             else if (Counters.TryGetValue(name, out string? counter))
+            {
                 text.Counter("redis_" + counter, Help(name), InfoLines.NumberOf(value));
+            }
         }
         if (info["role"].Length > 0)
+        {
             ReplicationMetrics.Write(info, text);
+        }
     }
 
     private static string Help(string field) => $"{field} of INFO";
@@ -143,7 +157,10 @@ internal static class InfoMetrics
         text.Gauge("redis_instance_info", "Information about this server, in labels", 1, [.. shown.Select(name => (name, info[name]))]);
         text.Gauge("redis_start_time_seconds", "When the process started, Unix time", DateTimeOffset.UtcNow.ToUnixTimeSeconds() - info.Number("uptime_in_seconds"));
         if (info["maxmemory"].Length == 0)
+        {
             return;
+        }
+
         text.Gauge("redis_config_maxmemory", "The setting maxmemory", info.Number("maxmemory"));
         text.Gauge("redis_config_maxclients", "The setting maxclients", info.Number("maxclients"));
     }
@@ -172,7 +189,10 @@ internal static class InfoMetrics
         for (int index = 0; index < databases; index++)
         {
             if (info[$"db{index}"].Length > 0)
+            {
                 continue;
+            }
+
             text.Gauge("redis_db_keys", KeysHelp, 0, ("db", $"db{index}"));
             text.Gauge("redis_db_keys_expiring", ExpiringHelp, 0, ("db", $"db{index}"));
         }

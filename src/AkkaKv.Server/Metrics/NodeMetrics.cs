@@ -29,11 +29,17 @@ internal static class NodeMetrics
         {
             var info = new InfoLines(sentinel.Info);
             if (report.Data is null)
+            {
                 InfoMetrics.Write(info, text);
+            }
+
             Write(sentinel, info, text);
         }
         if (report.Router is { } router)
+        {
             RouterMetrics.Write(router, report.IsStopping, text);
+        }
+
         return text.ToString();
     }
 
@@ -41,11 +47,19 @@ internal static class NodeMetrics
     {
         string[] fields = ["sentinel_masters", "sentinel_tilt", "sentinel_running_scripts", "sentinel_scripts_queue_length", "sentinel_simulate_failure_flags"];
         foreach (string field in fields)
+        {
             text.Gauge("redis_" + field, $"{field} of INFO", info.Number(field));
+        }
+
         foreach (MasterReport master in sentinel.Masters)
+        {
             Write(master, text);
+        }
+
         foreach (string shard in sentinel.Slots?.Shards ?? [])
+        {
             text.Gauge("akkakv_shard_slots", "Hash slots of a shard", sentinel.Slots!.RangesOf(shard).Sum(range => range.Count), ("master_name", shard));
+        }
     }
 
     private static void Write(MasterReport master, PrometheusText text)

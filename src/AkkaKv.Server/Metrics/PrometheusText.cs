@@ -25,7 +25,10 @@ internal sealed class PrometheusText
     {
         StringBuilder samples = Family(name, "summary", help);
         foreach ((string quantile, double value) in percentiles)
+        {
             Add(samples, name, value, [label, ("quantile", quantile)]);
+        }
+
         Add(samples, name + "_sum", sum, [label]);
         Add(samples, name + "_count", count, [label]);
     }
@@ -80,7 +83,10 @@ internal sealed class PrometheusText
         {
             samples.Append(i == 0 ? '{' : ',').Append(labels[i].Name).Append("=\"");
             foreach (char character in labels[i].Value)
+            {
                 samples.Append(character switch { '\\' => @"\\", '"' => "\\\"", '\n' => @"\n", _ => character.ToString() });
+            }
+
             samples.Append('"');
         }
         samples.Append(labels.Length > 0 ? "} " : " ").Append(value.ToString("R", CultureInfo.InvariantCulture)).Append('\n');

@@ -9,7 +9,10 @@ internal static class ReplicationMetrics
     public static void Write(InfoLines info, PrometheusText text)
     {
         if (info["role"] == "slave")
+        {
             WriteLink(info, text);
+        }
+
         if (info["quorum_nodes_present"] is { Length: > 0 } present)
         {
             text.Gauge("akkakv_quorum_nodes_present", "Quorum members that the master sees as present", InfoLines.NumberOf(present.Split('/')[0]));
@@ -21,7 +24,10 @@ internal static class ReplicationMetrics
         {
             // slave0:ip=10.0.0.6,port=6379,state=online,offset=1234,lag=0
             if (!name.StartsWith("slave", StringComparison.Ordinal) || !char.IsAsciiDigit(name[^1]) || !value.StartsWith("ip=", StringComparison.Ordinal))
+            {
                 continue;
+            }
+
             Dictionary<string, string> replica = InfoLines.Parts(value);
             (string, string)[] labels = [("slave_ip", replica["ip"]), ("slave_port", replica["port"]), ("slave_state", replica["state"])];
             text.Gauge("redis_connected_slave_offset_bytes", "Replication offset that each replica has confirmed", InfoLines.NumberOf(replica["offset"]), labels);

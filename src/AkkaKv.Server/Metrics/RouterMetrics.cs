@@ -15,7 +15,10 @@ internal static class RouterMetrics
     {
         text.Gauge("akkakv_router_ready", "Whether the router can serve new clients", NodeHealth.RouterProblem(router, isStopping) is null ? 1 : 0);
         foreach ((string name, HostPort? master) in router.Masters)
+        {
             text.Gauge("akkakv_router_master_known", "Whether the router knows the master's address", master is null ? 0 : 1, ("master_name", name));
+        }
+
         text.Gauge("akkakv_router_connected_clients", "Clients connected to the router", router.Clients);
         text.Gauge("akkakv_router_max_clients", "Maximum number of clients of the router", router.MaxClients);
         text.Counter("akkakv_router_received_bytes_total", "Bytes received from clients and masters", router.BytesReceived);

@@ -22,7 +22,10 @@ internal static class OperationsPort
     {
         HttpSettings http = settings.Http;
         if (http.Port == 0)
+        {
             return null;
+        }
+
         try
         {
             return new HttpPort(http.Host, http.Port, path => AnswerAsync(path, settings, node));

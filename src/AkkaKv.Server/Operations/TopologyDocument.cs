@@ -28,7 +28,10 @@ internal static class TopologyDocument
             }
             json.WriteStartArray("sentinels");
             foreach (string sentinel in sentinels)
+            {
                 json.WriteRawValue(sentinel);
+            }
+
             json.WriteEndArray();
             json.WriteEndObject();
         }
@@ -58,12 +61,18 @@ internal static class TopologyDocument
         string link = !isReplica || info["master_link_status"] == "up" ? "ok" : "behind";
         json.WriteStartArray("replication");
         if (isReplica)
+        {
             WriteNode(json, info.Address("master_host", "master_port"), isMaster: true, link, info.Number("slave_read_repl_offset"));
+        }
+
         WriteNode(json, self, !isReplica, link, info.Number("master_repl_offset"));
         foreach ((_, string name, string value) in info.Lines)
         {
             if (!name.StartsWith("slave", StringComparison.Ordinal) || !value.StartsWith("ip=", StringComparison.Ordinal))
+            {
                 continue;
+            }
+
             Dictionary<string, string> replica = InfoLines.Parts(value);
             var address = new HostPort(replica["ip"], (int)InfoLines.NumberOf(replica["port"]));
             WriteNode(json, address, isMaster: false, replica["state"] == "online" ? "ok" : "behind", InfoLines.NumberOf(replica["offset"]));

@@ -18,7 +18,10 @@ internal static class PageFiles
     {
         using Stream? file = typeof(PageFiles).Assembly.GetManifestResourceStream(resource);
         if (file is null)
+        {
             return null;
+        }
+
         byte[] bytes = new byte[file.Length];
         file.ReadExactly(bytes);
         return new HttpResponse(200, $"{mediaType}; charset=utf-8", bytes);

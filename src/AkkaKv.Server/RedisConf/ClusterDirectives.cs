@@ -14,7 +14,9 @@ internal sealed class ClusterDirectives(TranslatedSettings settings)
     public void Note(RedisDirective directive)
     {
         if ((directive.Name.StartsWith("cluster-", StringComparison.Ordinal) || directive.Name == "tls-cluster") && directive.Words.Count == 1)
+        {
             _lines[directive.Name] = directive;
+        }
     }
 
     /// <summary>Adds the resulting settings, if cluster mode is enabled.</summary>
@@ -22,7 +24,10 @@ internal sealed class ClusterDirectives(TranslatedSettings settings)
     public void End(int port)
     {
         if (!_lines.TryGetValue("cluster-enabled", out var enabled) || !enabled.Words[0].Equals("yes", StringComparison.OrdinalIgnoreCase))
+        {
             return;
+        }
+
         var busPort = Value("cluster-port") is { } given && given != "0" ? given : (port + ToBusPort).ToString(CultureInfo.InvariantCulture);
         if (!ushort.TryParse(busPort, NumberStyles.None, CultureInfo.InvariantCulture, out _))
         {
@@ -36,15 +41,22 @@ internal sealed class ClusterDirectives(TranslatedSettings settings)
         Pass("cluster-announce-port", "akkakv.gateway.announce-port");
         Pass("cluster-announce-bus-port", "akkakv.cluster.announce-port");
         if (Value("tls-cluster") is { } tls && tls.Equals("yes", StringComparison.OrdinalIgnoreCase))
+        {
             settings.Set("akkakv.cluster.tls", "on", _lines["tls-cluster"]);
+        }
+
         if (Value("cluster-node-timeout") is { } timeout)
+        {
             settings.Set("akkakv.sentinel.master-defaults.down-after", $"{timeout}ms", _lines["cluster-node-timeout"]);
+        }
     }
 
     private void Pass(string name, string path)
     {
         if (Value(name) is { } value and not ("" or "0"))
+        {
             settings.Set(path, value, _lines[name]);
+        }
     }
 
     private string? Value(string name) => _lines.TryGetValue(name, out var line) ? line.Words[0] : null;

@@ -13,7 +13,10 @@ internal sealed class RedisCommandLine
     {
         int first = 0;
         if (arguments is [[not '-', ..], ..])
+        {
             File = arguments[first++];
+        }
+
         bool awaitsValue = false;
         for (int at = first; at < arguments.Count; at++)
         {
@@ -31,7 +34,10 @@ internal sealed class RedisCommandLine
                 bool isAlone = at == arguments.Count - 1 || arguments[at + 1].StartsWith("--", StringComparison.Ordinal);
                 bool isSave = argument.Trim().Equals("--save", StringComparison.OrdinalIgnoreCase);
                 if (isBare && isAlone && isSave)
+                {
                     _options.Append("\"\"");
+                }
+
                 awaitsValue = isBare && !(isAlone && (isSave || argument.Trim() == "--sentinel"));
             }
             else
@@ -58,13 +64,20 @@ internal sealed class RedisCommandLine
             byte[] text = System.IO.File.ReadAllBytes(File);
             lines = text.Count(character => character == '\n');
             foreach (RedisDirective directive in RedisConfReader.ReadText(text, File, 0))
+            {
                 yield return directive;
+            }
         }
 
         foreach (RedisDirective directive in RedisConfReader.ReadText(input, "standard input", lines))
+        {
             yield return directive;
+        }
+
         lines += input.Count(character => character == '\n') + 1;
         foreach (RedisDirective directive in RedisConfReader.ReadText(Encoding.UTF8.GetBytes(_options.ToString()), "command line", lines))
+        {
             yield return directive;
+        }
     }
 }

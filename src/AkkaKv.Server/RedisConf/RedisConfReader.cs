@@ -31,7 +31,9 @@ internal static class RedisConfReader
             if (Parse(text.AsSpan(start, end - start), $"{source}:{number}", before + number) is { } directive)
             {
                 foreach (RedisDirective one in directive.Name == "include" ? Include(directive, source, depth) : [directive])
+                {
                     yield return one;
+                }
             }
             start = end + 1;
         }
@@ -41,10 +43,16 @@ internal static class RedisConfReader
     {
         line = line.Trim(" \t\r"u8);
         if (line is [] or [(byte)'#', ..])
+        {
             return null;
+        }
+
         string text = Encoding.UTF8.GetString(line);
         if (QuotedWords.Split(line) is not { } words)
+        {
             throw new RedisConfException(place, number, text, "Unbalanced quotes in configuration line");
+        }
+
         try
         {
             string[] decoded = [.. words.Select(word => Strict.GetString(Encoding.Latin1.GetBytes(word)))];
@@ -60,9 +68,15 @@ internal static class RedisConfReader
     private static IEnumerable<RedisDirective> Include(RedisDirective directive, string source, int depth)
     {
         if (depth == IncludesMax)
+        {
             throw new RedisConfException(directive, "files include each other");
+        }
+
         if (directive.Words.Count != 1)
+        {
             throw new RedisConfException(directive, "Bad directive or wrong number of arguments");
+        }
+
         return Files(directive.Words[0], source).SelectMany(file => Read(Plain(File.ReadAllBytes(file)), file, before: 0, depth + 1));
     }
 
@@ -71,7 +85,10 @@ internal static class RedisConfReader
     {
         string beside = Path.Combine(Path.GetDirectoryName(source) ?? "", name);
         if (name.AsSpan().IndexOfAny("*?[") < 0)
+        {
             return [File.Exists(name) || !File.Exists(beside) ? name : beside];
+        }
+
         string[] found = Matching(name);
         return found.Length > 0 ? found : Matching(beside);
     }

@@ -21,11 +21,18 @@ internal static class RedisConfTranslator
             {
                 // Without arguments it is the --sentinel option, which only selects the mode.
                 if (directive is { Name: "sentinel", Words.Count: 0 })
+                {
                     continue;
+                }
+
                 if (directive.Name == "sentinel" && !isSentinel)
+                {
                     settings.Refuse(directive, "sentinel directive while not in sentinel mode");
+                }
                 else if (ofSentinel?.Take(directive) != true)
+                {
                     ofServer.Take(directive);
+                }
             }
         }
         catch (RedisConfException e)
@@ -38,9 +45,14 @@ internal static class RedisConfTranslator
         }
 
         if (ofSentinel is null)
+        {
             ofServer.End();
+        }
         else
+        {
             ofSentinel.End();
+        }
+
         return settings;
     }
 }

@@ -79,13 +79,23 @@ internal sealed class SentinelDirectives(TranslatedSettings settings)
         }
 
         if (!Common.TryGetValue(directive.Name, out string? path))
+        {
             return IsForDataAlone(directive);
+        }
+
         if (directive.Words.Count != 1)
+        {
             settings.Refuse(directive, "wrong number of arguments");
+        }
         else if (ConfigTable.Find(directive.Name)!.Change(new ServerSettings(), directive.Words[0]) is { } wrong)
+        {
             settings.Refuse(directive, wrong);
+        }
         else
+        {
             settings.Set(path, directive.Name == "tls-replication" ? (directive.Words[0] == "yes" ? "on" : "off") : directive.Words[0], directive);
+        }
+
         return true;
     }
 
@@ -95,10 +105,14 @@ internal sealed class SentinelDirectives(TranslatedSettings settings)
         foreach (RedisDirective directive in _ofSentinel.OrderBy(directive => directive.Words is ["monitor", ..] ? 0 : 1))
         {
             if (Problem(directive) is { } problem)
+            {
                 settings.Refuse(directive, problem);
+            }
         }
         foreach (((string master, string setting), (List<string> items, RedisDirective first)) in _lists)
+        {
             settings.SetList($"{Path(master)}.{setting}", items, first.Location);
+        }
 
         settings.SetDefault($"{At}.host", "* -::*");
         settings.SetDefault($"{At}.voters", "*", ["*"]);
@@ -117,11 +131,19 @@ internal sealed class SentinelDirectives(TranslatedSettings settings)
         }
 
         if (ConfigTable.Find(directive.Name) is not { } parameter || parameter.Is(SettingTraits.NoEffect) || (parameter.Path is { } setting && IsForEveryRole(setting)))
+        {
             return false;
+        }
+
         if (parameter.Name == "aclfile" && directive.Words is not [""])
+        {
             settings.ReportUnsupported(directive, "A sentinel has its users in its own file: put these lines there");
+        }
         else
+        {
             settings.LeaveOut(directive);
+        }
+
         return true;
     }
 
@@ -132,7 +154,10 @@ internal sealed class SentinelDirectives(TranslatedSettings settings)
     {
         string[] words = [.. directive.Words];
         if (words.Length == 0)
+        {
             return null;
+        }
+
         string option = words[0].ToLowerInvariant();
         switch (option, words.Length)
         {
@@ -152,19 +177,31 @@ internal sealed class SentinelDirectives(TranslatedSettings settings)
                 return null;
             case ("myid", 2):
                 if (words[1].Length != 40)
+                {
                     return "Malformed Sentinel id in myid option.";
+                }
+
                 settings.Set($"{At}.id", words[1], directive);
                 return null;
         }
 
         if (OfMasters.TryGetValue(option, out (string Setting, string Unit) known) && words.Length == 3)
+        {
             return (known.Unit.Length > 0 ? TimeProblem(known.Setting, words[2]) : null) ?? Of(directive, words[1], known.Setting, words[2] + known.Unit);
+        }
+
         if (!OfSentinel.TryGetValue(option, out string? setting) || words.Length != 2)
+        {
             return Unknown;
+        }
+
         if (option.EndsWith("-hostnames", StringComparison.Ordinal) || option == "deny-scripts-reconfig")
         {
             if (words[1].ToLowerInvariant() is not ("yes" or "no"))
+            {
                 return $"Please specify yes or no for the {option} option{(option == "deny-scripts-reconfig" ? "s" : "")}.";
+            }
+
             words[1] = words[1].Equals("yes", StringComparison.OrdinalIgnoreCase) ? "on" : "off";
         }
         settings.Set($"{At}.{setting}", words[1], directive);
@@ -174,11 +211,20 @@ internal sealed class SentinelDirectives(TranslatedSettings settings)
     private string? Monitor(RedisDirective directive, string name, string host, string port, string quorum)
     {
         if (!IsPositive(quorum))
+        {
             return "Quorum must be 1 or greater.";
+        }
+
         if (!int.TryParse(port, NumberStyles.None, CultureInfo.InvariantCulture, out int number) || number is < 1 or > 65535)
+        {
             return "Invalid port number";
+        }
+
         if (!_masters.Add(name))
+        {
             return "Duplicate master name.";
+        }
+
         settings.Set($"{Path(name)}.host", host, directive);
         settings.Set($"{Path(name)}.port", port, directive);
         settings.Set($"{Path(name)}.quorum", quorum, directive);
@@ -188,7 +234,10 @@ internal sealed class SentinelDirectives(TranslatedSettings settings)
     private string? Of(RedisDirective directive, string master, string setting, string value)
     {
         if (!_masters.Contains(master))
+        {
             return NoMaster;
+        }
+
         settings.Set($"{Path(master)}.{setting}", value, directive);
         return null;
     }
@@ -196,9 +245,15 @@ internal sealed class SentinelDirectives(TranslatedSettings settings)
     private string? Add(RedisDirective directive, string master, string setting, string item)
     {
         if (!_masters.Contains(master))
+        {
             return NoMaster;
+        }
+
         if (!_lists.TryGetValue((master, setting), out (List<string> Items, RedisDirective First) list))
+        {
             _lists[(master, setting)] = list = ([], directive);
+        }
+
         list.Items.Add(item);
         return null;
     }

@@ -37,7 +37,9 @@ internal sealed class ServerDirectives(TranslatedSettings settings)
     {
         _cluster.Note(directive);
         if (Problem(directive) is { } problem)
+        {
             settings.Refuse(directive, problem + (directive.Words.Any(word => word.StartsWith('#')) ? "\nA comment is a line of its own in this file" : ""));
+        }
     }
 
     /// <summary>Applies the rules that concern the whole file, and adds Redis's defaults where they differ from ours.</summary>
@@ -45,14 +47,23 @@ internal sealed class ServerDirectives(TranslatedSettings settings)
     {
         // Join cumulative directives once, at the end, because generated files may have many of them.
         if (_lastSave is { } save)
+        {
             settings.Set("akkakv.persistence.save", string.Join(' ', _savePoints), save);
+        }
+
         if (_renamed.Count > 0)
+        {
             settings.SetList($"{Gateway}.rename-commands", _renamed, from: null);
+        }
+
         CheckListens();
         _cluster.End(_values.Get(Setting.Port) is not 0 and var port ? port : _values.Get(Setting.TlsPort));
 
         foreach (var (path, text) in RedisDefaults.All.SelectMany(usual => RedisParameters.ToSettings(usual.Parameter, usual.Value)))
+        {
             settings.SetDefault(path, text);
+        }
+
         settings.SetDefault("akkakv.data-dir", ".");
         settings.SetDefault("akkakv.own-data-dir", "on");
     }
@@ -86,7 +97,10 @@ internal sealed class ServerDirectives(TranslatedSettings settings)
                 return LoadModule(directive);
             case var name when name.Contains('.', StringComparison.Ordinal):
                 if (words.Count == 0)
+                {
                     return "Module config specified without value";
+                }
+
                 settings.ReportUnsupported(directive, "No module here has this parameter");
                 return null;
             case "port" when words is ["0"]:
@@ -119,18 +133,27 @@ internal sealed class ServerDirectives(TranslatedSettings settings)
         }
         bool hasPort = _emptyBind is null && (_values.Get(Setting.Port) != 0 || _values.Get(Setting.TlsPort) != 0);
         if (!hasPort && _values.Get(Setting.UnixSocket).Length == 0)
+        {
             settings.Refuse((_emptyBind ?? _portless)!, "Configured to not listen anywhere, exiting.");
+        }
     }
 
     /// <summary>Each save directive adds save points; an empty one removes the earlier ones.</summary>
     private string? Save(RedisDirective directive)
     {
         if (directive.Words is [""])
+        {
             _savePoints.Clear();
+        }
         else if (SavePoints.Check(string.Join(' ', directive.Words)) is not null)
+        {
             return "Invalid save parameters";
+        }
         else
+        {
             _savePoints.AddRange(directive.Words);
+        }
+
         _lastSave = directive;
         return null;
     }
@@ -138,14 +161,23 @@ internal sealed class ServerDirectives(TranslatedSettings settings)
     private string? User(RedisDirective directive)
     {
         if (directive.Words.Count == 0)
+        {
             return Unknown;
+        }
+
         string name = directive.Words[0];
         if (!_users.Add(name))
+        {
             return $"Error in user declaration '{name}': Duplicate user found. A user can only be defined once in config files";
+        }
+
         string rules = string.Join(' ', directive.Words.Skip(1));
         // Unknown commands are reported after all lines are read, because in Redis a module loaded later may define them.
         if (AclFile.CheckUser(AclFile.AsBytes(name), AclFile.AsBytes(rules), CommandTable.Default) is { } wrong && !wrong.StartsWith("Unknown command", StringComparison.Ordinal))
+        {
             return $"Error in user declaration '{name}': {wrong}";
+        }
+
         settings.Set($"{SettingPath.Join($"{Gateway}.users", name)}.rules", rules, directive);
         return null;
     }
@@ -163,9 +195,13 @@ internal sealed class ServerDirectives(TranslatedSettings settings)
         foreach (string[] pair in directive.Words.Skip(1).Chunk(2))
         {
             if (module.LoadArguments.FirstOrDefault(known => known.Name.Equals(pair[0], StringComparison.OrdinalIgnoreCase)).Parameter is not { } parameter)
+            {
                 settings.ReportUnsupported(directive, $"The module {module.Name} is built in, and does not take the argument '{pair[0]}'");
+            }
             else if ((pair is [_, var value] ? SetParameter(ConfigTable.Find(parameter)!, value, directive) : "it needs a value") is { } wrong)
+            {
                 return $"Invalid argument '{pair[0]}': {wrong}";
+            }
         }
 
         return null;
@@ -175,9 +211,15 @@ internal sealed class ServerDirectives(TranslatedSettings settings)
     private string? Rename(string command, string name)
     {
         if (_commands.Find(Encoding.UTF8.GetBytes(command)) is not { } row)
+        {
             return "No such command in rename-command";
+        }
+
         if (_commands.Find(Encoding.UTF8.GetBytes(name)) is { } taken && taken != row)
+        {
             return "Target command name already exists";
+        }
+
         _commands = _commands.Renamed(row, name);
         _renamed.Add($"{command}={name}");
         return null;
@@ -187,18 +229,27 @@ internal sealed class ServerDirectives(TranslatedSettings settings)
     {
         string text = string.Join(' ', directive.Words);
         if (text.Equals("no one", StringComparison.OrdinalIgnoreCase))
+        {
             text = "";
+        }
         else if (!int.TryParse(directive.Words[1], out int port) || port is < 0 or > 65535)
+        {
             return "Invalid master port";
+        }
+
         return SetParameter(Setting.ReplicaOf, text, directive);
     }
 
     private void TakeProcess(RedisDirective directive)
     {
         if (directive.Name == "daemonize")
+        {
             settings.Process.IsDaemon = directive.Words[0].Equals("yes", StringComparison.OrdinalIgnoreCase);
+        }
         else
+        {
             settings.Process.PidFile = directive.Words[0].Length > 0 ? directive.Words[0] : null;
+        }
     }
 
     private string? Parameter(RedisDirective directive)
@@ -206,17 +257,29 @@ internal sealed class ServerDirectives(TranslatedSettings settings)
         if (Obsolete.Contains(directive.Name))
         {
             if (directive.Words.Count != 1)
+            {
                 return Unknown;
+            }
+
             settings.LeaveOut(directive);
             return null;
         }
 
         if (ConfigTable.Find(directive.Name) is not { } parameter)
+        {
             return Unknown;
+        }
+
         if (parameter == Setting.ClientOutputBufferLimit && directive.Words is [""])
+        {
             return ClientOutputLimits.WrongCount;
+        }
+
         if ((directive.Words.Count != 1 && !parameter.Is(SettingTraits.SeveralWords)) || parameter == Setting.ReplicaOf)
+        {
             return WrongCount;
+        }
+
         return SetParameter(parameter, string.Join(' ', directive.Words), directive);
     }
 
@@ -224,7 +287,10 @@ internal sealed class ServerDirectives(TranslatedSettings settings)
     private string? Show(ConfigParameter parameter, string value)
     {
         if (parameter.Change(_values, value) is { } wrong)
+        {
             return wrong;
+        }
+
         settings.Shown.Add((parameter.Name, parameter.Show(_values)));
         return null;
     }
@@ -238,7 +304,10 @@ internal sealed class ServerDirectives(TranslatedSettings settings)
         }
 
         if (parameter.Change(_values, value) is { } wrong)
+        {
             return wrong;
+        }
+
         if (parameter.Is(SettingTraits.NoEffect))
         {
             settings.LeaveOut(directive);
@@ -247,7 +316,10 @@ internal sealed class ServerDirectives(TranslatedSettings settings)
 
         // Use the value as CONFIG GET shows it: words in lower case, sizes in bytes.
         foreach ((string path, string text) in RedisParameters.ToSettings(parameter, parameter.Show(_values)))
+        {
             settings.Set(path, text, directive);
+        }
+
         return null;
     }
 }

@@ -57,9 +57,13 @@ internal sealed class TranslatedSettings
     public void ReportUnsupported(RedisDirective directive, string reason)
     {
         if (IsForThisProcess)
+        {
             Refuse(directive, reason);
+        }
         else
+        {
             Note(directive, reason);
+        }
     }
 
     /// <summary>A directive is left out, with a consequence that the operator must know.</summary>
@@ -69,7 +73,9 @@ internal sealed class TranslatedSettings
     public void LeaveOut(RedisDirective directive)
     {
         if (!IsForThisProcess || directive.Name is not ("daemonize" or "pidfile" or "supervised"))
+        {
             _meaningless.Add(directive.Name);
+        }
     }
 
     /// <summary>Finds the directive whose location begins a problem's text; null if there is none.</summary>

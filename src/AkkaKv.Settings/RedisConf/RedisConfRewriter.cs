@@ -42,7 +42,9 @@ public sealed class RedisConfRewriter
             Read((end < 0 ? left : left[..end]).Trim("\r\n\t "u8));
             left = end < 0 ? default : left[(end + 1)..];
             if (end >= 0 && left.IsEmpty)
+            {
                 _lines.Add(default);
+            }
         }
     }
 
@@ -53,7 +55,10 @@ public sealed class RedisConfRewriter
     {
         var file = new RedisConfRewriter(text);
         foreach (var parameter in present)
+        {
             file.Put(parameter);
+        }
+
         return file.Join();
     }
 
@@ -94,7 +99,10 @@ public sealed class RedisConfRewriter
         }
         var name = CanonicalName(word);
         if (!_places.TryGetValue(name, out var places))
+        {
             _places.Add(name, places = new Queue<int>());
+        }
+
         places.Enqueue(_lines.Count);
         _lines.Add(line);
     }
@@ -107,18 +115,27 @@ public sealed class RedisConfRewriter
         {
             var line = Bytes($"{name} {arguments}");
             if (places is { Count: > 0 })
+            {
                 _lines[places.Dequeue()] = line;
+            }
             else if (!isDefault)
+            {
                 Append(line);
+            }
         }
         while (places is { Count: > 0 })
+        {
             _lines[places.Dequeue()] = default;
+        }
     }
 
     private void Append(byte[] line)
     {
         if (!_isSigned)
+        {
             _lines.Add(Bytes(Signature));
+        }
+
         _isSigned = true;
         _lines.Add(line);
     }
@@ -130,7 +147,10 @@ public sealed class RedisConfRewriter
         foreach (var line in _lines)
         {
             if (wasEmpty && line.IsEmpty)
+            {
                 continue;
+            }
+
             wasEmpty = line.IsEmpty;
             text.Write(line.Span);
             text.WriteByte((byte)'\n');

@@ -21,7 +21,9 @@ public static class RedisConfText
         foreach (var (unit, shift) in ((string, int)[])[("gb", 30), ("mb", 20), ("kb", 10)])
         {
             if (bytes != 0 && bytes % (1L << shift) == 0)
+            {
                 return string.Create(CultureInfo.InvariantCulture, $"{bytes >> shift}{unit}");
+            }
         }
         return bytes.ToString(CultureInfo.InvariantCulture);
     }

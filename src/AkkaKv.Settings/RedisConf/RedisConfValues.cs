@@ -18,7 +18,9 @@ public static class RedisConfValues
         {
             var (value, usual) = (parameter.Show(present), parameter.Show(defaults));
             if (value != usual || !parameter.Is(SettingTraits.Fixed | SettingTraits.OneValue) || parameter == Setting.ReplicaOf)
+            {
                 parameters.Add(new RedisConfParameter(parameter.Name, [.. Lines(parameter, value, usual)]));
+            }
         }
         var users = present.AclFile.Length > 0 ? [] : userLines.Split('\n', StringSplitOptions.RemoveEmptyEntries);
         parameters.Add(new RedisConfParameter("user", [.. users.Select(line => new RedisConfLine(line["user ".Length..]))]));

@@ -16,7 +16,10 @@ public static class RedisDefaults
     {
         var settings = new ServerSettings();
         foreach (var (parameter, value) in All)
+        {
             parameter.Change(settings, value);
+        }
+
         return settings;
     }
 }

@@ -17,23 +17,46 @@ internal sealed class LeavePermission(NodeRoster roster, ZoneRepair repair, Assi
     {
         var since = roster.HearLeaving(node, now);
         if (IsEmptied(shardName, now))
+        {
             _emptied[shardName] = now;
+        }
+
         if (waitedMs < times.StaggerMs || !times.IsWarm(now))
+        {
             return LeaveVerdict.Stay;
+        }
+
         if (view.Map is null)
+        {
             return isNewCluster ? LeaveVerdict.Go : null;
+        }
+
         if (view.Find(shardName) is not { } shard)
+        {
             return view.HasOrAwaitsSlots(shardName) ? null : LeaveVerdict.Go;
+        }
+
         if (!view.HasOrAwaitsSlots(shard.Name) || roster.IsSurplus(node, shard, now))
+        {
             return LeaveVerdict.GoAndRelease;
+        }
 
         // Wait for the other nodes of the shard to ask: if they leave too, the shard needs every node until its slots have moved. The node may have waited long before this sentinel first heard from it.
         if (waitedMs < times.StaggerMs + AssignmentTimes.GatherMs || now - since < AssignmentTimes.GatherMs)
+        {
             return LeaveVerdict.Stay;
+        }
+
         if (!roster.KnowsMembers(shard.Name, now))
+        {
             return LeaveVerdict.Stay;
+        }
+
         if (!roster.KeepsWorking(shard, now))
+        {
             return repair.IsRefilling(shard.Name, now) ? LeaveVerdict.Stay : DecideForStoppingShard(node, shard, view, now);
+        }
+
         var complete = roster.Staying(shard, now).Where(one => roster.IsUpToDate(one, shard, since, now) && !roster.MayLackWrites(one, shard, now));
         return roster.IsMajority(shard, complete) ? LeaveVerdict.Go : LeaveVerdict.Stay;
     }
@@ -43,13 +66,19 @@ internal sealed class LeavePermission(NodeRoster roster, ZoneRepair repair, Assi
         if (!view.Shards.Any(other => other.Name != shard.Name && !IsEmptied(other.Name, now) && roster.KeepsWorking(other, now)) && !MergesIntoAnother(shard, view, now))
         {
             if (!HasReplacement(shard, view, now))
+            {
                 return MayTakeOverLater(shard, view, now) ? LeaveVerdict.Stay : LetGoWithSlots(node, shard);
+            }
+
             _relieved[shard.Name] = now;
             return LeaveVerdict.Stay;
         }
 
         if (!IsEmptied(shard.Name, now))
+        {
             effects.Log($"The nodes of {shard.Name} are told to stop: its slots go to other shards");
+        }
+
         _emptied[shard.Name] = now;
         return LeaveVerdict.Stay;
     }

@@ -30,10 +30,16 @@ public static class NodePlacement
         }
 
         if (waiting.Count < nodesPerShard)
+        {
             return null;
+        }
+
         var founders = new List<ShardNode>();
         while (founders.Count < nodesPerShard)
+        {
             founders.Add(Choose(waiting.Except(founders), founders, zoneOf));
+        }
+
         return new SparePlacement(NextName(names), founders, founders);
     }
 
@@ -46,11 +52,20 @@ public static class NodePlacement
     {
         // A master adds the new node before it drops the lost one. Adding another node at that moment would leave the quorum permanently too large.
         if (counting.Count > nodesPerShard && counting.FirstOrDefault(gone.Contains) is { } replaced)
+        {
             return [.. counting.Where(node => node != replaced)];
+        }
+
         if (alive.FirstOrDefault(node => !counting.Contains(node)) is not { } newcomer)
+        {
             return null;
+        }
+
         if (counting.FirstOrDefault(gone.Contains) is { } lost)
+        {
             return [.. counting.Where(node => node != lost), newcomer];
+        }
+
         return counting.Count < nodesPerShard ? [.. counting, newcomer] : null;
     }
 

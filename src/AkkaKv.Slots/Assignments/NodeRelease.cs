@@ -19,7 +19,10 @@ internal sealed class NodeRelease(NodeRoster roster, ZoneRepair repair, Assignme
     public void Tick(ClusterView view, long now)
     {
         foreach (var shard in view.Shards)
+        {
             EndIfEmpty(shard, view, now);
+        }
+
         FreeNodes(view, now);
     }
 
@@ -48,7 +51,9 @@ internal sealed class NodeRelease(NodeRoster roster, ZoneRepair repair, Assignme
         else if (isLate)
         {
             foreach (var node in left)
+            {
                 effects.Assign(node, "", []);
+            }
         }
     }
 
@@ -62,12 +67,17 @@ internal sealed class NodeRelease(NodeRoster roster, ZoneRepair repair, Assignme
         {
             var isSurplus = view.Find(heard.ShardName) is { } shard && roster.IsSurplus(node, shard, now) && repair.DestinationOf(node) != shard.Name;
             if (!isSurplus)
+            {
                 _surplusSince.Remove(node);
+            }
+
             var isLate = isSurplus && !_surplusSince.TryAdd(node, now) && now - _surplusSince[node] >= times.ReplaceAfterMs + times.StaggerMs;
 
             // A node that has been silent may have been reassigned meanwhile, and must not lose that assignment.
             if (heard.IsFresh(now) && (isLate || ShardAssigner.IsOver(heard.ShardName, view) || IsStranded(heard, view, now)))
+            {
                 effects.Assign(node, "", []);
+            }
         }
     }
 

@@ -28,36 +28,55 @@ internal sealed class NodeRoster(int nodesPerShard)
         var isSame = _nodes.TryGetValue(node, out var known) && known.ShardName == shardName && known.IsAlive(now);
         _nodes[node] = isSame ? known! with { HeardAt = now } : new AnnouncedNode(shardName, now, now);
         if (known is not null && known.ShardName != shardName)
+        {
             _nodes[node] = _nodes[node] with { ShardChangedAt = now };
+        }
+
         if (!IsLeaving(node, now))
+        {
             _leaving.Remove(node);
+        }
     }
 
     /// <inheritdoc cref="ShardAssigner.HearMemberState"/>
     public void HearMemberState(ShardNode node, bool isWhole, IReadOnlyList<string> members)
     {
         if (!_nodes.TryGetValue(node, out var heard))
+        {
             return;
+        }
+
         if (isWhole)
+        {
             _mayLackWrites.Remove(node);
+        }
         else
+        {
             _mayLackWrites.Add(node);
+        }
+
         if (members.Count > 0 && heard.ShardName.Length > 0)
+        {
             _counting.TryAdd(heard.ShardName, members);
+        }
     }
 
     /// <inheritdoc cref="ShardAssigner.HearConfiguredMembers"/>
     public void HearConfiguredMembers(ShardNode node, IReadOnlyList<string> members)
     {
         if (_nodes.TryGetValue(node, out var heard))
+        {
             _nodes[node] = heard with { ConfiguredMembers = members };
+        }
     }
 
     /// <inheritdoc cref="ShardAssigner.HearCondition"/>
     public void HearCondition(ShardNode node, NodeReplicationStatus condition)
     {
         if (_nodes.ContainsKey(node))
+        {
             _conditions[node] = condition;
+        }
     }
 
     /// <summary>A node's last reported zone and replication state; null if there is no report yet.</summary>

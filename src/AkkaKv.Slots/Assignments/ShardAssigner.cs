@@ -59,7 +59,9 @@ public sealed class ShardAssigner
     {
         _roster.Hear(node, shardName, now);
         if (shardName.Length > 0)
+        {
             _spares.Reserve(shardName);
+        }
     }
 
     /// <summary>Records a data node's quorum member state.</summary>
@@ -81,31 +83,48 @@ public sealed class ShardAssigner
     public void Hear(ShardNode master, IReadOnlyList<string> members, ClusterView view, long now)
     {
         if (!_roster.Nodes.TryGetValue(master, out var node) || view.Find(node.ShardName) is not { } shard || shard.Master.Id != master.Id)
+        {
             return;
+        }
+
         var hasShrunk = members.Count < _roster.QuorumMembers.GetValueOrDefault(shard.Name, []).Count;
         _roster.HearMembers(shard.Name, members);
 
         // A replica that was just lent to another shard must not be added back to the quorum.
         if (hasShrunk)
+        {
             _repair.Tick(view, now);
+        }
+
         if (members.Count < _roster.NodesPerShard && shard.Replicas.Any(replica => (_repair.DestinationOf(replica) ?? shard.Name) != shard.Name))
+        {
             return;
+        }
+
         var alive = shard.Nodes.Where(one => !one.IsDown).Select(one => one.ToString()).ToList();
         var gone = new HashSet<string>(StringComparer.Ordinal);
         var isRelieved = _leaving.IsBeingReplaced(shard.Name, now);
         foreach (var member in members)
         {
             if (isRelieved && shard.Nodes.Any(one => one.ToString() == member && _roster.IsLeaving(one, now)))
+            {
                 gone.Add(member);
+            }
             else if (alive.Contains(member))
+            {
                 _awaySince.Remove((shard.Name, member));
+            }
             else if (!_awaySince.TryAdd((shard.Name, member), now) && now - _awaySince[(shard.Name, member)] >= _times.ReplaceAfterMs)
+            {
                 gone.Add(member);
+            }
         }
 
         // A leaving node that was just taken out of the quorum must not replace the next one.
         if (NodePlacement.NextMembers(members, [.. _roster.Staying(shard, now).Select(one => one.ToString())], gone, _roster.NodesPerShard) is { } next)
+        {
             _effects.SetMembers(master, shard.Name, next);
+        }
     }
 
     /// <summary>Answers a node's request to stop. Until this sentinel's delay has passed it answers "stay", which also shows the node that a sentinel is alive.</summary>
@@ -130,7 +149,10 @@ public sealed class ShardAssigner
         _times.Start(now);
         _isNew = isNew;
         if (now < _lookAt)
+        {
             return;
+        }
+
         _lookAt = now + LookEveryMs;
         foreach (var node in _roster.ForgetSilent(now))
         {
@@ -139,9 +161,15 @@ public sealed class ShardAssigner
         }
 
         if (view.Map is null)
+        {
             BeginCluster(view, isNew, now);
+        }
+
         if (view.Map is null && !isNew)
+        {
             return;
+        }
+
         _repair.Tick(view, now);
         _release.Tick(view, now);
         _spares.Tick(view, now);
@@ -153,19 +181,31 @@ public sealed class ShardAssigner
         foreach (var shard in view.Shards)
         {
             if (IsEmptied(shard.Name, now))
+            {
                 yield return $"{shard.Name} gives its slots away, because its nodes are told to stop";
+            }
             else if (_times.ReplaceAfterMs - _spares.IncompleteForMs(shard.Name, now) is { } leftMs)
+            {
                 yield return $"{shard.Name} lacks a node: a spare is assigned to it {(leftMs > 0 ? $"in {leftMs / 1000} s" : "as soon as there is one")}";
+            }
         }
 
         if (_repair.Explain() is { } step)
+        {
             yield return step;
+        }
+
         var waiting = _roster.PresentIn("", now).Select(node => node.ToString()).Order(StringComparer.Ordinal).ToList();
         if (waiting.Count == 0)
+        {
             yield break;
+        }
+
         yield return $"{string.Join(", ", waiting)} {(waiting.Count == 1 ? "is a spare" : "are spares")}; {_roster.NodesPerShard} make a shard";
         if (_spares.FindUnknown(view, now) is { } unknown)
+        {
             yield return $"the spares may be members of {unknown}, and are not assigned elsewhere until one of its nodes is back or it is removed";
+        }
     }
 
     /// <summary>Proposes the first slot map, with the current shards, once their masters are known.</summary>
@@ -175,7 +215,9 @@ public sealed class ShardAssigner
             && view.Shards.All(shard => !shard.Master.IsDown && _roster.KeepsWorking(shard, now) && (_roster.QuorumMembers.ContainsKey(shard.Name) || IsHalfThere(shard)));
         _readySince = isReady ? _readySince ?? now : null;
         if (now - _readySince >= AssignmentTimes.GatherMs + _times.StaggerMs)
+        {
             _effects.Bootstrap([.. view.Shards.Select(shard => shard.Name)]);
+        }
     }
 
     /// <summary>Used when the shard's quorum members are unknown, or it has no quorum. Some of its initial nodes may have been assigned elsewhere.</summary>

@@ -21,7 +21,10 @@ internal sealed class SpareAssignment(NodeRoster roster, LeavePermission leaving
         var incomplete = FindIncomplete(view, now);
         var spares = roster.Nodes.Where(node => IsWaiting(node.Value, now) && !roster.IsLeaving(node.Key, now) && repair.DestinationOf(node.Key) is null).Select(node => node.Key).ToList();
         if ((PlanReturn(incomplete, spares, view, now) ?? PlanNewcomers(incomplete, spares, view, now)) is not { } placement)
+        {
             return;
+        }
+
         effects.Log($"{string.Join(", ", placement.Newcomers)} are assigned to {placement.ShardName}");
         Reserve(placement.ShardName);
         _incompleteSince.Remove(placement.ShardName);
@@ -45,11 +48,17 @@ internal sealed class SpareAssignment(NodeRoster roster, LeavePermission leaving
             var isRelieved = leaving.IsBeingReplaced(shard.Name, now);
             var alive = shard.Replicas.Where(node => !node.IsDown && !(isRelieved && roster.IsLeaving(node, now))).ToList();
             if (isRelieved && alive.Count + (roster.IsLeaving(shard.Master, now) ? 0 : 1) < roster.NodesPerShard)
+            {
                 incomplete.Add(shard with { Replicas = alive });
+            }
             else if (shard.Master.IsDown || alive.Count + 1 >= roster.NodesPerShard || release.IsEnding(shard.Name) || leaving.IsEmptied(shard.Name, now))
+            {
                 _incompleteSince.Remove(shard.Name);
+            }
             else if (!_incompleteSince.TryAdd(shard.Name, now) && now - _incompleteSince[shard.Name] >= times.ReplaceAfterMs + times.StaggerMs)
+            {
                 incomplete.Add(shard with { Replicas = alive });
+            }
         }
 
         return incomplete;
@@ -61,12 +70,17 @@ internal sealed class SpareAssignment(NodeRoster roster, LeavePermission leaving
         foreach (var spare in spares)
         {
             if (FindShardOfMember(spare, view) is not { } shard)
+            {
                 continue;
+            }
 
             // If no node has the shard's files, empty nodes recreate it only on an operator's order.
             var present = roster.PresentIn(shard.Name, now);
             if (present.Count == 0 || (roster.IsMajority(shard, present) && spare.Id != shard.Master.Id && !incomplete.Exists(one => one.Name == shard.Name)))
+            {
                 continue;
+            }
+
             var members = shard.Nodes.Concat(roster.Nodes.Keys).Where(node => roster.QuorumMembers[shard.Name].Contains(node.ToString()));
             return new SparePlacement(shard.Name, [.. members.Prepend(shard.Master).Select(node => node with { IsDown = false }).Distinct()], [spare]);
         }
@@ -77,15 +91,27 @@ internal sealed class SpareAssignment(NodeRoster roster, LeavePermission leaving
     private SparePlacement? PlanNewcomers(List<Shard> incomplete, List<ShardNode> spares, ClusterView view, long now)
     {
         if (spares.Count == 0 || FindUnknown(view, now) is not null)
+        {
             return null;
+        }
+
         var names = _names.Concat(effects.RememberedNames).Concat(view.Map?.Shards ?? []).Concat(view.Shards.Select(shard => shard.Name));
         var free = spares.Where(spare => FindShardOfMember(spare, view) is null && !IsNamedAsMaster(spare, view) && !MayBeMember(spare, view));
         if (NodePlacement.Plan(incomplete, [.. free], roster.NodesPerShard, names, node => roster.Locate(node).Zone) is not { } placement)
+        {
             return null;
+        }
+
         if (placement.Newcomers.Count < placement.Nodes.Count)
+        {
             return placement with { Nodes = NodesForNewcomer(placement) };
+        }
+
         if (AwaitsOtherZones(placement.Nodes, now))
+        {
             return null;
+        }
+
         return FindGivenUp(view) is { } givenUp ? placement with { ShardName = givenUp } : placement;
     }
 

@@ -14,11 +14,20 @@ public sealed class ZonePlanner(int nodesPerShard)
     public ZoneStep? Next(ZoneLayout layout)
     {
         if (!layout.Shards.SelectMany(shard => shard.Members).Concat(layout.Free.Select(free => free.Node)).DistinctBy(node => node.Zone).Skip(1).Any())
+        {
             return null;
+        }
+
         if (Trim(layout) is { } trim)
+        {
             return trim;
+        }
+
         if (FindShort(layout) is { } lacking)
+        {
             return Refill(lacking, layout);
+        }
+
         return layout.Free.Count > 0 ? Replace(layout)?.First : Lend(layout);
     }
 
@@ -45,7 +54,9 @@ public sealed class ZonePlanner(int nodesPerShard)
                         _ => Excess(shard) > 0 && Openings(shards.Where(other => other != shard), outgoing).Any(next => Improves(shard.With(incoming, outgoing), next.Outgoing)),
                     };
                     if (helps)
+                    {
                         return (new ZoneStep(shard.Name, incoming, outgoing), steps);
+                    }
                 }
             }
         }
@@ -61,7 +72,10 @@ public sealed class ZonePlanner(int nodesPerShard)
     private ZoneStep? Refill(ZonedShard lacking, ZoneLayout layout)
     {
         if (layout.Free.MinBy(free => (free.ShardName != lacking.Name, Cost(lacking, free.Node)))?.Node is not { } incoming)
+        {
             return null;
+        }
+
         return (layout.Free.Count == 1 ? Exchange(lacking, incoming, layout) : null) ?? new ZoneStep(lacking.Name, incoming, null);
     }
 
@@ -86,7 +100,9 @@ public sealed class ZonePlanner(int nodesPerShard)
                     Steps: Replace(layout.After(new ZoneStep(shard.Name, null, replica)))?.Steps ?? int.MaxValue))
                 .MinBy(choice => (choice.Excess, choice.Steps));
             if (lacking is not null || best.Excess < Excess(shard) || best.Steps <= StepsMax)
+            {
                 return new ZoneStep(shard.Name, null, best.Replica);
+            }
         }
 
         return null;

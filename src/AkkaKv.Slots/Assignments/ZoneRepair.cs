@@ -56,13 +56,19 @@ internal sealed class ZoneRepair(NodeRoster roster, AssignmentTimes times, IAssi
     {
         var layout = _survey.Read(view, now);
         if (layout != _plan.Layout)
+        {
             _plan = (layout, layout is null ? null : _planner.Next(layout));
+        }
+
         _active = null;
         if (layout is null || _plan.Step is not { } step)
         {
             _ready = null;
             if (layout is null)
+            {
                 return;
+            }
+
             (_begun, _refilled) = (null, null);
             _attempts.Clear();
             return;
@@ -100,7 +106,10 @@ internal sealed class ZoneRepair(NodeRoster roster, AssignmentTimes times, IAssi
         var waitMs = (isLending ? CalmBeforeLendingMs : isUnderWay ? AssignmentTimes.GatherMs : CalmMs) << Math.Min(attempts, DoublingsMax);
         var nodes = concerned.SelectMany(one => one.Members).Append(step.Incoming).OfType<ZonedNode>();
         if (!(now - _ready?.Since >= waitMs + times.StaggerMs) || !nodes.All(node => roster.Nodes[node.Node].IsFresh(now)))
+        {
             return;
+        }
+
         (_attempts[order], _ready) = (attempts + 1, null);
         Order(step, stage, shard, now);
     }
@@ -121,9 +130,14 @@ internal sealed class ZoneRepair(NodeRoster roster, AssignmentTimes times, IAssi
             case Stage.Switch:
                 effects.Log($"To spread the shards over the zones, {step}");
                 if (shard.HasQuorum)
+                {
                     effects.SetMembers(members[0], shard.Name, [.. members.Select(member => member.ToString())]);
+                }
                 else
+                {
                     effects.Assign(step.Outgoing!.Node, "", members);
+                }
+
                 break;
         }
     }

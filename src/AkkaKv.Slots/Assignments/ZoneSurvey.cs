@@ -10,7 +10,10 @@ internal sealed class ZoneSurvey(NodeRoster roster, AssignmentTimes times, IAssi
     {
         _downSince = view.Shards.SelectMany(shard => shard.Replicas).Where(node => node.IsDown).Distinct().ToDictionary(node => node, node => _downSince.GetValueOrDefault(node, now));
         if (!view.IsComplete || !times.IsWarm(now))
+        {
             return null;
+        }
+
         var present = roster.Nodes
             .Where(node => (node.Value.IsAlive(now) || node.Value.IsRestarting(now)) && roster.ConditionOf(node.Key) is not null)
             .OrderBy(node => node.Key.Host, StringComparer.Ordinal).ThenBy(node => node.Key.Port)
@@ -20,7 +23,10 @@ internal sealed class ZoneSurvey(NodeRoster roster, AssignmentTimes times, IAssi
         foreach (var shard in view.Shards)
         {
             if (FindMembers(shard, present[shard.Name], now) is not { } members)
+            {
                 return null;
+            }
+
             shards.Add(new ZonedShard(shard.Name, [.. members.Select(roster.Locate)], roster.QuorumMembers.ContainsKey(shard.Name)));
             free.AddRange(present[shard.Name].Except(members));
         }
@@ -36,7 +42,9 @@ internal sealed class ZoneSurvey(NodeRoster roster, AssignmentTimes times, IAssi
     private List<ShardNode>? FindMembers(Shard shard, IEnumerable<ShardNode> present, long now)
     {
         if (!present.Contains(shard.Master) || !effects.IsWatched(shard.Name) || !roster.KnowsMembers(shard.Name, now))
+        {
             return null;
+        }
 
         // After a handover, the master may not be a quorum member yet.
         var counting = roster.QuorumMembers.GetValueOrDefault(shard.Name);

@@ -41,7 +41,10 @@ internal sealed record BackupOptions(string Program, string[] Parts, int Keys, i
     public int Execute()
     {
         foreach (var part in Parts)
+        {
             Measurements[part](this);
+        }
+
         return 0;
     }
 

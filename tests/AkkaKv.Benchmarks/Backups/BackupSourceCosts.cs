@@ -13,12 +13,18 @@ internal static class BackupSourceCosts
         using var cluster = new LocalProcesses(options.Program, options.BasePort, "--shards", "3", "--set", "akkakv.persistence.save=");
         ClusterState.AwaitOk(cluster.MasterPort(0));
         using (var connection = new RespConnection(cluster.RouterPort))
+        {
             connection.FillNumbered(options.Keys);
+        }
+
         var (table, write) = (new FigureTable(), $"INCR {{{ClusterWriter.Tags[0]}}}");
 
         // The nodes compile the path of a single write during their first seconds of it.
         using (new PingProbe(cluster.MasterPort(0), write))
+        {
             Thread.Sleep(TimeSpan.FromSeconds(10));
+        }
+
         for (var round = 0; round < options.Rounds; round++)
         {
             using var archive = new ScratchArchive();
@@ -38,7 +44,10 @@ internal static class BackupSourceCosts
     public static void MeasureFollower(BackupOptions options)
     {
         if (!RedisBenchmark.CanCompare("redis-benchmark"))
+        {
             return;
+        }
+
         using var master = options.StartNode(options.Keys);
         var table = new FigureTable();
         foreach (var pipeline in (int[])[1, 16])
@@ -49,7 +58,10 @@ internal static class BackupSourceCosts
             {
                 double withReplica;
                 using (StartReplica(options, master))
+                {
                     withReplica = Load();
+                }
+
                 using var archive = new ScratchArchive();
                 using var follower = new ToolProcess(options.Program, "backup", "follow", archive.Path, "--from", $"127.0.0.1:{master.Port}", "--json");
                 follower.AwaitLag();

@@ -12,7 +12,10 @@ internal static class BackupToolCosts
     {
         using var archive = new ScratchArchive();
         using (var source = options.StartNode(options.Keys))
+        {
             ToolProcess.Run(options.Program, "backup", "create", archive.Path, "--from", $"127.0.0.1:{source.Port}");
+        }
+
         var file = new FileInfo(Directory.GetFiles(archive.Path, "*.rdb", SearchOption.AllDirectories).Single());
         string[] peers = [.. ((string[])[Peers.Redis, Peers.Valkey]).Where(peer => RedisBenchmark.CanCompare(peer))];
         var table = new FigureTable();
@@ -69,6 +72,8 @@ internal static class BackupToolCosts
     {
         using var connection = new RespConnection(server.Port);
         if (!connection.Call("INFO keyspace").Contains($"db0:keys={keys},", StringComparison.Ordinal))
+        {
             throw new InvalidOperationException($"{server.Name} does not have {keys} keys.");
+        }
     }
 }

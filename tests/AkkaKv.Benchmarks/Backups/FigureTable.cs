@@ -12,7 +12,10 @@ internal sealed class FigureTable
         Console.WriteLine($"| {heading} | median | least | most |");
         Console.WriteLine("|--|--:|--:|--:|");
         foreach (var row in _figures.GroupBy(figure => figure.Name, figure => figure.Value))
+        {
             Console.WriteLine($"| {row.Key} | {row.Order().ElementAt(row.Count() / 2):F2} | {row.Min():F2} | {row.Max():F2} |");
+        }
+
         Console.WriteLine();
     }
 }

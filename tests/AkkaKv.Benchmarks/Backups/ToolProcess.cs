@@ -31,7 +31,10 @@ internal sealed class ToolProcess : IDisposable
         using var tool = new ToolProcess(program, arguments);
         var peakBytes = 0L;
         while (!tool._process.WaitForExit(50) && tool._time.Elapsed < RunLimit)
+        {
             peakBytes = Math.Max(peakBytes, tool.ReadPeakBytes());
+        }
+
         return tool._process is { HasExited: true, ExitCode: 0 } ? (tool._time.Elapsed, peakBytes) : throw tool.Failure();
     }
 
@@ -42,7 +45,9 @@ internal sealed class ToolProcess : IDisposable
         while (LagsMs.Count() == before)
         {
             if (_process.WaitForExit(50) || _time.Elapsed > RunLimit)
+            {
                 throw Failure();
+            }
         }
     }
 

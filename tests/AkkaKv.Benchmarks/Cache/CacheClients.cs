@@ -54,12 +54,17 @@ internal sealed class CacheClients(int port, int rate, CacheRequests cache)
 
             requests.SetLength(0);
             for (var i = 0; i < due; i++)
+            {
                 cache.Write(requests, Sent + i);
+            }
+
             var before = Stopwatch.GetTimestamp();
             socket.Send(requests.GetBuffer().AsSpan(0, (int)requests.Length));
             Receive(socket, replies, due);
             if (Stopwatch.GetElapsedTime(before) is var took && took > Longest)
+            {
                 Longest = took;
+            }
         }
     }
 
@@ -71,7 +76,10 @@ internal sealed class CacheClients(int port, int rate, CacheRequests cache)
         {
             var requests = new MemoryStream();
             for (var number = 1; number < 20_000; number += 2)
+            {
                 cache.Write(requests, number);
+            }
+
             client.Send(requests.GetBuffer().AsSpan(0, (int)requests.Length));
             Thread.Sleep(duration / 3);
         }
@@ -86,7 +94,9 @@ internal sealed class CacheClients(int port, int rate, CacheRequests cache)
             try
             {
                 if (replica.Receive(bytes) == 0)
+                {
                     return;
+                }
             }
             catch (SocketException)
             {
@@ -113,7 +123,10 @@ internal sealed class CacheClients(int port, int rate, CacheRequests cache)
         {
             var received = socket.Receive(buffer.AsSpan(unread));
             if (received == 0)
+            {
                 throw new IOException("The server closed the connection.");
+            }
+
             var end = unread + received;
             var position = 0;
             while (position < end && scanner.Scan(buffer.AsSpan(0, end), ref position) == ParseStatus.Ok)
@@ -131,10 +144,16 @@ internal sealed class CacheClients(int port, int rate, CacheRequests cache)
     private void Count(ReplyScanner scanner)
     {
         if (CacheRequests.IsWrite(Sent))
+        {
             Refused += scanner.Type == (byte)'-' ? 1 : 0;
+        }
         else if (scanner.IsNull)
+        {
             Misses++;
+        }
         else
+        {
             Hits++;
+        }
     }
 }

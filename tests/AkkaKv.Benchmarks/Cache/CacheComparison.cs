@@ -8,7 +8,10 @@ internal static class CacheComparison
     public static int Execute(CacheOptions options)
     {
         if (!RedisBenchmark.CanCompare("redis-server"))
+        {
             return 2;
+        }
+
         Console.WriteLine($"maxmemory {options.Megabytes} MB, values of {16 * options.Scale} bytes to {16 * options.Scale} KB, {options.Rate:N0} writes and as many reads a second, {options.Duration.TotalSeconds:N0} s in all; AkkaKv / Redis");
         Console.WriteLine();
         Console.WriteLine("| policy | keys | hit rate, % | resident, MB | evicted | refused writes | longest wait, ms |");

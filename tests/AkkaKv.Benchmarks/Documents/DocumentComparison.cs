@@ -35,7 +35,10 @@ internal static class DocumentComparison
     public static int Execute(DocumentOptions options)
     {
         if (!LoadGenerator.CanRun())
+        {
             return 2;
+        }
+
         CompareRates(options);
         Markdown.Header($"{options.Count:N0} documents", "bytes of text", "resident bytes each (`used_memory`)", "resident / text");
         Goal.JsonMemory.Record([MeasureMemory(options, "records", Record), MeasureMemory(options, "arrays of short decimals", Decimals)]);
@@ -72,7 +75,9 @@ internal static class DocumentComparison
                 var batch = new RequestBatch(request.Words, pipeline, request.Keys);
                 var rate = generator.Run(batch, round < 0 ? WarmUpTime : options.RoundTime).Rate * batch.Replies / pipeline;
                 if (round >= 0)
+                {
                     rates[(request, pipeline)].Add(rate);
+                }
             }
         }
 
@@ -84,7 +89,9 @@ internal static class DocumentComparison
         }
 
         foreach (var pairs in Pairs.GroupBy(pair => pair.Goal))
+        {
             pairs.Key.Record(pairs.SelectMany(pair => Pipelines.Select(pipeline => ($"{pair.Measured.Name} -P {pipeline}", Ratio(pair.Measured, pair.Baseline, pipeline).Median))));
+        }
 
         Estimate Ratio(Request measured, Request baseline, int pipeline) => Estimate.Of(rates[(measured, pipeline)].Zip(rates[(baseline, pipeline)], (one, other) => one / other));
     }
@@ -107,7 +114,10 @@ internal static class DocumentComparison
         using var connection = new RespConnection(server.Port);
         var request = $"JSON.SET record:# $ {document}";
         for (var clock = Stopwatch.StartNew(); clock.Elapsed < WarmUpTime * 5;)
+        {
             LoadGenerator.Fill(server.Port, request, RecordsInLarge);
+        }
+
         connection.Call("FLUSHALL SYNC");
         var (usedBefore, residentBefore) = (connection.InfoNumber("memory", "used_memory") ?? 0, server.ResidentBytes);
         LoadGenerator.Fill(server.Port, request, options.Count);

@@ -41,25 +41,39 @@ internal sealed class PipelinedRequests
         _session = _engine.Connect(server, "127.0.0.1:1", "127.0.0.1:2", NowMs);
         var requests = new ArrayBufferWriter<byte>();
         for (var i = 0; i < Pipeline; i++)
+        {
             Write(requests, commands[i % commands.Length].Split(' '));
+        }
+
         _received = requests.WrittenSpan.ToArray();
         ExecuteBatch();
         if (_session.Reply.ErrorCount != 0)
+        {
             throw new InvalidOperationException($"{string.Join(", ", commands)}: the engine answers {Encoding.ASCII.GetString(_session.Reply.LastErrorCode)}.");
+        }
     }
 
     /// <summary>Executes sixteen requests.</summary>
     public void ExecuteBatch()
     {
         foreach (var at in _keysAt)
+        {
             _data.NextKey().CopyTo(_received.AsSpan(at));
+        }
+
         _batch.Clear();
         var status = _parser.Parse(_received, 0, _received.Length, _batch, out _);
         if (status != ParseStatus.Ok || _batch.Count != Pipeline)
+        {
             throw new InvalidOperationException($"The parser answered {status} with {_batch.Count} requests.");
+        }
+
         _engine.LookAhead(_session, _batch, 0);
         for (var i = 0; i < Pipeline; i++)
+        {
             _engine.Execute(_session, _batch[i], NowMs, follows: i > 0);
+        }
+
         _session.Output.Consume(_session.Output.Length);
     }
 
@@ -76,7 +90,10 @@ internal sealed class PipelinedRequests
             };
             target.Write(Encoding.ASCII.GetBytes($"${argument.Length}\r\n"));
             if (word == RandomKey)
+            {
                 _keysAt.Add(target.WrittenCount);
+            }
+
             target.Write(argument);
             target.Write("\r\n"u8);
         }

@@ -27,9 +27,13 @@ internal sealed class FailoverTrials : IDisposable
         _options = options;
         _sentinel = new IPEndPoint(network is null ? IPAddress.Loopback : HostNetwork.Center, options.BasePort + 11);
         if (network is null)
+        {
             _processes.Add(Start(new ProcessStartInfo(options.AkkaKvProgram, ["local", "--base-port", $"{options.BasePort}", "--data-dir", _directory, "--verbose", .. options.Sets])));
+        }
         else
+        {
             _processes.AddRange(HostedTopology.Plan(network, options, _directory).Select(Start));
+        }
     }
 
     /// <summary>Runs the trials and prints them as tables.</summary>
@@ -37,13 +41,24 @@ internal sealed class FailoverTrials : IDisposable
     {
         FailoverKind[] local = [.. options.Kinds.Where(kind => kind != FailoverKind.Cut)];
         if (local.Length > 0)
+        {
             Execute(options with { Kinds = local }, network: null);
+        }
+
         if (local.Length == options.Kinds.Count)
+        {
             return 0;
+        }
+
         if (HostNetwork.WhyUnavailable is { } obstacle)
+        {
             Console.WriteLine($"\ncut is left out: it {obstacle}.");
+        }
         else
+        {
             HostNetwork.Use(network => Execute(options with { Kinds = [FailoverKind.Cut] }, network));
+        }
+
         return 0;
     }
 
@@ -52,9 +67,15 @@ internal sealed class FailoverTrials : IDisposable
         foreach (var process in _processes)
         {
             if (!process.HasExited)
+            {
                 Signal(process.Id, "TERM");
+            }
+
             if (!process.WaitForExit(TimeSpan.FromSeconds(10)))
+            {
                 process.Kill(entireProcessTree: true);
+            }
+
             process.Dispose();
         }
         Directory.Delete(_directory, recursive: true);
@@ -63,9 +84,14 @@ internal sealed class FailoverTrials : IDisposable
     private static void Execute(FailoverOptions options, HostNetwork? network)
     {
         using (var trials = new FailoverTrials(options, network))
+        {
             trials.Run();
+        }
+
         if (options.RedisTrials > 0)
+        {
             RedisTrials.Execute(options, network);
+        }
     }
 
     private void Run()
@@ -77,10 +103,15 @@ internal sealed class FailoverTrials : IDisposable
         {
             var trials = new List<(double GapMs, string Phases)>();
             for (var trial = 1; trial <= _options.Trials; trial++)
+            {
                 trials.Add(Replace(kind, writer));
+            }
+
             GapTable.WriteLine(kind, "AkkaKv", trials);
             if (kind == FailoverKind.Kill)
+            {
                 (_options.IsAsynchronous ? Goal.AsynchronousFailover : Goal.QuorumFailover).Record(Estimate.Of(trials.Select(trial => trial.GapMs)).Median);
+            }
         }
 
         Await("both replicas", () => ReplicasOnline() == 2);
@@ -98,13 +129,19 @@ internal sealed class FailoverTrials : IDisposable
         var seen = Timelines().Count;
         int process;
         using (var connection = new RespConnection(old))
+        {
             process = (int)connection.InfoNumber("server", "process_id")!.Value;
+        }
+
         switch (kind)
         {
             case FailoverKind.Kill:
                 // Avoid the kill program: its start and exit would take processor time from the failover.
                 using (var master = Process.GetProcessById(process))
+                {
                     master.Kill();
+                }
+
                 break;
             case FailoverKind.Stop:
                 Signal(process, "STOP");
@@ -129,13 +166,23 @@ internal sealed class FailoverTrials : IDisposable
 
         // Sentinels take a silence of up to three times down-after for a late answer, and after three of those in a minute they wait longer in every further trial.
         if (kind is FailoverKind.Stop or FailoverKind.Cut)
+        {
             Thread.Sleep(TimeSpan.FromMilliseconds(2.5 * gap));
+        }
+
         if (kind == FailoverKind.Kill)
+        {
             _processes.Add(Start(new ProcessStartInfo(_options.AkkaKvProgram, ["node", Directory.GetFiles(_directory, $"*-{old.Port}.conf").Single(), .. _options.Sets])));
+        }
         else if (kind == FailoverKind.Stop)
+        {
             Signal(process, "CONT");
+        }
         else if (kind == FailoverKind.Cut)
+        {
             HostNetwork.Heal(old.Address);
+        }
+
         return (gap, TimelineAfter(seen)!.Split("ms: ")[^1]);
     }
 
@@ -174,9 +221,14 @@ internal sealed class FailoverTrials : IDisposable
     private void Keep(string? line)
     {
         if (line is null)
+        {
             return;
+        }
+
         lock (_lines)
+        {
             _lines.Add(line);
+        }
     }
 
     private void Await(string what, Func<bool> condition)
@@ -190,7 +242,9 @@ internal sealed class FailoverTrials : IDisposable
                 continue;
             }
             lock (_lines)
+            {
                 throw new TimeoutException($"No sign of {what} within {Limit.TotalSeconds} s. The last lines:\n{string.Join('\n', _lines.TakeLast(30))}");
+            }
         }
     }
 

@@ -46,7 +46,10 @@ internal sealed partial class HostNetwork : IDisposable
             try
             {
                 if (Unshare(NewNetwork) != 0)
+                {
                     throw new InvalidOperationException($"No network namespace: {new Win32Exception(Marshal.GetLastPInvokeError()).Message}");
+                }
+
                 using var network = new HostNetwork();
                 work(network);
             }
@@ -71,7 +74,10 @@ internal sealed partial class HostNetwork : IDisposable
         Run("ip", "link", "add", link, "type", "veth", "peer", "name", "eth0", "netns", $"{keeper.Id}");
         Run("ip", "link", "set", link, "master", Bridge, "up");
         foreach (var command in (string[])["link set lo up", $"address add {address}/24 dev eth0", "link set eth0 up"])
+        {
             Run("nsenter", ["--net", "--target", $"{keeper.Id}", "ip", .. command.Split(' ')]);
+        }
+
         return address;
     }
 
@@ -112,7 +118,9 @@ internal sealed partial class HostNetwork : IDisposable
         var problem = process.StandardError.ReadToEnd();
         process.WaitForExit();
         if (process.ExitCode != 0)
+        {
             throw new InvalidOperationException($"{program} {string.Join(' ', arguments)}: {problem.Trim()}");
+        }
     }
 
     [LibraryImport("libc", EntryPoint = "unshare", SetLastError = true)]

@@ -62,7 +62,10 @@ internal sealed class RedisTrials : IDisposable
         {
             var trials = new List<(double, string)>();
             for (var trial = 1; trial <= options.RedisTrials; trial++)
+            {
                 trials.Add((redis.Replace(kind), ""));
+            }
+
             GapTable.WriteLine(kind, "Redis Sentinel", trials);
         }
     }
@@ -90,9 +93,14 @@ internal sealed class RedisTrials : IDisposable
         var server = _servers[old];
         var before = Stopwatch.GetTimestamp();
         if (kind == FailoverKind.Cut)
+        {
             HostNetwork.Cut(old.Address);
+        }
         else
+        {
             Signal(server, kind == FailoverKind.Kill ? "KILL" : "STOP");
+        }
+
         Await("a write", () => Master() is { } master && Write(master));
         var gap = Stopwatch.GetElapsedTime(before).TotalMilliseconds;
         if (kind == FailoverKind.Kill)
@@ -120,7 +128,10 @@ internal sealed class RedisTrials : IDisposable
         {
             using var client = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true, ReceiveTimeout = ReplyLimitMs };
             if (!client.ConnectAsync(server).Wait(ReplyLimitMs))
+            {
                 return false;
+            }
+
             client.Send("SET key value\r\n"u8);
             var reply = new byte[64];
             return client.Receive(reply) > 0 && reply[0] == '+';
@@ -163,7 +174,10 @@ internal sealed class RedisTrials : IDisposable
         while (!condition())
         {
             if (waiting.Elapsed > Limit)
+            {
                 throw new TimeoutException($"No sign of {what} within {Limit.TotalSeconds} s.");
+            }
+
             Thread.Sleep(2);
         }
     }

@@ -83,7 +83,10 @@ internal sealed class RouterWriter : IDisposable
             {
                 var count = stream.Read(reply, length, reply.Length - length);
                 if (count == 0)
+                {
                     throw new IOException("The router closed the connection.");
+                }
+
                 length += count;
             }
             while (reply[length - 1] != '\n');
@@ -99,7 +102,9 @@ internal sealed class RouterWriter : IDisposable
                 var gap = Stopwatch.GetElapsedTime(_acknowledgedAt, now);
                 _acknowledgedAt = now;
                 if (gap > _longestGap)
+                {
                     _longestGap = gap;
+                }
             }
         }
     }

@@ -18,12 +18,18 @@ internal static class GcPauseProbe
     public static int Execute(FootprintOptions options)
     {
         if (!LoadGenerator.CanRun())
+        {
             return 0;
+        }
+
         Console.WriteLine($"{options.Keys:N0} keys are filled, and then {Connections} connections run for {options.Time.TotalSeconds} s. The quorum's nodes write append-only files and take turns at BGSAVE.");
         Markdown.Header("", "thousand commands/s", "snapshots", "collections", "all pauses, ms", "longest pause, ms");
         var longest = new List<(string, double)>();
         using (var node = ServerProcess.StartAkkaKv(options.AkkaKvProgram, "akkakv.persistence.save="))
+        {
             longest.AddRange(Measure([("single node", node.Port)], options));
+        }
+
         using (var local = new LocalProcesses(options.AkkaKvProgram, options.BasePort))
         {
             var port = local.MasterPort(0);
@@ -52,7 +58,10 @@ internal static class GcPauseProbe
         {
             var saver = step / StepsPerSnapshot % nodes.Length;
             if (nodes.Length > 1 && step % StepsPerSnapshot == 0 && TrySave(nodes[saver].Port))
+            {
                 snapshots[saver]++;
+            }
+
             using var generator = new LoadGenerator(nodes[0].Port, Connections);
             commands += Commands.Length * generator.Run(new RequestBatch(string.Join(';', Commands), pipeline: step % 2 == 0 ? 1 : 4, options.Keys), Step).Requests;
         }

@@ -22,11 +22,17 @@ internal static class IdleCostProbe
         Console.WriteLine($"Averages over {options.Time.TotalSeconds} s, beginning {options.Time.TotalSeconds} s after the start; memory at the end.");
         Markdown.Header("", "processes", "% of a core", "resident, MB", "proportional, MB");
         foreach (var server in servers)
+        {
             Show($"{Peers.Describe(server)}, empty", [costs[server.Id]]);
+        }
+
         Cost[] whole = [.. local.Members.Select(member => costs[member.Id])];
         Show("`akkakv local`", whole);
         foreach (var role in local.Members.GroupBy(member => member.Role, member => costs[member.Id]))
+        {
             Show($"of that: {role.Key}", [.. role]);
+        }
+
         Goal.EmptyNode.Record(costs[node.Id].ResidentMb);
         Goal.LocalProcessor.Record(whole.Sum(cost => cost.Percent));
         Goal.LocalMemory.Record(whole.Sum(cost => cost.ResidentMb));
@@ -42,7 +48,9 @@ internal static class IdleCostProbe
         foreach (var (process, used) in before)
         {
             using (process)
+            {
                 costs[process.Id] = new Cost(100 * (Processes.ProcessorTime(process) - used) / clock.Elapsed, process.WorkingSet64 / Megabyte, ProportionalMb(process.Id));
+            }
         }
 
         return costs;

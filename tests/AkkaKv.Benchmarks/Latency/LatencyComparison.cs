@@ -17,7 +17,10 @@ internal static class LatencyComparison
 
         var hasRedis = RedisBenchmark.IsInstalled("redis-server") && RedisBenchmark.IsInstalled("redis-benchmark");
         if (!hasRedis)
+        {
             Console.WriteLine("redis-server or redis-benchmark is not installed, so there is nothing to compare with.");
+        }
+
         var rate = options.Rate != 0 ? options.Rate : hasRedis ? HalfOfMaximum() : 40_000;
         Console.WriteLine(
             $"GET of random keys with {Dataset.ValueLength}-byte values, {rate:N0} requests/s on {options.Connections} connections for {options.Seconds} s; "
@@ -30,7 +33,9 @@ internal static class LatencyComparison
             // Neither saves while it is measured.
             Measure(() => ServerProcess.StartAkkaKv(options.AkkaKvProgram, "akkakv.persistence.save="), keys, rate, options);
             if (hasRedis)
+            {
                 Measure(() => ServerProcess.StartRedis(), keys, rate, options);
+            }
         }
 
         return 0;

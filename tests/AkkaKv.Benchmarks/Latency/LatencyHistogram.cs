@@ -36,7 +36,9 @@ internal sealed class LatencyHistogram
         {
             left -= _counts[index];
             if (left <= 0)
+            {
                 return Math.Min(EndOf(index), Max);
+            }
         }
 
         return Max;
@@ -45,7 +47,10 @@ internal sealed class LatencyHistogram
     private static int IndexOf(long value)
     {
         if (value < SubCount)
+        {
             return (int)Math.Max(0, value);
+        }
+
         var exponent = BitOperations.Log2((ulong)value) - SubBits;
         return (exponent * SubCount) + (int)(value >> exponent);
     }
@@ -53,7 +58,10 @@ internal sealed class LatencyHistogram
     private static long EndOf(int index)
     {
         if (index < 2 * SubCount)
+        {
             return index;
+        }
+
         var exponent = (index / SubCount) - 1;
         return ((long)((index % SubCount) + SubCount + 1) << exponent) - 1;
     }

@@ -44,7 +44,9 @@ internal sealed class OpenLoopLoad : IDisposable
     public void Dispose()
     {
         foreach (var socket in _sockets)
+        {
             socket.Dispose();
+        }
     }
 
     /// <summary>Runs for a time and returns the latencies.</summary>
@@ -64,11 +66,17 @@ internal sealed class OpenLoopLoad : IDisposable
         {
             var now = Stopwatch.GetTimestamp();
             if (now > giveUpAt)
+            {
                 throw new TimeoutException($"{count - histogram.Count} of {count} requests were not answered in time.");
+            }
+
             // Poll for replies after each send, so that a burst of overdue requests does not delay reading them.
             var due = start + (long)(sent * interval);
             if (sent < count && due <= now)
+            {
                 Send((int)(sent++ % _sockets.Length), due);
+            }
+
             Receive(histogram);
         }
 
@@ -85,17 +93,28 @@ internal sealed class OpenLoopLoad : IDisposable
     private void Receive(LatencyHistogram histogram)
     {
         if (!_poll.Refresh())
+        {
             return;
+        }
+
         for (var number = 0; number < _sockets.Length; number++)
         {
             if (!_poll.IsReadable(number))
+            {
                 continue;
+            }
+
             var bytes = _sockets[number].Receive(_received);
             if (bytes == 0)
+            {
                 throw new IOException("The server closed a connection.");
+            }
+
             var now = Stopwatch.GetTimestamp();
             for (_receivedBytes[number] += bytes; _receivedBytes[number] >= ReplyLength; _receivedBytes[number] -= ReplyLength)
+            {
                 histogram.Add((long)((now - _due[number].Dequeue()) * (1e9 / Stopwatch.Frequency)));
+            }
         }
     }
 }

@@ -18,7 +18,9 @@ internal sealed unsafe partial class SocketPoll
     public bool Refresh()
     {
         fixed (Poll* polls = _polls)
+        {
             return Ask(polls, (nuint)_polls.Length, 0) > 0;
+        }
     }
 
     /// <summary>Whether the socket of that number could be read at the last <see cref="Refresh"/>, or has failed.</summary>

@@ -48,7 +48,9 @@ internal sealed unsafe partial class Epoll : IDisposable
         var entry = stackalloc int[] { events, 0, 0, 0 };
         entry[Stride - 2] = tag;
         if (Control(_handle, operation, (int)socket.Handle, entry) != 0)
+        {
             throw new InvalidOperationException($"epoll_ctl failed: {Marshal.GetLastPInvokeErrorMessage()}");
+        }
     }
 
     [LibraryImport("libc", EntryPoint = "epoll_create1")]

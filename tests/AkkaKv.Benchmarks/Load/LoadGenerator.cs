@@ -42,7 +42,10 @@ internal sealed class LoadGenerator : IDisposable
     public static bool CanRun()
     {
         if (!OperatingSystem.IsLinux())
+        {
             Console.WriteLine("Nothing measured: the load generator needs Linux.");
+        }
+
         return OperatingSystem.IsLinux();
     }
 
@@ -52,9 +55,14 @@ internal sealed class LoadGenerator : IDisposable
         using var generator = new LoadGenerator(port, 1) { _nextRequest = first };
         var pipeline = Math.Clamp(64 * 1024 / request.Length, 1, FillPipeline);
         if (count >= pipeline)
+        {
             generator.Run(new RequestBatch(request, pipeline, keys: 0), TimeSpan.MaxValue, count);
+        }
+
         if (count % pipeline > 0)
+        {
             generator.Run(new RequestBatch(request, (int)(count % pipeline), keys: 0), TimeSpan.Zero);
+        }
     }
 
     /// <summary>Sends one batch at least, and more until either limit is reached, and awaits all replies.</summary>
@@ -68,26 +76,42 @@ internal sealed class LoadGenerator : IDisposable
         var (processorBefore, began) = (ThreadTime.Nanoseconds(), Stopwatch.GetTimestamp());
         var (inFlight, now) = (0, began);
         for (; inFlight < _clients.Length && batchesLeft-- > 0; inFlight++)
+        {
             Begin(_clients[inFlight], batch, Stopwatch.GetTimestamp());
+        }
+
         while (inFlight > 0)
         {
             var ready = _epoll.Wait(timeoutMs: 1000);
             if (ready == 0 && Stopwatch.GetElapsedTime(now) > ReplyLimit)
+            {
                 throw new TimeoutException($"The server has not answered for {ReplyLimit.TotalSeconds} s.");
+            }
+
             for (var i = 0; i < ready; i++)
             {
                 var client = _clients[_epoll.TagAt(i)];
                 if (client.HasUnsent)
+                {
                     Send(client, batch);
+                }
+
                 var replies = client.Replies.Count(_input.AsSpan(0, Checked(Epoll.Receive(client.Socket, _input))));
                 if (replies == 0 || (client.RepliesLeft -= replies) > 0)
+                {
                     continue;
+                }
+
                 now = Stopwatch.GetTimestamp();
                 latencies.Add((long)Stopwatch.GetElapsedTime(client.Began, now).TotalNanoseconds);
                 if (batchesLeft-- > 0 && Stopwatch.GetElapsedTime(began, now) < time)
+                {
                     Begin(client, batch, now);
+                }
                 else
+                {
                     inFlight--;
+                }
             }
         }
 
@@ -98,7 +122,10 @@ internal sealed class LoadGenerator : IDisposable
     public void Dispose()
     {
         foreach (var client in _clients)
+        {
             client.Socket.Dispose();
+        }
+
         _epoll.Dispose();
     }
 
@@ -117,7 +144,10 @@ internal sealed class LoadGenerator : IDisposable
         client.SentBytes += Checked(Epoll.Send(client.Socket, bytes[client.SentBytes..]));
         var hasUnsent = client.SentBytes < bytes.Length;
         if (hasUnsent != client.HasUnsent)
+        {
             _epoll.WatchOutput(client.Socket, client.Tag, hasUnsent);
+        }
+
         client.HasUnsent = hasUnsent;
     }
 

@@ -23,23 +23,38 @@ internal sealed class ReplyCounter
             if (skip == 0)
             {
                 if (type == 0)
+                {
                     (type, number) = (bytes[at++], 0);
+                }
+
                 if (type is not ((byte)'+' or (byte)':' or (byte)'$' or (byte)'*'))
+                {
                     throw Refusal(bytes[(at - 1)..]);
+                }
 
                 // Only a length is used. A minus sign sorts below the digits, so that of nil comes out negative.
                 for (; at < bytes.Length && bytes[at] != '\n'; at++)
                 {
                     if (bytes[at] != '\r')
+                    {
                         number = (number * 10) + bytes[at] - '0';
+                    }
                 }
 
                 if (at++ == bytes.Length)
+                {
                     break;
+                }
+
                 if (type == '$')
+                {
                     skip = number >= 0 ? number + 2 : throw Refusal("nil"u8);
+                }
                 else if (type == '*')
+                {
                     values += number > 0 ? number : throw Refusal("an empty array"u8);
+                }
+
                 type = 0;
             }
 
@@ -47,7 +62,9 @@ internal sealed class ReplyCounter
             at += skipped;
             skip -= skipped;
             if (skip == 0 && --values == 0)
+            {
                 (values, replies) = (1, replies + 1);
+            }
         }
 
         (_type, _number, _bytesToSkip, _valuesLeft) = (type, number, skip, values);

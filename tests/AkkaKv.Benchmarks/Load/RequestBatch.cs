@@ -26,7 +26,10 @@ internal sealed class RequestBatch
         _bytes = Encoding.ASCII.GetBytes(string.Concat(Enumerable.Repeat(encoded, pipeline)));
         var offsets = new List<int>();
         for (var at = 0; (at = Array.IndexOf(_bytes, (byte)'#', at)) >= 0; at++)
+        {
             offsets.Add(at);
+        }
+
         _offsets = [.. offsets];
     }
 

@@ -25,7 +25,9 @@ internal static class RdbComparison
         for (var round = 0; round < options.Rounds; round++)
         {
             foreach (var server in servers)
+            {
                 Measure(server, table);
+            }
         }
 
         Console.WriteLine(
@@ -49,7 +51,10 @@ internal static class RdbComparison
             while (connection.InfoNumber("persistence", "rdb_bgsave_in_progress") != 0)
             {
                 if (Stopwatch.GetElapsedTime(start) > SaveLimit)
+                {
                     throw new TimeoutException($"BGSAVE of {server.Name} took longer than {SaveLimit}.");
+                }
+
                 Thread.Sleep(2);
             }
 

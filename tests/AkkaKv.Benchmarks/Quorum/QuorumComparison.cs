@@ -23,14 +23,19 @@ internal static class QuorumComparison
     public static int Execute(QuorumOptions options)
     {
         if (!LoadGenerator.CanRun())
+        {
             return 0;
+        }
+
         List<Figures> quorum = [], asynchronous = [], redis = [];
         for (var round = 0; round < options.Rounds; round++)
         {
             quorum.AddRange(MeasureLocal(options));
             asynchronous.AddRange(MeasureLocal(options, "--set", "akkakv.replication.quorum.nodes="));
             if (RedisBenchmark.IsInstalled("redis-server"))
+            {
                 redis.AddRange(MeasureRedis(options));
+            }
         }
 
         Console.WriteLine($"Requests a second / µs of processor time for one on all three nodes; medians of {options.Rounds * Parts} samples.");
@@ -66,7 +71,10 @@ internal static class QuorumComparison
 
         // A single client makes the most acknowledgements, and leaves .NET a processor for optimising their code.
         using (var single = new LoadGenerator(port, 1))
+        {
             single.Run(new RequestBatch(RateTest.Set, 1, Keys), options.WarmUp);
+        }
+
         var figures = new List<Figures>();
         foreach (var (row, (_, request, clients, pipeline)) in Rows.Index())
         {
@@ -102,12 +110,16 @@ internal static class QuorumComparison
                 using var connection = new RespConnection(port);
                 connection.Call("SET", "key", "value");
                 if (connection.Call("WAIT", "2", "1000") == ":2")
+                {
                     return;
+                }
             }
             catch (Exception exception) when (exception is SocketException or IOException or InvalidOperationException)
             {
                 if (waiting.Elapsed > TimeSpan.FromSeconds(60))
+                {
                     throw new TimeoutException($"Port {port} did not serve with two replicas: {exception.Message}", exception);
+                }
             }
 
             Thread.Sleep(50);

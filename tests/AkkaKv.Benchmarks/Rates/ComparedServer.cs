@@ -59,7 +59,10 @@ internal sealed class ComparedServer : IDisposable
     {
         using var connection = new RespConnection(_server.Port);
         if (!connection.Serves(test.Command))
+        {
             return "not served";
+        }
+
         if (_test is not { Effect: DataEffect.None } || test.Effect != DataEffect.None || _test.Fill != test.Fill)
         {
             connection.Call("FLUSHALL SYNC");
@@ -67,11 +70,17 @@ internal sealed class ComparedServer : IDisposable
         }
 
         if (test.Command == "EVALSHA")
+        {
             connection.Call("SCRIPT", "LOAD", RateTest.Script);
+        }
+
         var isFirst = _test is null;
         _test = test;
         if (Side == ComparisonRole.Garnet && !test.IsLarge && IsTooSlow())
+        {
             return $"more than {TooSlowMicroseconds} µs for a request";
+        }
+
         _generator?.Dispose();
         _generator = new LoadGenerator(_server.Port, test.Connections);
         WarmUp(isFirst);
@@ -106,7 +115,9 @@ internal sealed class ComparedServer : IDisposable
 
         // Code that runs once for a batch gets hot soonest without pipelining.
         if (isFirst)
+        {
             LoadFor(_options.WarmUp * 5, [1]);
+        }
 
         // One quiet pass may be only the delay before .NET begins to count calls.
         for (var (pass, quiet) = (0, 0); pass < WarmUpPassesMax && quiet < 2; pass++)
@@ -123,7 +134,9 @@ internal sealed class ComparedServer : IDisposable
         foreach (var batch in pipelines.Select(Batch))
         {
             for (var left = time / pipelines.Length; left > TimeSpan.Zero; RestoreData())
+            {
                 left -= TimeSpan.FromSeconds(Run(_generator!, batch, left).Seconds);
+            }
         }
     }
 
@@ -160,7 +173,10 @@ internal sealed class ComparedServer : IDisposable
         var result = generator.Run(batch, time, shrinks ? Math.Min(requestsMax, _added - _removed) : requestsMax);
         var used = SettledProcessorTime() - before;
         if (shrinks)
+        {
             _removed += result.Requests;
+        }
+
         return new Sample(
             result.Seconds, result.Rate, used.TotalMicroseconds / result.Requests, result.GeneratorLoad,
             result.Latencies.Percentile(0.5) / 1e6, result.Latencies.Percentile(0.99) / 1e6, result.Latencies.Max / 1e6);

@@ -57,6 +57,8 @@ internal static class NoOpServer
 
         var unsent = replies.AsSpan(0, input.AsSpan(0, received).Count((byte)'*') * Reply.Length);
         while (!unsent.IsEmpty && Epoll.Send(socket, unsent) is >= 0 and var sent)
+        {
             unsent = unsent[sent..];
+        }
     }
 }

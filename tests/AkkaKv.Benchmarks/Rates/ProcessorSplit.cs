@@ -34,14 +34,19 @@ internal sealed partial class ProcessorSplit
     {
         var mask = new byte[MaskBytes];
         foreach (var processor in processors)
+        {
             mask[processor / 8] |= (byte)(1 << (processor % 8));
+        }
+
         Check(SetAffinity(CallingThread, MaskBytes, mask));
     }
 
     private static void Check(int result)
     {
         if (result != 0)
+        {
             throw new InvalidOperationException($"Processors cannot be assigned ({Marshal.GetLastPInvokeErrorMessage()}); use --shared.");
+        }
     }
 
     [LibraryImport("libc", EntryPoint = "sched_getaffinity", SetLastError = true)]

@@ -12,7 +12,10 @@ internal static class RateComparison
     public static int Execute(SideBySideOptions options)
     {
         if (!LoadGenerator.CanRun())
+        {
             return 0;
+        }
+
         var (contenders, cases, leftOut) = (new List<ComparedServer>(), new List<RateCase>(), new List<string>());
         var failures = new List<string>();
         try
@@ -20,7 +23,10 @@ internal static class RateComparison
             var split = options.SharesProcessors ? null : new ProcessorSplit();
             split?.MoveToServers();
             foreach (var (side, server) in Start(options))
+            {
                 contenders.Add(new ComparedServer(side, server, options));
+            }
+
             split?.MoveToGenerator();
             foreach (var test in options.Tests)
             {
@@ -43,7 +49,10 @@ internal static class RateComparison
 
         new RateTables(contenders, cases, options).Print();
         if (leftOut.Count > 0)
+        {
             Console.WriteLine($"\nLeft out: {string.Join("; ", leftOut)}.");
+        }
+
         failures.ForEach(failure => Console.WriteLine($"\nFailed: {failure}"));
         RecordGoals(cases.FindAll(one => !one.Test.IsLarge));
         return failures.Count == 0 ? 0 : 1;
@@ -71,15 +80,29 @@ internal static class RateComparison
 
         yield return (ComparisonRole.Ours, ServerProcess.StartAkkaKv(options.AkkaKvProgram, "akkakv.persistence.save="));
         if (options.Before.Length > 0)
+        {
             yield return (ComparisonRole.Before, ServerProcess.StartAkkaKv(options.Before, "akkakv.persistence.save="));
+        }
+
         if (options.Peers.Contains("redis") && Peers.IsAvailable(Peers.Redis))
+        {
             yield return (ComparisonRole.Peer, ServerProcess.StartPeer(Peers.Redis));
+        }
+
         if (options.Peers.Contains("valkey") && Peers.IsAvailable(Peers.Valkey))
+        {
             yield return (ComparisonRole.Peer, ServerProcess.StartPeer(Peers.Valkey));
+        }
+
         if (options.Peers.Contains("garnet") && Peers.IsAvailable(options.Garnet))
+        {
             yield return (ComparisonRole.Garnet, ServerProcess.StartGarnet(options.Garnet));
+        }
+
         if (options.Peers.Contains("floor"))
+        {
             yield return (ComparisonRole.Floor, ServerProcess.StartFloor());
+        }
     }
 
     private static List<ComparedServer> Prepare(List<ComparedServer> contenders, RateTest test, List<string> leftOut)
@@ -88,9 +111,13 @@ internal static class RateComparison
         foreach (var contender in contenders)
         {
             if (contender.Prepare(test) is { } reason)
+            {
                 leftOut.Add($"{test.Name} on {contender.Name} ({reason})");
+            }
             else
+            {
                 ready.Add(contender);
+            }
         }
 
         return ready;
@@ -106,14 +133,18 @@ internal static class RateComparison
             // In a fixed order each server would always inherit the same neighbour's caches.
             Random.Shared.Shuffle(order);
             foreach (var series in order)
+            {
                 series.Rounds.Add(series.Server.Measure(pipeline));
+            }
         }
 
         Console.Error.WriteLine($"{test.Name} -P {pipeline}: {string.Join(", ", all.Select(series => $"{series.Server.Name} {RateTables.Figures(series)}"))}");
         foreach (var (server, samples) in all)
         {
             if ((server.CompilerTime - compiledBefore[server]).TotalSeconds / samples.Sum(sample => sample.Seconds) is > CompilingShareMax and var share)
+            {
                 Console.Error.WriteLine($"{server.Name} still compiled code for {share:P0} of that time; raise --warm-up-ms.");
+            }
         }
 
         return new RateCase(test, pipeline, all);

@@ -19,7 +19,10 @@ internal sealed class RateTables(List<ComparedServer> contenders, List<RateCase>
             † The server was busy less than {Series.Saturated * 100:F0} % of the time, so the load generator or the machine limited its rate.
             """);
         if (!options.SharesProcessors && contenders.Any(contender => contender.Side == ComparisonRole.Garnet))
+        {
             Console.WriteLine("Garnet serves from several threads; on a machine with few processors, judge it with --shared.");
+        }
+
         var columns = RatioColumns().Where(column => cases.Any(one => column.Ratio(one) is not null)).ToArray();
         foreach (var depth in cases.GroupBy(one => one.Pipeline))
         {
@@ -32,7 +35,9 @@ internal sealed class RateTables(List<ComparedServer> contenders, List<RateCase>
         }
 
         if (options.ShowsDetails)
+        {
             PrintDetails();
+        }
     }
 
     private IEnumerable<(string Title, Func<RateCase, Estimate?> Ratio)> RatioColumns()
@@ -43,7 +48,9 @@ internal sealed class RateTables(List<ComparedServer> contenders, List<RateCase>
         yield return ("time / best peer", one => one.ProcessorOver(ComparisonRole.Peer));
         yield return ("rate / Garnet", one => one.RateOver(ComparisonRole.Garnet));
         if (options.Tests.Any(test => test.IsLarge))
+        {
             yield return ("p99 / best peer", one => one.CostOver(ComparisonRole.Peer, sample => sample.P99Ms));
+        }
     }
 
     private void PrintDetails()
@@ -53,7 +60,9 @@ internal sealed class RateTables(List<ComparedServer> contenders, List<RateCase>
         foreach (var one in cases)
         {
             foreach (var series in one.Series)
+            {
                 Markdown.Row([$"{one.Test.Name} -P {one.Pipeline}", series.Server.Name, .. figures.Select(figure => $"{series.Median(figure):F2}")]);
+            }
         }
     }
 }

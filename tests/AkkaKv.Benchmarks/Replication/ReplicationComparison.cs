@@ -8,7 +8,10 @@ internal static class ReplicationComparison
     public static int Execute(ReplicationOptions options)
     {
         if (!RedisBenchmark.CanCompare("redis-server", "redis-benchmark"))
+        {
             return 0;
+        }
+
         var table = new ComparisonTable();
         for (var round = 0; round < options.Rounds; round++)
         {

@@ -117,7 +117,10 @@ internal sealed class ReplicationTrial : IDisposable
         while (!condition())
         {
             if (Stopwatch.GetElapsedTime(start) > Limit)
+            {
                 throw new TimeoutException($"A replica was not where it should be after {Limit}.");
+            }
+
             Thread.Sleep(5);
         }
     }

@@ -27,19 +27,27 @@ internal static class SnapshotReader
         {
             var count = socket.Receive(buffer.AsSpan(filled));
             if (count == 0)
+            {
                 throw new InvalidOperationException("The master closed the connection before the end of its snapshot.");
+            }
+
             var received = buffer.AsSpan(0, filled += count);
             if (endMark is null)
             {
                 var mark = received.IndexOf("$EOF:"u8) + 5;
                 if (mark < 5 || received.Length < mark + EndMarkLength)
+                {
                     continue;
+                }
+
                 endMark = received.Slice(mark, EndMarkLength).ToArray();
                 received = received[(mark + EndMarkLength)..];
             }
 
             if (received.IndexOf(endMark) >= 0)
+            {
                 return;
+            }
 
             // The mark may come in two pieces.
             var rest = received[^Math.Min(EndMarkLength - 1, received.Length)..];

@@ -52,7 +52,10 @@ internal sealed record Goal(string What, double Limit, bool IsMinimum = false)
     {
         var sorted = cases.Where(one => double.IsFinite(one.Value)).OrderBy(one => one.Value).ToArray();
         if (sorted.Length == 0)
+        {
             return;
+        }
+
         var met = sorted.Count(one => IsMetBy(one.Value));
         Write(
             $"{sorted[0].Value:F2} ({sorted[0].Name}) to {sorted[^1].Value:F2} ({sorted[^1].Name})",
@@ -64,6 +67,8 @@ internal sealed record Goal(string What, double Limit, bool IsMinimum = false)
     private void Write(string measured, string verdict)
     {
         if (Environment.GetEnvironmentVariable(FileVariable) is { } file)
+        {
             File.AppendAllLines(file, [$"{RowStart} {measured} | {verdict} |"]);
+        }
     }
 }

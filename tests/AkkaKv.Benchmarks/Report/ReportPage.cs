@@ -25,7 +25,10 @@ internal sealed class ReportPage
         using var digest = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         digest.AppendData(Encoding.UTF8.GetBytes($"{Setup}{options.IsSmoke}"));
         foreach (var file in Directory.GetFiles(program, "akkakv*", new EnumerationOptions { MatchCasing = MatchCasing.CaseInsensitive }).Order())
+        {
             digest.AppendData(File.ReadAllBytes(file));
+        }
+
         _directory = Directory.CreateDirectory(Path.Combine(ReportOptions.KeptDirectory, Convert.ToHexStringLower(digest.GetCurrentHash())[..12])).FullName;
     }
 
@@ -38,7 +41,9 @@ internal sealed class ReportPage
     public void Keep(Section section, SectionResult result)
     {
         if (result.IsComplete || Kept(section) is not { IsComplete: true })
+        {
             File.WriteAllText(FileOf(section), JsonSerializer.Serialize(result));
+        }
     }
 
     public void Write()
@@ -49,14 +54,20 @@ internal sealed class ReportPage
             .Replace("{{setup}}", Setup + (_options.IsSmoke ? "\n- **A trial at tiny sizes: the figures mean nothing.**" : ""))
             .Replace("{{goals}}", string.Join('\n', Goal.All.Select(goal => goal.RowIn(goals))));
         foreach (var section in Section.All)
+        {
             page.Replace("{{" + section.Name + "}}", TextOf(section));
+        }
+
         File.WriteAllText(_options.Output, page.ToString());
     }
 
     private static string VersionOf(string peer)
     {
         if (Peers.Find(peer) is null)
+        {
             return $"{peer} (not installed)";
+        }
+
         using var server = peer == Peers.Garnet ? ServerProcess.StartGarnet(peer) : ServerProcess.StartPeer(peer);
         return Peers.Describe(server);
     }

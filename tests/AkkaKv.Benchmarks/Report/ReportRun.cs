@@ -10,7 +10,10 @@ internal static class ReportRun
     public static int Execute(ReportOptions options)
     {
         if (!LoadGenerator.CanRun())
+        {
             return 2;
+        }
+
         using var interruption = new CancellationTokenSource();
         using PosixSignalRegistration onInterrupt = Catch(PosixSignal.SIGINT), onTermination = Catch(PosixSignal.SIGTERM);
         var page = new ReportPage(options);
@@ -24,17 +27,26 @@ internal static class ReportRun
             Console.WriteLine($"\n[{began:mm\\:ss}] {index + 1} of {due.Length}, {section.Name}: {section.Command(options.IsSmoke)}");
             var result = SectionProcess.Run(section, options, interruption.Token);
             if (interruption.IsCancellationRequested)
+            {
                 break;
+            }
+
             page.Keep(section, result);
             page.Write();
             if (result.IsComplete)
+            {
                 missing.Remove(section);
+            }
+
             Console.WriteLine(string.Join('\n', result.Goals.Append($"{section.Name} {(result.IsComplete ? "finished" : "FAILED")} after {(clock.Elapsed - began).TotalSeconds:F0} s.")));
         }
 
         Console.WriteLine($"\n{options.Output} is written.");
         if (missing.Count > 0)
+        {
             Console.WriteLine($"Not finished: {string.Join(',', missing.Select(section => section.Name))}. Run the report again to measure them.");
+        }
+
         return missing.Count == 0 ? 0 : 1;
 
         PosixSignalRegistration Catch(PosixSignal signal) => PosixSignalRegistration.Create(signal, context =>

@@ -47,7 +47,9 @@ internal static class SectionProcess
         foreach (var program in RedisPrograms)
         {
             if (Peers.Find(program + Peers.RedisSuffix) is { } path)
+            {
                 File.CreateSymbolicLink(Path.Combine(directory, program), path);
+            }
         }
     }
 

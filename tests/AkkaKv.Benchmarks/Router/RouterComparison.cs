@@ -17,10 +17,15 @@ internal static class RouterComparison
     public static int Execute(RouterOptions options)
     {
         if (!RedisBenchmark.CanCompare("redis-benchmark"))
+        {
             return 0;
+        }
+
         using var topology = new LocalProcesses(options.AkkaKvProgram, options.BasePort, "--replicas", "0");
         using (var master = new RespConnection(topology.MasterPort(0)))
+        {
             master.FillNumbered(BenchmarkTest.KeySpace);
+        }
 
         Console.WriteLine(
             $"redis-benchmark with 50 clients, one master. Medians of {options.Rounds} rounds in turn on {Environment.ProcessorCount} processors; "

@@ -29,7 +29,9 @@ internal sealed class SampleIndex : IDisposable
     {
         _connection.Call("FT.CREATE docs PREFIX 1 doc: SCHEMA tag TAG number NUMERIC text TEXT");
         while (!_connection.Call("FT.INFO docs").Contains("indexing :0", StringComparison.Ordinal))
+        {
             Thread.Sleep(20);
+        }
     }
 
     public void Call(string request) => _connection.Call(request);
@@ -40,7 +42,9 @@ internal sealed class SampleIndex : IDisposable
         (_, reply) =>
         {
             if (!reply.StartsWith($":{Matches} ", StringComparison.Ordinal))
+            {
                 throw new InvalidOperationException($"A query did not match {Matches} documents: {reply}");
+            }
         });
 
     /// <summary>Microseconds for an HSET that changes all fields of a document.</summary>

@@ -45,13 +45,18 @@ internal static class SearchProbe
         index.Call("FT.CREATE warm PREFIX 1 warm: SCHEMA tag TAG number NUMERIC text TEXT");
         index.Call("FT.INFO warm");
         foreach (var (_, request) in LongQueries)
+        {
             index.Call(request.Replace(" docs ", " warm ", StringComparison.Ordinal));
+        }
 
         Markdown.Header($"{index.Count:N0} documents", "ms", "longest PING meanwhile, ms");
         List<(string, double)> stalls = [Stall("building the index", index.Build)];
         index.Call("FT.DROPINDEX warm DD");
         foreach (var (name, request) in LongQueries)
+        {
             stalls.Add(Stall(name, () => index.Call(request)));
+        }
+
         Goal.QueryStall.Record(stalls);
 
         (string, double) Stall(string name, Action work)

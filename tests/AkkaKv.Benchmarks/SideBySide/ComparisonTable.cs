@@ -13,7 +13,10 @@ internal sealed class ComparisonTable
     {
         var row = _rows.Find(row => row.What == what);
         if (row is null)
+        {
             _rows.Add(row = new Row(what, [], []));
+        }
+
         (server.IsOurs ? row.Ours : row.Theirs).Add(value);
     }
 
@@ -34,7 +37,10 @@ internal sealed class ComparisonTable
     private static double Median(List<double> values)
     {
         if (values.Count == 0)
+        {
             return double.NaN;
+        }
+
         var sorted = values.Order().ToArray();
         return (sorted[(sorted.Length - 1) / 2] + sorted[sorted.Length / 2]) / 2;
     }

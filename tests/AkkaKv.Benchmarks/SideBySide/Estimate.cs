@@ -27,7 +27,10 @@ internal sealed record Estimate(double Median, double Low, double High)
         {
             exactly *= (double)(rounds - count) / (count + 1);
             if ((atMost += exactly) > 0.025)
+            {
                 return count;
+            }
+
             count++;
         }
     }

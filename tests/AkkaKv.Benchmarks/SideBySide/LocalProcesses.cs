@@ -24,9 +24,15 @@ internal sealed class LocalProcesses : IDisposable
         while (_parent.StandardOutput.ReadLine() is { } line)
         {
             if (line.Split(' ', StringSplitOptions.RemoveEmptyEntries) is [("router" or "master" or "replica" or "sentinel") and var role, _, _, var id, ..])
+            {
                 _children.Add((role, int.Parse(id, CultureInfo.InvariantCulture)));
+            }
+
             if (!line.StartsWith("Ready after", StringComparison.Ordinal))
+            {
                 continue;
+            }
+
             _ = _parent.StandardOutput.ReadToEndAsync();
             return;
         }

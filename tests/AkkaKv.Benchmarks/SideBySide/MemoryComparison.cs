@@ -36,12 +36,17 @@ internal static class MemoryComparison
         Markdown.Header(["resident bytes each (`used_memory`)", .. OnEach(starts, Peers.Describe), "resident, ours / best peer"]);
         var ratios = new List<(string, double)>();
         foreach (var kind in Kinds.Where(kind => options.Kinds.Contains(kind.Name)))
+        {
             ratios.Add((kind.Name, Show($"{options.Count:N0} {kind.What}", OnEach(starts, server => MeasureItems(server, kind, options.Count)))));
+        }
+
         Goal.BytesPerKey.Record(ratios);
         if (options.Kinds.Contains("connections"))
         {
             foreach (var count in options.Connections)
+            {
                 Show($"{count:N0} idle connections", OnEach(starts, server => IdleConnections.Measure(server, count)));
+            }
         }
 
         return 0;
@@ -65,7 +70,10 @@ internal static class MemoryComparison
     {
         using var connection = new RespConnection(server.Port);
         for (var clock = Stopwatch.StartNew(); clock.Elapsed < WarmUpTime / (server.IsOurs ? 1 : 10);)
+        {
             kind.Fill(connection, WarmUpItems);
+        }
+
         connection.Call("FLUSHALL SYNC");
         var (usedBefore, residentBefore) = (connection.InfoNumber("memory", "used_memory") ?? 0, server.ResidentBytes);
         kind.Fill(connection, count);
@@ -81,7 +89,9 @@ internal static class MemoryComparison
     {
         request.Add("HSET"u8).Add($"hash:{number:D12}");
         for (var field = 1; field <= 5; field++)
+        {
             request.Add($"field{field}").Add($"{field}{number:D15}");
+        }
     });
 
     private static void FillSortedSet(RespConnection connection, int count)

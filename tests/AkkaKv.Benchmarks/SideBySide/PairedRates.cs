@@ -17,7 +17,10 @@ internal sealed record PairedRates(double First, double Second, string Ratio)
         (T First, T Second) Round(int round)
         {
             if (round % 2 == 0)
+            {
                 return (first(), second());
+            }
+
             var early = second();
             return (first(), early);
         }

@@ -26,7 +26,10 @@ internal static class Peers
     public static bool IsAvailable(string program)
     {
         if (Find(program) is not null)
+        {
             return true;
+        }
+
         Console.WriteLine($"{program} is left out: it is not installed.");
         return false;
     }
@@ -35,12 +38,17 @@ internal static class Peers
     public static string Describe(ServerProcess server)
     {
         if (server.IsOurs)
+        {
             return "AkkaKv";
+        }
+
         using var connection = new RespConnection(server.Port);
         foreach (var (name, field) in Products)
         {
             if (connection.InfoText("server", field) is { } version)
+            {
                 return $"{name} {version}";
+            }
         }
 
         return server.Name;

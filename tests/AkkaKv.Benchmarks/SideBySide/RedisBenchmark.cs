@@ -13,7 +13,10 @@ internal static class RedisBenchmark
     {
         var missing = programs.Where(program => !IsInstalled(program)).ToArray();
         if (missing.Length > 0)
+        {
             Console.WriteLine($"Nothing compared: {string.Join(" and ", missing)} not installed.");
+        }
+
         return missing.Length == 0;
     }
 

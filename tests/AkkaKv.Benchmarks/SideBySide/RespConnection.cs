@@ -105,11 +105,20 @@ internal sealed class RespConnection : IDisposable
     {
         var line = ReadLine();
         if (line.StartsWith('-'))
+        {
             throw new InvalidOperationException($"The server answered {line}");
+        }
+
         if (line.StartsWith('*') && line != "*-1")
+        {
             return string.Join(' ', Enumerable.Range(0, int.Parse(line.AsSpan(1), CultureInfo.InvariantCulture)).Select(_ => ReadReply()));
+        }
+
         if (!line.StartsWith('$') || line == "$-1")
+        {
             return line;
+        }
+
         var content = new byte[int.Parse(line.AsSpan(1), CultureInfo.InvariantCulture) + 2];
         _stream.ReadExactly(content);
         return Encoding.UTF8.GetString(content.AsSpan(0, content.Length - 2));
@@ -121,9 +130,14 @@ internal sealed class RespConnection : IDisposable
         for (var next = _stream.ReadByte(); next != '\n'; next = _stream.ReadByte())
         {
             if (next < 0)
+            {
                 throw new IOException("The server closed the connection.");
+            }
+
             if (next != '\r')
+            {
                 line.Append((char)next);
+            }
         }
 
         return line.ToString();

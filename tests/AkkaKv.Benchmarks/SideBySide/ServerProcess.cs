@@ -118,9 +118,14 @@ internal sealed class ServerProcess : IDisposable
         {
             var before = CompilerTime;
             for (var clock = Stopwatch.StartNew(); clock.Elapsed < period;)
+            {
                 requests();
+            }
+
             if (count > 0 && CompilerTime - before < period / 250)
+            {
                 return;
+            }
         }
     }
 
@@ -130,7 +135,9 @@ internal sealed class ServerProcess : IDisposable
         End();
         _process.Dispose();
         if (Directory.Exists(_directory))
+        {
             Directory.Delete(_directory, recursive: true);
+        }
     }
 
     private static int FreePort()
@@ -144,7 +151,10 @@ internal sealed class ServerProcess : IDisposable
     {
         _process = new Process { StartInfo = new ProcessStartInfo(_program) { RedirectStandardOutput = true, RedirectStandardError = true } };
         foreach (var argument in _arguments)
+        {
             _process.StartInfo.ArgumentList.Add(argument);
+        }
+
         // Drain the server's output so that it never blocks on a full pipe, and keep it for reporting a failed start.
         _process.OutputDataReceived += (_, line) => Keep(line.Data);
         _process.ErrorDataReceived += (_, line) => Keep(line.Data);
@@ -169,7 +179,10 @@ internal sealed class ServerProcess : IDisposable
     private void End()
     {
         if (_process.HasExited)
+        {
             return;
+        }
+
         _process.Kill(entireProcessTree: true);
         _process.WaitForExit();
     }
@@ -188,7 +201,10 @@ internal sealed class ServerProcess : IDisposable
             catch (Exception exception) when (exception is SocketException or IOException || exception.Message.Contains("LOADING", StringComparison.Ordinal))
             {
                 if (_process.HasExited || waiting.Elapsed > StartLimit)
+                {
                     throw new InvalidOperationException($"{Name} did not answer on port {Port}:\n{LastLines()}", exception);
+                }
+
                 Thread.Sleep(1);
             }
         }
@@ -197,18 +213,25 @@ internal sealed class ServerProcess : IDisposable
     private void Keep(string? line)
     {
         if (line == null)
+        {
             return;
+        }
+
         lock (_lastLines)
         {
             _lastLines.Enqueue(line);
             if (_lastLines.Count > 20)
+            {
                 _lastLines.Dequeue();
+            }
         }
     }
 
     private string LastLines()
     {
         lock (_lastLines)
+        {
             return string.Join('\n', _lastLines);
+        }
     }
 }

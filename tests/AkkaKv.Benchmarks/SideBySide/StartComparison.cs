@@ -11,9 +11,15 @@ internal static class StartComparison
         for (var round = 0; round < options.Rounds; round++)
         {
             using (var node = ServerProcess.StartAkkaKv(options.AkkaKvProgram))
+            {
                 Add(table, ours, node);
+            }
+
             if (!hasRedis)
+            {
                 continue;
+            }
+
             using var redis = ServerProcess.StartRedis();
             Add(table, theirs, redis);
         }

@@ -16,7 +16,10 @@ internal static class ClusterState
         while (Objection(port) is { } objection)
         {
             if (waiting.Elapsed > Patience)
+            {
                 throw new TimeoutException($"The cluster of port {port} did not serve: {objection}");
+            }
+
             Thread.Sleep(50);
         }
     }
@@ -27,7 +30,10 @@ internal static class ClusterState
         {
             using var connection = new RespConnection(port);
             if (!connection.Call("CLUSTER INFO").Contains("cluster_state:ok", StringComparison.Ordinal))
+            {
                 return "its state is not ok";
+            }
+
             connection.Call("DEL", $"{{{ClusterWriter.Tags[0]}}}");
             return null;
         }

@@ -41,7 +41,10 @@ internal sealed class ClusterWriter(int firstPort) : IDisposable
         _isEnding = true;
         _thread!.Join();
         if (_failure is not null)
+        {
             throw new InvalidOperationException($"A client of the cluster got an error: {_failure.Message}", _failure);
+        }
+
         _waits.Sort();
         return (_waits[^1], _waits[(int)(_waits.Count * 0.999)]);
     }
@@ -49,7 +52,9 @@ internal sealed class ClusterWriter(int firstPort) : IDisposable
     public void Dispose()
     {
         foreach (var connection in _connections.Values)
+        {
             connection.Dispose();
+        }
     }
 
     /// <summary>Finds a hash tag for each of the first <paramref name="slots"/> slots.</summary>
@@ -60,7 +65,9 @@ internal sealed class ClusterWriter(int firstPort) : IDisposable
         {
             var tag = number.ToString(CultureInfo.InvariantCulture);
             if (KeySlot.Of(System.Text.Encoding.ASCII.GetBytes(tag)) is var slot && slot < slots && tags[slot] is null)
+            {
                 (tags[slot], found) = (tag, found + 1);
+            }
         }
 
         return tags;
@@ -86,7 +93,10 @@ internal sealed class ClusterWriter(int firstPort) : IDisposable
             try
             {
                 if (asks)
+                {
                     ConnectionTo(port).Call("ASKING");
+                }
+
                 ConnectionTo(port).Call("SET", $"{{{Tags[slot]}}}:probe", "1");
                 return;
             }
@@ -95,7 +105,9 @@ internal sealed class ClusterWriter(int firstPort) : IDisposable
                 port = int.Parse(answer.Message.AsSpan(answer.Message.LastIndexOf(':') + 1), CultureInfo.InvariantCulture);
                 asks = answer.Message.Contains("-ASK ", StringComparison.Ordinal);
                 if (!asks)
+                {
                     _homes[slot] = port;
+                }
             }
             catch (InvalidOperationException answer) when (answer.Message.Contains("TRYAGAIN", StringComparison.Ordinal))
             {
@@ -107,7 +119,10 @@ internal sealed class ClusterWriter(int firstPort) : IDisposable
     private RespConnection ConnectionTo(int port)
     {
         if (!_connections.TryGetValue(port, out var connection))
+        {
             _connections[port] = connection = new RespConnection(port);
+        }
+
         return connection;
     }
 }

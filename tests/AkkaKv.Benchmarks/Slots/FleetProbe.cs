@@ -22,12 +22,17 @@ internal static class FleetProbe
         {
             router.FillNumbered(Keys);
             if (router.Call("DBSIZE") is var count && count != $":{Keys}")
+            {
                 throw new InvalidOperationException($"{Keys} keys were written, and DBSIZE says {count}.");
+            }
         }
 
         ShowRest(topology, options);
         if (options.Nodes > 1)
+        {
             ShowFailovers(topology, options);
+        }
+
         return 0;
     }
 
@@ -50,9 +55,14 @@ internal static class FleetProbe
         Console.WriteLine("| at rest | % of a core | resident, MB |");
         Console.WriteLine("|---|---|---|");
         foreach (var (index, role) in Roles.Index())
+        {
             Console.WriteLine($"| a {role} | {Percent(index):F1} | {topology.Average(role, process => process.WorkingSet64) / (1 << 20):F0} |");
+        }
+
         if (options.Shards == 100)
+        {
             Goal.Sentinel.Record(Percent(Array.IndexOf(Roles, "sentinel")));
+        }
 
         double Percent(int role) => 100 * Estimate.Of(shares.Select(share => share[role])).Median;
 

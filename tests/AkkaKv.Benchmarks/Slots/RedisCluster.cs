@@ -18,7 +18,10 @@ internal sealed class RedisCluster : IDisposable
         try
         {
             while (_masters.Count < count)
+            {
                 _masters.Add(ServerProcess.StartRedis("--cluster-enabled", "yes", "--cluster-port", $"{basePort + _masters.Count + 1}"));
+            }
+
             Manage(["create", .. _masters.Select(master => $"127.0.0.1:{master.Port}")]);
             _masters.ForEach(master => ClusterState.AwaitOk(master.Port));
         }
@@ -38,7 +41,9 @@ internal sealed class RedisCluster : IDisposable
         using var process = Process.Start(new ProcessStartInfo("redis-cli", ["--cluster", .. arguments, "--cluster-yes"]) { RedirectStandardOutput = true })!;
         var output = process.StandardOutput.ReadToEndAsync();
         if (!process.WaitForExit(Patience) || process.ExitCode != 0)
+        {
             throw new InvalidOperationException($"redis-cli --cluster {arguments[0]} failed: {output.Result}");
+        }
     }
 
     public void Dispose() => _masters.ForEach(master => master.Dispose());

@@ -32,7 +32,10 @@ internal static class ShardsComparison
     public static int Execute(ShardsOptions options)
     {
         if (!RedisBenchmark.CanCompare("redis-benchmark"))
+        {
             return 0;
+        }
+
         using var one = options.Start(1, options.BasePort);
         using var several = options.Start(options.Shards, options.BasePort + LocalProcesses.ShardOffset);
         var hasRedis = options.Keys >= KeysPerShard && options.Shards >= RedisMastersMin && RedisBenchmark.IsInstalled("redis-server") && RedisBenchmark.IsInstalled("redis-cli");

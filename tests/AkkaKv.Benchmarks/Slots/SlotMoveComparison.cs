@@ -16,7 +16,9 @@ internal static class SlotMoveComparison
         {
             ours.Add(MeasureLocal(options));
             if (RedisBenchmark.IsInstalled("redis-server"))
+            {
                 redis.Add(MeasureRedis(options));
+            }
         }
 
         Console.WriteLine($"{MovingSlots} slots with {options.Keys:N0} {(options.IsOneHash ? "fields of one hash" : "keys")} of 32 bytes move while one client writes to them; medians of {options.Rounds} rounds in turn on {Environment.ProcessorCount} processors.");
@@ -26,7 +28,9 @@ internal static class SlotMoveComparison
         foreach (var (name, figures) in new[] { ("akkakv", ours), ("redis-server", redis) })
         {
             if (figures.Count > 0)
+            {
                 Console.WriteLine($"| {name} | {Median(figures, one => one.Seconds):F1} s | {Median(figures, one => one.Longest):F0} ms | {Median(figures, one => one.P999):F1} ms | {Median(figures, one => one.LongestBefore):F0} ms |");
+            }
         }
 
         return 0;
@@ -43,7 +47,9 @@ internal static class SlotMoveComparison
             using var target = new RespConnection(to);
             source.Call("CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", "0", $"{MovingSlots - 1}", "NODE", target.Call("CLUSTER MYID"));
             while (IsOwner(source, from))
+            {
                 Thread.Sleep(10);
+            }
         });
     }
 

@@ -29,7 +29,9 @@ internal sealed class ClusteredVectors
         {
             var (direction, weight) = (cluster[part], weights[part]);
             for (var index = 0; index < vector.Length; index++)
+            {
                 vector[index] += weight * direction[index];
+            }
         }
 
         return vector;
@@ -40,7 +42,10 @@ internal sealed class ClusteredVectors
     {
         var numbers = new float[count];
         for (var index = 0; index < count; index++)
+        {
             numbers[index] = (_random.NextSingle() - _random.NextSingle()) * MathF.Sqrt(6) * deviation;
+        }
+
         return numbers;
     }
 }

@@ -31,7 +31,10 @@ internal static class VectorComparison
             VectorServer[] ours = index is null ? [set] : [set, index];
             VectorServer[] all = [redis, .. ours];
             foreach (var contestant in all)
+            {
                 contestant.Build(vectors);
+            }
+
             redis.ChooseEf(redis.Scan());
             var truth = set.Scan();
             foreach (var contestant in ours)
@@ -42,7 +45,10 @@ internal static class VectorComparison
 
             var rates = Enumerable.Range(0, options.Rounds).Select(_ => all.ToDictionary(contestant => contestant, contestant => contestant.MeasureRate())).ToList();
             foreach (var contestant in all)
+            {
                 Markdown.Row([$"{dimensions} dimensions", .. contestant.Cells, Markdown.Number(Estimate.Of(rates.Select(round => round[contestant])).Median)]);
+            }
+
             foreach (var contestant in ours)
             {
                 var (build, resident) = (contestant.BuildSeconds / redis.BuildSeconds, contestant.Resident / redis.Resident);
@@ -51,7 +57,9 @@ internal static class VectorComparison
                 rateRatios.Add(($"{contestant.Command}, {dimensions}", rate.Median));
                 costRatios.Add(($"time for {contestant.Command}, {dimensions}", build));
                 if (contestant == set)
+                {
                     costRatios.Add(($"memory, {dimensions}", resident));
+                }
             }
         }
 

@@ -53,7 +53,9 @@ internal abstract class VectorServer(ServerProcess server, float[][] queries) : 
             Ask((request, query) => WriteQuery(request, query, _ef), (index, reply) => found += reply.Split(' ').Count(truth[index].Contains));
             _recall = found / (double)truth.Sum(names => names.Length);
             if (_recall >= RecallGoal || _ef >= EfMax)
+            {
                 return;
+            }
         }
     }
 

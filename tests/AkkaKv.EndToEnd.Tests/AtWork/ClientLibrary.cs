@@ -43,11 +43,20 @@ public sealed record ClientLibrary(string Name, string Program, string Script, p
     public string? WhyMissing()
     {
         if (Probe.Length == 0)
+        {
             return NodeScripts.WhyMissing();
+        }
+
         if (Folder is null)
+        {
             return "needs the source tree, which is not above the tests' binaries";
+        }
+
         if (!File.Exists(Program) && Programs.WhyMissing(Program) is { } missing)
+        {
             return missing;
+        }
+
         return TestProcess.RunAsync(Program, Probe).GetAwaiter().GetResult().ExitCode == 0 ? null : $"needs {Name} for {Program}, which this machine does not have";
     }
 
@@ -81,7 +90,9 @@ public sealed record ClientLibrary(string Name, string Program, string Script, p
         for (DirectoryInfo? directory = new(AppContext.BaseDirectory); directory is not null; directory = directory.Parent)
         {
             if (File.Exists(Path.Combine(directory.FullName, "clients-at-work", "at_work.py")))
+            {
                 return directory.FullName;
+            }
         }
 
         return null;

@@ -59,7 +59,10 @@ public sealed class ClusterCounter : IAsyncDisposable
             patience);
         List<(string, bool)> incidents = [];
         while (_incidents.TryDequeue(out (string, bool) incident))
+        {
             incidents.Add(incident);
+        }
+
         return incidents;
     }
 
@@ -95,7 +98,10 @@ public sealed class ClusterCounter : IAsyncDisposable
             }
 
             if (count != counts[key] + 1)
+            {
                 _incidents.Enqueue(($"{count} came after {counts[key]}", count <= counts[key]));
+            }
+
             counts[key] = count;
             Interlocked.Increment(ref _answeredInARow);
         }

@@ -31,7 +31,10 @@ public sealed class LibrariesOfShardsTests(ITestOutputHelper output) : IAsyncLif
     public async Task DisposeAsync()
     {
         foreach (ClusterCounter counter in _counters)
+        {
             await counter.DisposeAsync();
+        }
+
         _processes.ForEach(process => process.Dispose());
         _cluster.Dispose();
     }
@@ -83,9 +86,13 @@ public sealed class LibrariesOfShardsTests(ITestOutputHelper output) : IAsyncLif
         foreach (ClientLibrary library in libraries)
         {
             if (library.WhyMissing() is { } reason)
+            {
                 output.WriteLine($"Without {library.Name}: {reason}");
+            }
             else
+            {
                 yield return library;
+            }
         }
     }
 

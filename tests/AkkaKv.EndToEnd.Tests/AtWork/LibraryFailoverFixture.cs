@@ -33,11 +33,17 @@ public sealed class LibraryFailoverFixture : IAsyncLifetime
     {
         // A class whose tests are all skipped is set up nevertheless.
         if (WhyOff is not null)
+        {
             return;
+        }
+
         ClientLibrary[] libraries = [.. ClientLibrary.All.Where(library => library.WhyMissing() is null)];
         _cluster = await LocalCluster.StartAsync();
         foreach (int port in _cluster.DataPorts)
+        {
             await RespConnection.OnceAsync(port, "ACL", "SETUSER", "app", "on", ">few", "~app:*", "+get");
+        }
+
         foreach (ClientLibrary library in libraries)
         {
             _programs[(library.Name, "router")] = library.Start("router", [_cluster.RouterPort]);
@@ -63,7 +69,10 @@ public sealed class LibraryFailoverFixture : IAsyncLifetime
     public void AssertWentOn(string library, string way)
     {
         if (!_failures.TryGetValue((library, way), out string? failure))
+        {
             return;
+        }
+
         string output = _programs.GetValueOrDefault((library, way))?.Output ?? "";
         Assert.Fail($"{failure}\n{string.Join('\n', output.Split('\n').Where(line => line.Contains("rror", StringComparison.Ordinal) || line.Contains("missing", StringComparison.Ordinal)).TakeLast(20))}\n{output[Math.Max(0, output.Length - 1500)..]}");
     }
@@ -72,9 +81,15 @@ public sealed class LibraryFailoverFixture : IAsyncLifetime
     public async Task DisposeAsync()
     {
         foreach (StackExchangeJobRunner one in _stackExchange.Values)
+        {
             await one.DisposeAsync();
+        }
+
         foreach (TestProcess program in _programs.Values.Concat(_restarted))
+        {
             program.Dispose();
+        }
+
         _cluster?.Dispose();
     }
 
@@ -86,9 +101,14 @@ public sealed class LibraryFailoverFixture : IAsyncLifetime
         {
             string? wrong = await _stackExchange[way].GoesOnAsync(Patience);
             if (kind == "planned" && wrong is not null)
+            {
                 Fail(("StackExchange.Redis", way), $"after change {round} {wrong}");
+            }
+
             if (kind == "crash")
+            {
                 _stackExchange[way].Forget();
+            }
         }
         catch (TimeoutException e)
         {
@@ -100,13 +120,17 @@ public sealed class LibraryFailoverFixture : IAsyncLifetime
     {
         string after = round == 0 ? "at first" : $"after its master was {Changes[round - 1].Name}";
         if (await ClientLibrary.GoOnAsync(program.Value, round, kind, Patience) is { } failure)
+        {
             Fail(program.Key, $"{after} {failure}");
+        }
     }));
 
     private void Fail((string Library, string Way) program, string why)
     {
         lock (_failures)
+        {
             _failures.TryAdd(program, why);
+        }
     }
 
     private async Task ChangeMasterAsync(string change)
@@ -129,9 +153,13 @@ public sealed class LibraryFailoverFixture : IAsyncLifetime
 
         await _cluster.MasterOtherThanAsync(old);
         if (change == "frozen")
+        {
             TestProcess.Signal(process, "CONT");
+        }
         else if (change is "killed" or "stopped")
+        {
             await StartAgainAsync(old, process);
+        }
     }
 
     /// <summary>The old process locks the directory until it exits, so the start may need a retry. Until then the old process also answers as a replica.</summary>
@@ -143,7 +171,10 @@ public sealed class LibraryFailoverFixture : IAsyncLifetime
             async () =>
             {
                 if (_restarted[^1].HasEnded)
+                {
                     _restarted.Add(_cluster.StartAgain(port));
+                }
+
                 return await LocalCluster.ProcessIdAsync(port) != former && await RespConnection.InfoAsync(port, "replication", "role") == "slave";
             },
             Patience);
@@ -159,12 +190,18 @@ public sealed class LibraryFailoverFixture : IAsyncLifetime
             {
                 using RespConnection client = await RespConnection.OpenAsync(_cluster.RouterPort);
                 if ((await client.CallAsync("AUTH", "app", "few")).Text != "OK")
+                {
                     continue;
+                }
+
                 while (!end.IsCancellationRequested)
                 {
                     AkkaKv.Protocol.RespValue reply = await client.CallAsync("GET", "secret");
                     if (reply.Kind != AkkaKv.Protocol.RespKind.Error)
+                    {
                         GrownRights.Add(reply.Text);
+                    }
+
                     await pace.WaitForNextTickAsync(CancellationToken.None);
                 }
             }

@@ -67,7 +67,9 @@ public sealed class StackExchangeJobRunner : IAsyncDisposable
     private bool HasDoneAfter(long job)
     {
         lock (_added)
+        {
             return _done.Exists(number => number > job);
+        }
     }
 
     private async Task WorkAsync()
@@ -80,19 +82,26 @@ public sealed class StackExchangeJobRunner : IAsyncDisposable
             {
                 await _database.ListRightPushAsync(_queue, number);
                 lock (_added)
+                {
                     _added.Add(number);
+                }
+
                 RedisValue taken = await _database.ListLeftPopAsync(_queue);
                 lock (_added)
                 {
                     if (!taken.IsNull)
+                    {
                         _done.Add(long.Parse(taken.ToString(), CultureInfo.InvariantCulture));
+                    }
                 }
             }
             catch (Exception e) when (e is RedisException or TimeoutException)
             {
                 // A change of master may fail this one request, but no others.
                 lock (_added)
+                {
                     _errors.Add($"{DateTime.UtcNow:HH:mm:ss.fff} job {number}: {e.Message}");
+                }
             }
         }
     }

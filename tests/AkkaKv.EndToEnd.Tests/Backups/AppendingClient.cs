@@ -61,7 +61,9 @@ internal sealed class AppendingClient : IDisposable
             var isAcknowledged = (await connection.CallAsync("RPUSH", ListOf(number), $"{number}")).Kind == RespKind.Integer;
             _successesInARow = isAcknowledged ? _successesInARow + 1 : 0;
             if (isAcknowledged)
+            {
                 _acknowledged.Add((number, DateTimeOffset.UtcNow));
+            }
         }
     }
 }

@@ -23,7 +23,9 @@ internal sealed class CopyLoad : IDisposable
     {
         _timers = [.. ports.Select(_ => new PeriodicTimer(TimeSpan.FromMilliseconds(10)))];
         for (var index = 0; index < ports.Count; index++)
+        {
             _ = WriteAsync(ports[index], _timers[index], new Random(index), crossesSlots);
+        }
     }
 
     public Task MoreWritesAsync()
@@ -45,10 +47,16 @@ internal sealed class CopyLoad : IDisposable
                 {
                     var (group, number) = (crossesSlots ? $"{random.Next(30)}:" : $"{{{random.Next(30)}}}", $"{random.Next(1000)}");
                     foreach (var write in Writes)
+                    {
                         await connection.SendAsync(write.Replace("#", group, StringComparison.Ordinal).Replace("%", number, StringComparison.Ordinal).Split(' '));
+                    }
+
                     var isAccepted = !(await connection.ReceiveAsync()).IsError;
                     for (var left = Writes.Length - 1; left > 0; left--)
+                    {
                         await connection.ReceiveAsync();
+                    }
+
                     Interlocked.Add(ref _rounds, isAccepted ? 1 : 0);
                 }
             }

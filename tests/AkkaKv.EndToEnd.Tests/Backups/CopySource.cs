@@ -24,10 +24,15 @@ internal sealed class CopySource(Peer peer) : IDisposable
     public async Task StartClusterAsync(int replicas = 0)
     {
         for (var node = 0; node < 3 * (1 + replicas); node++)
+        {
             await StartServerAsync("--cluster-enabled", "yes", "--cluster-config-file", $"nodes-{node}.conf", "--cluster-port", $"{FreePorts.One()}", "--cluster-node-timeout", replicas > 0 ? "3000" : "15000");
+        }
+
         await RunClusterToolAsync(["create", .. Ports.Select(port => $"127.0.0.1:{port}"), "--cluster-replicas", $"{replicas}"]);
         foreach (var port in Ports)
+        {
             await Eventually.TrueAsync("the cluster", async () => (await RespConnection.OnceAsync(port, "CLUSTER", "INFO")).Text.Contains("cluster_state:ok", StringComparison.Ordinal));
+        }
     }
 
     /// <summary>Starts a master, a replica and a sentinel, and returns the sentinel's port.</summary>
@@ -57,7 +62,10 @@ internal sealed class CopySource(Peer peer) : IDisposable
     public void Dispose()
     {
         foreach (var process in _processes.Values)
+        {
             process.Dispose();
+        }
+
         _directory.Dispose();
     }
 

@@ -96,7 +96,9 @@ public sealed class CopyTests : IDisposable
             try
             {
                 if (await RespConnection.InfoAsync(port, "replication", "role") == "master")
+                {
                     masters.Add(port);
+                }
             }
             catch (System.Net.Sockets.SocketException)
             {

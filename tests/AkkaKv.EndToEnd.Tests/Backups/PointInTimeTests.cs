@@ -24,7 +24,10 @@ public sealed class PointInTimeTests
         using var target = await LocalCluster.StartShardsAsync(2, replicas: 0);
         var report = await JobProcess.ResultAsync(store.Variables, "restore", Archive, "--to", $"127.0.0.1:{target.RouterPort}", "--at", $"{time:O}");
         foreach (var client in clients)
+        {
             await client.AssertRestoredAsync(target.RouterPort, time, (bool)report["is_ordered"]!);
+        }
+
         Assert.Empty((await RespConnection.OnceAsync(target.RouterPort, "KEYS", "akkakv:*")).Items);
     }
 

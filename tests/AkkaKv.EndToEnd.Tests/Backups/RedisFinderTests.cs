@@ -31,7 +31,9 @@ public sealed class RedisFinderTests : IDisposable
         var master = await StartPairAsync(server);
         ClusterFinder[] finders = [FinderAt(_port), FinderAt(_port + 1)];
         foreach (var finder in finders)
+        {
             Assert.Equal(_port, Assert.Single((await FindAsync(finder)).Masters).Address.Port);
+        }
 
         await CallAsync(_port + 1, "CONFIG", "SET", "masterauth", "keeps-it-from-following-the-stranger");
         master.Kill();
@@ -41,7 +43,9 @@ public sealed class RedisFinderTests : IDisposable
         await CallAsync(_port + 1, "REPLICAOF", "NO", "ONE");
 
         foreach (var finder in finders)
+        {
             Assert.Equal(_port + 1, Assert.Single((await FindAsync(finder)).Masters).Address.Port);
+        }
     }
 
     [RequiresProgram(Peer.Redis70Server)]
@@ -55,7 +59,9 @@ public sealed class RedisFinderTests : IDisposable
 
         // A search does not wait long for other servers once it has the master.
         for (var search = 0; search < 10; search++)
+        {
             await FindAsync(finder);
+        }
 
         master.Kill();
         await master.EndAsync();

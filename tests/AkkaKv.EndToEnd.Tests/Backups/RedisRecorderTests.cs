@@ -32,7 +32,10 @@ public sealed class RedisRecorderTests : IDisposable
         var port = await source.StartServerAsync("--repl-diskless-sync", isDiskless);
         using var client = await RespConnection.OpenAsync(port);
         if (server != Peer.Redis70Server)
+        {
             await CallAsync(port, "HSETEX", "hash", "EX", "1000", "FIELDS", "1", "field", "value");
+        }
+
         await FollowAsync(port);
 
         await client.CallAsync("INCR", "counter");

@@ -61,7 +61,10 @@ public sealed class S3StoreTests(ITestOutputHelper output)
             await foreach (ReadOnlyMemory<byte> piece in (await ArchiveReader.OpenAsync(_loop, store, default)).ReadBaseAsync(upload.ChainId, default))
             {
                 if (copy.Length == 0)
+                {
                     server.Restart();
+                }
+
                 copy.Write(piece.Span);
             }
 
@@ -86,7 +89,9 @@ public sealed class S3StoreTests(ITestOutputHelper output)
         BackupException failure = await Assert.ThrowsAsync<BackupException>(async () =>
         {
             while (true)
+            {
                 Assert.NotEqual(0, await download.ReadAsync(bytes, default).WaitAsync(Eventually.DefaultDeadline));
+            }
         });
         Assert.True(failure.IsTransient);
     }
@@ -130,7 +135,10 @@ public sealed class S3StoreTests(ITestOutputHelper output)
         await upload.WriteAsync(part, default);
         Assert.Null(await store.OpenAsync("a/b/large", 0, default));
         for (int attempt = 0; attempt < 2; attempt++)
+        {
             await upload.CompleteAsync(new byte[] { 7 }, default);
+        }
+
         using (IDownload download = (await store.OpenAsync("a/b/large", part.Length - 1, default))!)
         {
             byte[] end = new byte[2];

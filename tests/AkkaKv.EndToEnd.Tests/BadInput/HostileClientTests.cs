@@ -67,7 +67,10 @@ public sealed class HostileClientTests(HostileClientTests.NodeUnderTest victim) 
             var garbage = new byte[random.Next(1, 20_000)];
             random.NextBytes(garbage);
             if (seed % 2 == 0)
+            {
                 garbage[0] = (byte)"*$+-:\r\n\0"[random.Next(8)];
+            }
+
             using RespConnection client = await victim.Node.ConnectAsync();
             try
             {
@@ -109,7 +112,9 @@ public sealed class HostileClientTests(HostileClientTests.NodeUnderTest victim) 
             using RespConnection client = await victim.Node.ConnectAsync();
             await client.SendRawAsync(request.AsMemory(0, length));
             if (length % 2 == 0)
+            {
                 client.CloseSending();
+            }
         }
         await Eventually.TrueAsync("all connections gone", async () => await victim.ConnectedClientsAsync() <= clients);
         Assert.True((await victim.Node.CallAsync("GET", "victim:half")).IsNull);
@@ -127,7 +132,9 @@ public sealed class HostileClientTests(HostileClientTests.NodeUnderTest victim) 
         try
         {
             for (var request = 0; request < 1000; request++)
+            {
                 await client.SendAsync("GET", "victim:large");
+            }
         }
         catch (IOException)
         {

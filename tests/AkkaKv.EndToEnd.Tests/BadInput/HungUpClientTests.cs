@@ -56,7 +56,9 @@ public sealed class HungUpClientTests(HungUpClientTests.Nodes nodes) : IClassFix
 
                 // Otherwise the end of the stream arrives together with the request.
                 if (round % 2 == 0)
+                {
                     await AwaitClientsAsync(nodes, "blocked_clients:1");
+                }
             }
 
             await AwaitClientsAsync(nodes, "connected_clients:1");

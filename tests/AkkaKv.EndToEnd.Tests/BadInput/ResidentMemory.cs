@@ -10,7 +10,10 @@ internal static class ResidentMemory
     {
         string file = $"/proc/{processId}/status";
         if (!File.Exists(file))
+        {
             return 0;
+        }
+
         string line = File.ReadLines(file).Single(line => line.StartsWith("VmRSS:", StringComparison.Ordinal));
         return long.Parse(line["VmRSS:".Length..].Replace("kB", "", StringComparison.Ordinal), CultureInfo.InvariantCulture) * 1024;
     }

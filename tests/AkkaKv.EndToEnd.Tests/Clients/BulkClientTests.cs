@@ -15,7 +15,9 @@ public sealed class BulkClientTests
         byte[] request = Encoding.ASCII.GetBytes("*2\r\n$4\r\nINCR\r\n$1\r\nn\r\n");
         byte[] all = new byte[request.Length * Requests];
         for (int i = 0; i < Requests; i++)
+        {
             request.CopyTo(all, i * request.Length);
+        }
 
         Task sending = bulk.SendRawAsync(all);
         Task<bool> answers = Task.Run(async () =>
@@ -23,7 +25,9 @@ public sealed class BulkClientTests
             for (int i = 1; i <= Requests; i++)
             {
                 if ((await bulk.ReceiveAsync()).Integer != i)
+                {
                     return false;
+                }
             }
 
             return true;
@@ -31,7 +35,10 @@ public sealed class BulkClientTests
 
         var seen = new HashSet<string>();
         while (!answers.IsCompleted)
+        {
             seen.Add((await other.CallAsync("GET", "n")).Text);
+        }
+
         await sending;
         Assert.True(await answers, "The replies are those of the requests, in their order.");
         Assert.InRange(seen.Count, 10, int.MaxValue);

@@ -123,10 +123,16 @@ public abstract class HandshakeTests(ISharedServer server)
     {
         using RespConnection client = await RespConnection.OpenAsync(server.Port);
         foreach (string request in requests)
+        {
             await client.SendAsync(request.Split(' '));
+        }
+
         List<RespValue> replies = [];
         foreach (string _ in requests)
+        {
             replies.Add(await client.ReceiveAsync());
+        }
+
         RespValue alive = await client.CallAsync("PING", "alive");
         Assert.Equal("alive", alive.Items.Count == 2 ? alive[1].Text : alive.Text);
         return replies;

@@ -21,7 +21,10 @@ public sealed class MigrationEndToEndTests
         using DataNode node = await DataNode.StartAsync();
         using RedisPeer redis = await RedisPeer.StartAsync();
         foreach (string[] command in Values)
+        {
             await node.CallAsync(command);
+        }
+
         await node.CallAsync("PEXPIRE", "list", "100000");
         string[] keys = [.. Values.Select(command => command[1])];
         string digest = (await node.CallAsync(["DEBUG", "DIGEST-VALUE", .. keys])).ToString();

@@ -25,7 +25,9 @@ internal sealed class NRedisStackModules(IDatabase database, RedisProtocol proto
     private static async Task CopyInChunksAsync(Func<long, Task<Tuple<long, byte[]>>> scan, Func<long, byte[], Task<bool>> load)
     {
         for (Tuple<long, byte[]> part = await scan(0); part.Item1 != 0; part = await scan(part.Item1))
+        {
             Assert.True(await load(part.Item1, part.Item2));
+        }
     }
 
     /// <summary>The keys of one family share a slot, because some commands take several.</summary>
@@ -121,7 +123,10 @@ internal sealed class NRedisStackModules(IDatabase database, RedisProtocol proto
     {
         (string monday, string tuesday, string sum, string estimated) = (Key("cms", "monday"), Key("cms", "tuesday"), Key("cms", "sum"), Key("cms", "estimated"));
         foreach (string key in (string[])[monday, tuesday, sum])
+        {
             Assert.True(await sketches.InitByDimAsync(key, width: 500, depth: 4));
+        }
+
         AssertItems(await sketches.IncrByAsync(monday, [new("tea", 4), new("milk", 1)]), 4, 1);
         Assert.Equal(2, await sketches.IncrByAsync(tuesday, "tea", 2));
         Assert.True(await sketches.MergeAsync(sum, 2, [monday, tuesday], [1, 10]));

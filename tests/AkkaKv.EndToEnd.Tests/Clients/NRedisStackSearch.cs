@@ -103,7 +103,10 @@ internal sealed class NRedisStackSearch(IDatabase database, string prefix)
         Assert.True(await _search.AliasDelAsync(alias));
         Assert.True(await _search.DropIndexAsync(_index, dd: true));
         foreach (Product product in Products)
+        {
             Assert.False(await database.KeyExistsAsync(prefix + product.Name));
+        }
+
         await AssertRefusedAsync("Unknown index name", () => _search.InfoAsync(_index));
     }
 
@@ -113,7 +116,10 @@ internal sealed class NRedisStackSearch(IDatabase database, string prefix)
             .AddFlatVectorField(new FieldName("$.Embedding", "embedding"), VectorType.FLOAT32, 2, VectorDistanceMetric.EuclideanDistance);
         Assert.True(await _search.CreateAsync(_index, new FTCreateParams().On(IndexDataType.JSON).Prefix(prefix), schema));
         foreach (Product product in Products)
+        {
             Assert.True(await database.JSON().SetAsync(prefix + product.Name, "$", product));
+        }
+
         Assert.Equal(
             ["""{"Name":"rug","Title":"red rug","Kind":"textile","Price":50,"Stock":7,"Shop":"12.5,41.9","Embedding":[4,4]}"""],
             (await _search.SearchAsync(_index, new Query("@kind:{textile}"))).ToJson());

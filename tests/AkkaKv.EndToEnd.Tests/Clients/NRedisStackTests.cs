@@ -20,7 +20,10 @@ public abstract class NRedisStackTests(ISharedServer server)
         Task<Tuple<RedisKey, RedisValue>?> first = database.BLPopAsync("{nrs}:list", 20);
         await Eventually.TrueAsync("a waiting client", async () => (await RespConnection.InfoAsync(server.Port, "clients", "blocked_clients")) == "1");
         using (ConnectionMultiplexer other = await ConnectAsync())
+        {
             await other.GetDatabase().ListRightPushAsync("{nrs}:list", ["a", "b", "c"]);
+        }
+
         Assert.Equal(Tuple.Create<RedisKey, RedisValue>("{nrs}:list", "a"), await first);
         Assert.Equal("c", await database.BLMoveAsync("{nrs}:list", "{nrs}:other", ListSide.Right, ListSide.Left, 1));
         Tuple<RedisKey, List<RedisValue>>? popped = await database.BLMPopAsync(1, ["{nrs}:none", "{nrs}:list"], ListSide.Left, count: 5);

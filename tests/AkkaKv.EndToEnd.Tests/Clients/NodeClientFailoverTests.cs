@@ -14,7 +14,10 @@ public sealed class NodeClientFailoverTests(SharedCluster shared)
         using TestProcess client = NodeScripts.Start(script, [SharedCluster.Failovers, .. shared.Cluster.SentinelPorts.Cast<object>()]);
         await client.LineAsync($"0: writing to {await shared.Cluster.MasterPortAsync()}");
         for (int failover = 1; failover <= SharedCluster.Failovers; failover++)
+        {
             await client.LineAsync($"{failover}: writing to {await shared.FailOverAsync()}");
+        }
+
         Assert.Equal(0, await client.EndAsync());
     }
 

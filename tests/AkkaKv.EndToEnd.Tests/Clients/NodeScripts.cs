@@ -42,7 +42,9 @@ public static class NodeScripts
         {
             string folder = Path.Combine(directory.FullName, "node-clients");
             if (File.Exists(Path.Combine(folder, "package.json")))
+            {
                 return folder;
+            }
         }
         return null;
     }

@@ -38,7 +38,10 @@ public abstract class RedisCliModesTests(ISharedServer server)
         {
             await server.CallAsync("MSET", "cli:hot", "1", "cli:cold", "1");
             for (int i = 0; i < 300; i++)
+            {
                 await server.CallAsync("GET", "cli:hot");
+            }
+
             string output = await CliAsync("--hotkeys");
             Assert.Matches("hot key found with counter: \\d+.*cli:hot", output);
         }

@@ -52,7 +52,10 @@ public abstract class RedisCliTests(ISharedServer server)
     {
         await _server.CallAsync("FLUSHALL");
         for (var key = 0; key < 300; key++)
+        {
             await _server.CallAsync("SET", $"cli:scan:{key}", "x");
+        }
+
         await _server.CallAsync("SET", "other", "x");
         string[] keys = (await CliAsync("--scan", "--pattern", "cli:scan:*")).Split('\n');
         Assert.Equal(Enumerable.Range(0, 300).Select(key => $"cli:scan:{key}").Order(), keys.Distinct().Order());

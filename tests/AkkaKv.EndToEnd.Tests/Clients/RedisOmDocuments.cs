@@ -42,7 +42,10 @@ internal sealed class RedisOmDocuments(RedisConnectionProvider provider)
             new() { Id = "d", Email = "dan@example.org", Since = Year(2024), Tags = ["new"] },
         ];
         foreach (Customer customer in customers)
+        {
             await Customers.InsertAsync(customer);
+        }
+
         Assert.True(await provider.Connection.CreateIndexAsync(typeof(Customer)));
         Assert.False(await provider.Connection.CreateIndexAsync(typeof(Customer)));
     }

@@ -42,7 +42,9 @@ internal sealed class RedisOmHashes(RedisConnectionProvider provider)
             new() { Id = "e", Name = "Eve Adams", Team = "Support", Motto = "ask first", Age = 55, Sales = 50, Office = new(12.5, 41.9) },
         ];
         foreach (Employee employee in employees)
+        {
             await Employees.InsertAsync(employee);
+        }
 
         RedisIndexInfo info = (await provider.Connection.GetIndexInfoAsync(typeof(Employee)))!;
         Assert.Equal(("om-employees", "5", "HASH"), (info.IndexName, info.NumDocs, info.IndexDefinition!.Identifier));

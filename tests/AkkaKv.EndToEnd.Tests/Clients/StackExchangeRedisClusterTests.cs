@@ -55,7 +55,10 @@ public sealed class StackExchangeRedisClusterTests(SharedCluster shared)
         Task<int> failover = shared.FailOverAsync();
         long last = 0;
         while (!failover.IsCompleted)
+        {
             last = await IncrementAsync(database) ?? last;
+        }
+
         await failover;
         await Eventually.TrueAsync("a write after the failover", async () => await IncrementAsync(database) > last);
     }

@@ -37,7 +37,10 @@ public sealed class RandomRedisConfTests : IDisposable
         string file = Path.Combine(folder, "redis.conf");
         string user = $"user {User} on nopass ~* &* +@all";
         if (drawn.HasUsersFile)
+        {
             File.WriteAllText(Path.Combine(folder, "users.acl"), $"{user}\nuser default on nopass ~* &* +@all\nuser alice on >secret ~a* +get\n");
+        }
+
         File.WriteAllText(file, $"dir {folder}\n{(drawn.HasUsersFile ? "aclfile users.acl" : user)}\nmaxclients 500\n{string.Join('\n', drawn.Lines)}\n");
         // The last options win, so the server stays in the test directory and on loopback whatever was generated.
         string[] last = ["--dir", folder, "--port", $"{port}", "--bind", "127.0.0.1"];

@@ -59,7 +59,9 @@ public sealed class RedisDirectivesTests : IDisposable
             string theirs = File.ReadLines($"{file}.said").Last(said => said.Length > 0);
             string ours = Refusal(file);
             if (!ours.StartsWith(theirs, StringComparison.Ordinal))
+            {
                 differences.Add($"{line}: '{ours}' instead of '{theirs}'");
+            }
         }
 
         Assert.True(differences.Count == 0, string.Join('\n', differences.Order(StringComparer.Ordinal)));
@@ -72,7 +74,10 @@ public sealed class RedisDirectivesTests : IDisposable
         settings.Errors[0].Write(text);
         string reason = text.ToString().TrimEnd().Split('\n')[4];
         if (settings.Errors.Count > 1)
+        {
             return reason;
+        }
+
         // Only the last line was rejected, so the resulting settings must also be valid.
         LoadedConfiguration loaded = ConfigurationLoader.Load(SystemDisk.Instance, settings.Defaults, settings.Layer, new Dictionary<string, string>());
         return loaded.Problems is [var problem, ..] ? problem : reason;

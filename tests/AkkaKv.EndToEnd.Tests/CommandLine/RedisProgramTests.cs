@@ -138,7 +138,9 @@ public sealed class RedisProgramTests : IDisposable
         int port = FreePorts.One();
         using TestProcess node = await StartServingAsync(string.Join('\n', (string[])[.. shown, "list-max-ziplist-entries 512", "list-max-ziplist-value 64", "lua-replicate-commands yes"]), port);
         foreach (string line in shown)
+        {
             Assert.Equal(line.Split(' '), (await RespConnection.OnceAsync(port, "CONFIG", "GET", line.Split(' ')[0])).Items.Select(item => item.Text));
+        }
     }
 
     [Theory]

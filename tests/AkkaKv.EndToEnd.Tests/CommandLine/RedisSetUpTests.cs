@@ -22,11 +22,20 @@ public sealed class RedisSetUpTests : IDisposable
         int[] ports = [.. Enumerable.Range(first, 6)];
         var (servers, sentinels) = (ports[..3], ports[3..]);
         foreach (int port in servers)
+        {
             StartServer(port);
+        }
+
         foreach (int port in servers)
+        {
             await Eventually.TrueAsync($"{port} serves", async () => (await RespConnection.OnceAsync(port, "PING")).Text == "PONG");
+        }
+
         foreach (int port in servers[1..])
+        {
             Assert.Equal("OK", (await RespConnection.OnceAsync(port, "SLAVEOF", "127.0.0.1", $"{servers[0]}")).Text);
+        }
+
         await Eventually.TrueAsync("both replicas have everything", async () =>
             (await RespConnection.OnceAsync(servers[0], "INFO", "replication")).Text.Split("state=online").Length == 3);
         await RespConnection.SetOnReplicasAsync(servers[0], "name", "value", replicas: 2);
@@ -53,7 +62,10 @@ public sealed class RedisSetUpTests : IDisposable
         {
             var named = new HashSet<string>();
             foreach (int port in sentinels)
+            {
                 named.Add((await RespConnection.OnceAsync(port, "SENTINEL", "GET-MASTER-ADDR-BY-NAME", "mymaster")).Items[1].Text);
+            }
+
             return named is { Count: 1 } && named.First() != $"{servers[0]}" ? named.First() : null;
         }) is var name ? int.Parse(name) : 0;
         Assert.Equal("value", (await RespConnection.OnceAsync(next, "GET", "name")).Text);

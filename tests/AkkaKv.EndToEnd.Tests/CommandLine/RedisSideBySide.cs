@@ -36,15 +36,24 @@ internal static class RedisSideBySide
         return await Eventually.ResultAsync("the server serves, or has ended", async () =>
         {
             if (server.HasEnded)
+            {
                 return new StartOutcome(await server.EndAsync(), server.Output, new Dictionary<string, string>());
+            }
+
             try
             {
                 using RespConnection client = await RespConnection.OpenAsync(port);
                 if (login.Length > 0)
+                {
                     await client.CallAsync(["AUTH", .. login]);
+                }
+
                 RespValue reply = await client.CallAsync("CONFIG", "GET", "*");
                 if (reply.Items is not { Count: > 0 } items)
+                {
                     throw new InvalidDataException(reply.Text);
+                }
+
                 var parameters = new SortedDictionary<string, string>(items.Chunk(2).ToDictionary(pair => pair[0].Text, pair => pair[1].Text), StringComparer.Ordinal)
                 {
                     [Users] = string.Join('\n', (await client.CallAsync("ACL", "LIST")).Items.Select(user => user.Text).Order(StringComparer.Ordinal)),
@@ -64,9 +73,15 @@ internal static class RedisSideBySide
     public static IEnumerable<string> Differences(StartOutcome theirs, StartOutcome ours)
     {
         if (theirs.Code != ours.Code)
+        {
             return [$"it ends with {Show(ours)}\ninstead of {Show(theirs)}"];
+        }
+
         if (theirs.Code is not null)
+        {
             return SaysTheSame(theirs.Said, ours.Said) ? [] : [$"it says {ours.Said}\ninstead of {theirs.Said}"];
+        }
+
         return theirs.Parameters.Keys.Except(OwnValues)
             .Where(name => theirs.Parameters.GetValueOrDefault(name) != ours.Parameters.GetValueOrDefault(name))
             .Select(name => $"{name}: '{ours.Parameters.GetValueOrDefault(name)}' instead of '{theirs.Parameters.GetValueOrDefault(name)}'");

@@ -45,16 +45,25 @@ public sealed class ParameterRoundTripTests : IDisposable
         {
             var settings = EngineConfiguration.Of(defaults);
             if (name == "replicaof")
+            {
                 settings.Set(Setting.ReplicaOf, value);
+            }
             else if (parameter.Change(settings, value) is not null)
+            {
                 continue;
+            }
+
             taken++;
             var shown = parameter.Show(settings);
             var loaded = Load([.. RedisParameters.ToSettings(parameter, shown).Select(setting => $"{setting.Path}={setting.Text}")]);
             if (name == "replicaof")
+            {
                 Assert.Equal(value, $"{loaded.Replication.ReplicaOf!.Value.Host} {loaded.Replication.ReplicaOf.Value.Port}");
+            }
             else
+            {
                 Assert.Equal(shown, parameter.Show(EngineConfiguration.Of(loaded)));
+            }
         }
 
         Assert.NotEqual(0, taken);
@@ -73,7 +82,10 @@ public sealed class ParameterRoundTripTests : IDisposable
         {
             var (min, max) = parameter.Type.Limits;
             if (min == long.MinValue)
+            {
                 continue;
+            }
+
             using var client = await node.ConnectAsync();
             Assert.Equal("OK", (await client.CallAsync("CONFIG", "SET", parameter.Name, $"{(largest ? max : min)}")).Text);
             kept[parameter.Name] = (await client.CallAsync("CONFIG", "GET", parameter.Name)).Items[1].Text;
@@ -83,7 +95,9 @@ public sealed class ParameterRoundTripTests : IDisposable
         node.Process.Kill();
         await node.RestartAsync();
         foreach (var (name, value) in kept)
+        {
             Assert.Equal((name, value), (name, (await node.CallAsync("CONFIG", "GET", name)).Items[1].Text));
+        }
     }
 
     private NodeSettings Load(string[] sets)

@@ -69,7 +69,10 @@ public sealed class SecretSettingsTests : IDisposable
     {
         File.Delete(_file);
         if (text is not null)
+        {
             File.WriteAllText(_file, text, Encoding.Latin1);
+        }
+
         Assert.EndsWith($"{_file} {reason}", Assert.Single(Load("cluster.port = 7100", ("CLUSTER_SECRET_FILE", _file)).Problems));
     }
 
@@ -78,7 +81,10 @@ public sealed class SecretSettingsTests : IDisposable
     {
         using var pipe = new AnonymousPipeServerStream(PipeDirection.In);
         using (var writer = new AnonymousPipeClientStream(PipeDirection.Out, pipe.ClientSafePipeHandle))
+        {
             writer.Write("piped\n"u8);
+        }
+
         var file = Assert.Single(Valid(Load("", ("GATEWAY_PASSWORD_FILE", $"/dev/fd/{pipe.SafePipeHandle.DangerousGetHandle()}"))).SecretFiles);
         Assert.Equal(("piped", true), (file.Secret.Current, file.IsPipe));
     }

@@ -43,7 +43,9 @@ public sealed class ShardAssignmentFileTests : IDisposable
     public void Losing_another_shard_assignment_keeps_the_files_of_the_earlier_ones()
     {
         foreach (string content in (string[])["first", "second", "third"])
+        {
             LoseAssignment(content, "dump.rdb");
+        }
 
         Assert.Equal(["first", "second", "third"], ((string[])["former.1", "former.2", "former"]).Select(name => File.ReadAllText(PathOf($"{name}/dump.rdb"))));
     }

@@ -45,16 +45,25 @@ public sealed class VectorSetDifferentialTests
         {
             var request = random.Next(2) == 0 ? Write(random) : Read(random);
             if (random.Next(6) == 0)
+            {
                 request = Spoil(request, random);
+            }
+
             AssertAlike(theirs, ours, request);
         }
 
         foreach (var (from, to) in ((RawConnection, RawConnection)[])[(theirs, ours), (ours, theirs)])
         {
             foreach (var (key, _, _) in Sets)
+            {
                 Assert.Equal("OK", to.Ask("RESTORE", key, "0", Encoding.Latin1.GetString(from.Ask("DUMP", key).Bytes), "REPLACE").Text);
+            }
+
             for (var step = 0; step < 50; step++)
+            {
                 AssertAlike(theirs, ours, Write(random));
+            }
+
             AssertSameSets(theirs, ours);
         }
     }
@@ -88,7 +97,10 @@ public sealed class VectorSetDifferentialTests
 
                 // Redis does not propagate a VADD of an element that exists.
                 if (isRedisMaster && request[0] == "VADD")
+                {
                     master.Ask("VREM", request[1], request.First(word => word.StartsWith('e')));
+                }
+
                 Assert.False(master.Ask(request).IsError);
             }
         }
@@ -163,7 +175,10 @@ public sealed class VectorSetDifferentialTests
             AssertAlike(expected, actual, ["VINFO", key]);
             AssertAlike(expected, actual, ["VSIM", key, "ELE", elements[0].Text, "COUNT", "100", "WITHSCORES", "WITHATTRIBS", "TRUTH"]);
             foreach (var element in elements)
+            {
                 AssertAlike(expected, actual, ["VEMB", key, element.Text]);
+            }
+
             Assert.All((RawConnection[])[expected, actual], server => Assert.Equal(5, server.Ask("VSIM", key, "ELE", elements[0].Text, "COUNT", "5").Items.Count));
         }
     }
@@ -186,7 +201,10 @@ public sealed class VectorSetDifferentialTests
     private static IReadOnlyList<RespValue> Comparable(string[] request, RespValue reply)
     {
         if (reply.Kind is not (RespKind.Array or RespKind.Map))
+        {
             return [reply];
+        }
+
         var extras = request.Count(word => word is "WITHSCORES" or "WITHATTRIBS");
         return request[0] switch
         {

@@ -17,7 +17,10 @@ public sealed class LateClientsTests
 
         // A handover fails between a node that has learned the id and one that has not.
         foreach (int port in cluster.DataPorts)
+        {
             await Eventually.TrueAsync("the cluster id", async () => await RespConnection.InfoAsync(port, "replication", "cluster_id") is { } id && ClusterIds.IsId(id));
+        }
+
         using var end = new CancellationTokenSource();
         Task<long>[] counting = [.. Enumerable.Range(0, Clients).Select(number => CountAsync(cluster, number, end.Token))];
         for (int change = 0; change < 6; change++)
@@ -33,7 +36,9 @@ public sealed class LateClientsTests
         long[] counted = await Task.WhenAll(counting);
         int master = await cluster.MasterPortAsync();
         for (int number = 0; number < Clients; number++)
+        {
             Assert.Equal($"{counted[number]}", (await RespConnection.OnceAsync(master, "GET", $"counter:{number}")).Text);
+        }
     }
 
     /// <summary>Adds one, in every second request as a transaction, and fails at any error.</summary>
@@ -45,7 +50,10 @@ public sealed class LateClientsTests
             for (long count = 0; ; count++)
             {
                 if (end.IsCancellationRequested)
+                {
                     return count;
+                }
+
                 if (client.HasEnded)
                 {
                     client.Dispose();

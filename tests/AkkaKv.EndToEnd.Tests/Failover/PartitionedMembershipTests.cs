@@ -22,7 +22,10 @@ public sealed class PartitionedMembershipTests : IDisposable
     public void Dispose()
     {
         foreach (TestProcess node in _nodes)
+        {
             node.Dispose();
+        }
+
         _links.Dispose();
         _directory.Dispose();
     }

@@ -31,7 +31,9 @@ public sealed class ClusterLinks : IDisposable
         {
             _isCut = (a, b) => (one.Contains(a) && other.Contains(b)) || (one.Contains(b) && other.Contains(a));
             foreach (var link in _connections.Where(link => _isCut(link.Caller, link.Called)))
+            {
                 link.Connection.Dispose();
+            }
         }
     }
 
@@ -46,7 +48,9 @@ public sealed class ClusterLinks : IDisposable
         try
         {
             while (true)
+            {
                 _ = ForwardAsync(await listener.AcceptTcpClientAsync().ConfigureAwait(false), announcedPort, port);
+            }
         }
         catch (Exception e) when (IsClosed(e))
         {
@@ -67,7 +71,10 @@ public sealed class ClusterLinks : IDisposable
             lock (_gate)
             {
                 if (_isCut(callerPort, announcedPort))
+                {
                     return;
+                }
+
                 _connections.Add((callerPort, announcedPort, near));
             }
 

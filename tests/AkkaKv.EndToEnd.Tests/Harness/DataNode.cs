@@ -92,7 +92,10 @@ public sealed class DataNode : IDisposable
     private Task WaitReadyAsync() => Eventually.TrueAsync($"node {Port}", async () =>
     {
         if (Process.HasEnded)
+        {
             Assert.Fail($"the node ended with {Process.ExitCode}:\n{Process.Output}");
+        }
+
         return (await RespConnection.OnceAsync(Port, "PING")).Text == "PONG";
     });
 }

@@ -28,7 +28,10 @@ public static class Eventually
             try
             {
                 if (await question() is { } answer)
+                {
                     return answer;
+                }
+
                 last = null;
             }
             catch (Exception e) when (e is not Xunit.Sdk.XunitException)
@@ -36,7 +39,10 @@ public static class Eventually
                 last = e;
             }
             if (Stopwatch.GetElapsedTime(started) > limit)
+            {
                 throw new TimeoutException($"{what}: not within {limit.TotalSeconds:0.#} s{(last is null ? "" : $"; last: {last.Message}")}", last);
+            }
+
             await Task.Delay(Interval);
         }
     }

@@ -22,12 +22,17 @@ public static class FreePorts
             for (int attempt = 0; attempt < Last - First; attempt++)
             {
                 if (_next + count > Last)
+                {
                     _next = First;
+                }
+
                 int start = _next;
                 int taken = Enumerable.Range(start, count).FirstOrDefault(port => !IsFree(port));
                 _next = taken == 0 ? start + count : taken + 1;
                 if (taken == 0)
+                {
                     return start;
+                }
             }
         }
         throw new InvalidOperationException($"no {count} free ports in a row");

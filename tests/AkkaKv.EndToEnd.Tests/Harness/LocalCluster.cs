@@ -100,7 +100,9 @@ public sealed class LocalCluster : IDisposable
             {
                 RespValue address = await RespConnection.OnceAsync(sentinel, "SENTINEL", "GET-MASTER-ADDR-BY-NAME", "mymaster");
                 if (address.Items.Count == 2 && expected((int)long.Parse(address[1].Text, null)))
+                {
                     return address[1].Text;
+                }
             }
             return null;
         }), null);

@@ -16,7 +16,10 @@ public static class PlannedFailover
         await Eventually.TrueAsync($"another master of {name}", async () =>
         {
             if ((master = await AwaitRestAsync(sentinel, name)) == old)
+            {
                 await RespConnection.OnceAsync(sentinel, ["SENTINEL", "FAILOVER", name, .. options]);
+            }
+
             return master != old;
         }, TimeSpan.FromMinutes(1));
         return master;

@@ -18,7 +18,10 @@ public sealed class RequiresPythonAttribute : FactAttribute
     private static bool Has(string module)
     {
         if (!File.Exists(Program))
+        {
             return false;
+        }
+
         using Process process = Process.Start(new ProcessStartInfo(Program, ["-c", $"import {module}"]) { RedirectStandardError = true })!;
         process.WaitForExit();
         return process.ExitCode == 0;

@@ -34,7 +34,10 @@ public sealed class RespConnection : IDisposable
         {
             await tcp.ConnectAsync("127.0.0.1", port).WaitAsync(Deadline);
             if (tls is null)
+            {
                 return new RespConnection(tcp, tcp.GetStream());
+            }
+
             var stream = new SslStream(tcp.GetStream());
             await stream.AuthenticateAsClientAsync(tls).WaitAsync(Deadline);
             return new RespConnection(tcp, stream);
@@ -98,17 +101,29 @@ public sealed class RespConnection : IDisposable
         {
             ParseStatus status = _reader.Read(_buffer.AsSpan(0, _end), ref _start, out RespValue value);
             if (status == ParseStatus.Ok)
+            {
                 return value;
+            }
+
             if (status == ParseStatus.Error)
+            {
                 throw new InvalidDataException(_reader.ErrorMessage);
+            }
+
             _buffer.AsSpan(_start, _end - _start).CopyTo(_buffer);
             _end -= _start;
             _start = 0;
             if (_end == _buffer.Length)
+            {
                 Array.Resize(ref _buffer, _buffer.Length * 2);
+            }
+
             int received = await _stream.ReadAsync(_buffer.AsMemory(_end), deadline.Token);
             if (received == 0)
+            {
                 throw new EndOfStreamException("the connection was closed");
+            }
+
             _end += received;
         }
     }

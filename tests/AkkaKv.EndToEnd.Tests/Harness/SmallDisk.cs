@@ -26,7 +26,10 @@ public sealed class SmallDisk : IDisposable
     {
         var disk = new SmallDisk();
         if (Run("mount", "-t", "tmpfs", "-o", $"size={sizeKilobytes}k", "tmpfs", disk.Path) == 0)
+        {
             return disk;
+        }
+
         disk._directory.Delete();
         throw new InvalidOperationException("no file system can be mounted here");
     }
@@ -36,13 +39,18 @@ public sealed class SmallDisk : IDisposable
     {
         // Lazily: a process that was killed may not be gone yet.
         if (Run("umount", "-l", Path) == 0)
+        {
             _directory.Delete();
+        }
     }
 
     private static bool Try()
     {
         if (!OperatingSystem.IsLinux() || Environment.UserName != "root")
+        {
             return false;
+        }
+
         try
         {
             Mount(64).Dispose();
@@ -70,6 +78,8 @@ public sealed class SmallDiskFactAttribute : FactAttribute
     public SmallDiskFactAttribute()
     {
         if (!SmallDisk.IsPossible)
+        {
             Skip = "this user may not mount a file system";
+        }
     }
 }

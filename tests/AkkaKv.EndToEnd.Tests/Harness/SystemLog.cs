@@ -28,7 +28,10 @@ public sealed class SystemLog : IDisposable
     public SystemLog(bool listens = true)
     {
         if (!listens)
+        {
             return;
+        }
+
         _socket.Bind(new UnixDomainSocketEndPoint(Path.Combine(_devices.FullName, "log")));
         _ = CollectAsync();
     }
@@ -56,7 +59,10 @@ public sealed class SystemLog : IDisposable
     private static bool Try()
     {
         if (!OperatingSystem.IsLinux())
+        {
             return false;
+        }
+
         try
         {
             using var log = new SystemLog(listens: false);
@@ -76,7 +82,9 @@ public sealed class SystemLog : IDisposable
         try
         {
             while (true)
+            {
                 _lines.Enqueue(Encoding.UTF8.GetString(line, 0, await _socket.ReceiveAsync(line)));
+            }
         }
         catch (Exception e) when (e is SocketException or ObjectDisposedException)
         {
@@ -93,6 +101,8 @@ public sealed class SystemLogFactAttribute : FactAttribute
     public SystemLogFactAttribute()
     {
         if (!SystemLog.IsPossible)
+        {
             Skip = "this user may not give a program a /dev/log of its own (unshare --mount)";
+        }
     }
 }

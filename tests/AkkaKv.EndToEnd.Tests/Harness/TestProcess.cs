@@ -19,7 +19,9 @@ public sealed class TestProcess : IDisposable
         _process = Process.Start(info) ?? throw new InvalidOperationException($"{info.FileName} did not start");
         _reading = Task.WhenAll(CollectAsync(_process.StandardOutput), CollectAsync(_process.StandardError));
         if (KeptOutput is not null)
+        {
             _ = KeepOutputAsync(Path.Combine(KeptOutput, $"{_process.Id}.log"), $"{info.FileName} {string.Join(' ', info.ArgumentList)}");
+        }
     }
 
     /// <summary>The <c>akkakv</c> that was built with these tests, unless TESTED_PROGRAM names another. A published one starts in half the time.</summary>
@@ -46,7 +48,10 @@ public sealed class TestProcess : IDisposable
     {
         var info = new ProcessStartInfo(program);
         foreach (string argument in arguments)
+        {
             info.ArgumentList.Add(argument);
+        }
+
         return new TestProcess(info);
     }
 
@@ -58,9 +63,15 @@ public sealed class TestProcess : IDisposable
     {
         var info = new ProcessStartInfo(Program);
         foreach (string argument in arguments)
+        {
             info.ArgumentList.Add(argument);
+        }
+
         foreach ((string variable, string value) in environment)
+        {
             info.Environment[variable] = value;
+        }
+
         return new TestProcess(info);
     }
 
@@ -90,9 +101,14 @@ public sealed class TestProcess : IDisposable
     public static void KeepLogs(string directory)
     {
         if (KeptOutput is null)
+        {
             return;
+        }
+
         foreach (string log in Directory.GetFiles(directory, "*.log"))
+        {
             File.Copy(log, Path.Combine(KeptOutput, $"{Path.GetFileName(directory)}-{Path.GetFileName(log)}"), overwrite: true);
+        }
     }
 
     /// <summary>Waits for its end and returns its exit code.</summary>
@@ -116,7 +132,10 @@ public sealed class TestProcess : IDisposable
         {
             string? line = _output.FirstOrDefault(line => line.Contains(text, StringComparison.Ordinal));
             if (line is null && _process.HasExited && _reading.IsCompleted)
+            {
                 Assert.Fail($"process {Id} ended with {_process.ExitCode} and without '{text}'; it wrote:\n{Output}");
+            }
+
             return Task.FromResult(line);
         },
         deadline);
@@ -141,6 +160,8 @@ public sealed class TestProcess : IDisposable
     private async Task CollectAsync(StreamReader lines)
     {
         while (await lines.ReadLineAsync() is { } line)
+        {
             _output.Enqueue(line);
+        }
     }
 }

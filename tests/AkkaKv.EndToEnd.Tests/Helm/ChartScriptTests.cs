@@ -26,7 +26,10 @@ public sealed class ChartScriptTests : IDisposable
     public ChartScriptTests()
     {
         foreach (var script in Directory.GetFiles(Path.Combine(Chart.Folder, "files/scripts")))
+        {
             Install(Path.GetFileName(script), File.ReadAllText(script));
+        }
+
         Install("redis-cli", RedisCli);
         Install("akkakv", Server);
         Chart.Write(_root, "chart/zones", "node1 listed\n");
@@ -105,13 +108,17 @@ public sealed class ChartScriptTests : IDisposable
     private void SetSentinels(string values)
     {
         foreach (var (index, value) in values.Split(' ').Index())
+        {
             Chart.Write(_root, $"tmp/s{index}", value);
+        }
     }
 
     private void Install(string name, string script)
     {
         var path = Chart.Write(_root, $"chart/{name}", Chart.Relocate(script, _root));
         if (!OperatingSystem.IsWindows())
+        {
             File.SetUnixFileMode(path, UnixFileMode.UserRead | UnixFileMode.UserExecute);
+        }
     }
 }

@@ -33,7 +33,9 @@ public sealed class ChartTests
             Chart.Write(root, $"{secret}/password", $"the password in {secret}");
             Chart.Write(root, $"{secret}/cluster-secret", "the secret of the cluster");
             foreach (var (key, file) in new[] { ("ca.crt", certificates.CaFile), ("tls.crt", certificates.CertFile), ("tls.key", certificates.KeyFile) })
+            {
                 File.Copy(file, Path.Combine(root.FullName, secret, key));
+            }
         }
 
         Extract("restore");
@@ -100,7 +102,9 @@ public sealed class ChartTests
     {
         var names = new List<string>();
         foreach (var last in "ab")
+        {
             names.AddRange(Chart.Find(await Chart.RenderAsync($"1.{new string('x', 50)}{last}"), @"^kind: StatefulSet\nmetadata:\n  name: (.+)"));
+        }
 
         Assert.Equal(4, names.Distinct().Count());
         Assert.All(names, name => Assert.Matches("^[a-z][-a-z0-9]{0,51}$", name));

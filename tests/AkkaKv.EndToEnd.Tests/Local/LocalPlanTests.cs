@@ -60,7 +60,10 @@ public sealed class LocalPlanTests : IDisposable
         LocalPlan plan = Plan(2, 3);
         HostPort master = plan.Processes.Single(process => process.Role == LocalRole.Master).Address;
         foreach (PlannedProcess replica in plan.Processes.Where(process => process.Role == LocalRole.Replica))
+        {
             Assert.Equal(master, Settings(replica).Replication.ReplicaOf);
+        }
+
         foreach (PlannedProcess sentinel in plan.Processes.Where(process => process.Role == LocalRole.Sentinel))
         {
             SentinelSettings settings = Settings(sentinel).Sentinel;
@@ -77,7 +80,9 @@ public sealed class LocalPlanTests : IDisposable
         Assert.Equal(["shard1", "shard2", "shard3"], plan.MasterNames);
         Assert.Equal([7001, 7101, 7201], plan.Processes.Where(process => process.Role == LocalRole.Master).Select(process => process.Address.Port));
         foreach (PlannedProcess process in plan.Processes)
+        {
             Assert.Equal(plan.MasterNames, Settings(process).Shards.Select(shard => shard.Name));
+        }
 
         NodeSettings replica = Settings(plan.Processes.Single(process => process.Address.Port == 7102));
         Assert.Equal(("shard2", "127.0.0.1:7101"), (replica.Replication.MasterName, replica.Replication.ReplicaOf?.ToString()));

@@ -68,7 +68,10 @@ public sealed class LocalTopologyTests
     {
         var children = new List<int>();
         foreach (int port in cluster.DataPorts.Concat(cluster.SentinelPorts))
+        {
             children.Add(await LocalCluster.ProcessIdAsync(port));
+        }
+
         return [.. children];
     }
 

@@ -21,14 +21,18 @@ public sealed class StartStallDetectorTests
     public void A_topology_that_goes_on_logging_is_waited_for()
     {
         for (var seconds = 0; seconds < 600; seconds += 30)
+        {
             Assert.False(IsOver(seconds, seconds, 0));
+        }
     }
 
     [Fact]
     public void A_process_that_gets_little_of_the_processor_is_waited_for()
     {
         for (var seconds = 1; seconds < 90; seconds++)
+        {
             Assert.False(IsOver(seconds, 0, seconds * 0.1));
+        }
     }
 
     [Fact]
@@ -36,7 +40,10 @@ public sealed class StartStallDetectorTests
     {
         var seconds = 0;
         while (!IsOver(seconds, 0, seconds))
+        {
             seconds++;
+        }
+
         Assert.InRange(seconds, 61, 80);
     }
 

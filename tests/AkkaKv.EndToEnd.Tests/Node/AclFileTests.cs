@@ -23,7 +23,10 @@ public sealed class AclFileTests : IDisposable
         Assert.DoesNotContain("second", saved);
 
         using (RespConnection last = await node.ConnectAsync())
+        {
             await last.SendAsync("SHUTDOWN", "NOSAVE");
+        }
+
         await node.RestartAsync();
         Assert.Equal("OK", (await node.CallAsync("AUTH", "bob", "second")).Text);
 

@@ -16,7 +16,9 @@ public sealed class ConfigRewriteTests
         var file = Path.Combine(node.Folder, "settings.json");
         Assert.DoesNotContain("secret", await File.ReadAllTextAsync(file));
         if (!OperatingSystem.IsWindows())
+        {
             Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(file));
+        }
 
         node.Process.Kill();
         await node.RestartAsync();

@@ -43,9 +43,15 @@ public sealed class DataDirectoryTests : IDisposable
         int[] ports = [FreePorts.One(), FreePorts.One(), FreePorts.One()];
         var nodes = new List<DataNode>();
         foreach (var port in ports)
+        {
             nodes.Add(await DataNode.StartAtAsync(port, DataDir));
+        }
+
         foreach (var node in nodes)
+        {
             await WriteAndStopAsync($"{node.Port}", node);
+        }
+
         foreach (var port in ports.Reverse())
         {
             using var again = await DataNode.StartAtAsync(port, DataDir);
@@ -116,7 +122,10 @@ public sealed class DataDirectoryTests : IDisposable
         var isRoot = Environment.UserName == "root";
         var (directory, owner) = isRoot ? (_directory.FullName, "999:1000") : ("/usr", "0:0");
         if (isRoot)
+        {
             Assert.Equal(0, (await TestProcess.RunAsync("chown", owner, directory)).ExitCode);
+        }
+
         string[] node =
         [
             "env", "DOTNET_RUNNING_IN_CONTAINER=true", TestProcess.Program,

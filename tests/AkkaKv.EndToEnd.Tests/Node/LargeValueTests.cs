@@ -32,7 +32,9 @@ public sealed class LargeValueTests
                 Task sending = Task.Run(async () =>
                 {
                     foreach (string[] request in requests)
+                    {
                         await client.SendAsync(request);
+                    }
                 });
                 RespValue last = RespValue.Null;
                 foreach (string[] _ in requests)
@@ -73,10 +75,16 @@ public sealed class LargeValueTests
 
             // Nothing is read before everything is sent and executed as far as the server lets it.
             foreach (string[] request in requests)
+            {
                 await client.SendAsync(request);
+            }
+
             var replies = new List<RespValue>();
             foreach (string[] _ in requests)
+            {
                 replies.Add(await client.ReceiveAsync());
+            }
+
             string changed = value[..1] + "#" + value[2..];
             Assert.Equal(value, replies[1].Text);
             Assert.All(replies[3].Items, item => Assert.Equal(changed, item.Text));
@@ -100,7 +108,9 @@ public sealed class LargeValueTests
             using RespConnection leaving = await node.ConnectAsync();
             await leaving.SendRawAsync("*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$100000000\r\n" + new string('x', 5_000_000));
             if (i % 2 == 0)
+            {
                 Assert.InRange((await client.CallAsync("CLIENT", "KILL", "TYPE", "normal", "SKIPME", "yes")).Integer, 1, 2);
+            }
         }
 
         await Eventually.TrueAsync("the memory", async () => await UsedAsync(client) < before + 1_000_000);
@@ -117,7 +127,10 @@ public sealed class LargeValueTests
         // First grow the connection's buffer, so that much of the next request has arrived when its length is checked.
         await client.CallAsync(["MSET", .. Enumerable.Range(0, 100).SelectMany(number => (string[])[$"key:{number}", Text(5000, number)])]);
         for (int i = 0; i < 3; i++)
+        {
             Assert.Equal("OK", (await client.CallAsync("SET", "large", Text(1_040_000, i))).Text);
+        }
+
         await Assert.ThrowsAnyAsync<IOException>(() => client.CallAsync("SET", "large", Text(1_100_000, 0)));
     }
 
@@ -127,7 +140,10 @@ public sealed class LargeValueTests
         using DataNode node = await DataNode.StartAsync("akkakv.persistence.save=", "akkakv.keyspace.max-memory=50mb", "akkakv.keyspace.eviction.policy=allkeys-lru");
         using RespConnection client = await node.ConnectAsync();
         for (int i = 0; i < 5; i++)
+        {
             await client.CallAsync("SET", $"small:{i}", "1");
+        }
+
         for (int i = 0; i < 10; i++)
         {
             // Together, so that the second is executed before the connection gets anything else.
@@ -148,7 +164,9 @@ public sealed class LargeValueTests
             Assert.True(value == (await client.CallAsync("HGET", $"hash:{length}", "field")).Text);
             Assert.True(value == (await client.CallAsync("LINDEX", $"list:{length}", "1")).Text);
             foreach (string name in (string[])["queued", "script", "first", "second"])
+            {
                 Assert.True(value == (await client.CallAsync("GET", $"{name}:{length}")).Text, $"{name} of {length} bytes");
+            }
         }
     }
 
@@ -158,7 +176,9 @@ public sealed class LargeValueTests
         Span<char> period = text[..Math.Min(text.Length, 100_003)];
         random.GetItems("abcdefghijklmnopqrstuvwxyz", period);
         for (int at = period.Length; at < text.Length; at += period.Length)
+        {
             period[..Math.Min(period.Length, text.Length - at)].CopyTo(text[at..]);
+        }
     });
 
     private static async Task<long> UsedAsync(RespConnection client) => long.Parse(

@@ -16,7 +16,10 @@ public sealed class ListenTests : IDisposable
     public async Task A_node_listens_on_all_its_addresses_and_goes_on_without_one_that_may_be_missing()
     {
         if (!OperatingSystem.IsLinux())
+        {
             return; // Other systems have only one loopback address.
+        }
+
         using DataNode node = await DataNode.StartAsync("akkakv.gateway.host=127.0.0.1 -240.0.0.1 127.0.0.2");
         using var second = new TcpClient();
         await second.ConnectAsync("127.0.0.2", node.Port);
@@ -33,7 +36,9 @@ public sealed class ListenTests : IDisposable
         await Eventually.TrueAsync("an answer", async () => await CliAsync("PING") == "PONG");
         Assert.DoesNotContain("127.0.0.1:", node.Output);
         if (!OperatingSystem.IsWindows())
+        {
             Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(SocketPath));
+        }
 
         Assert.Equal("OK", await CliAsync("SET", "a", new string('x', 100_000)));
         Assert.Equal("100000", await CliAsync("STRLEN", "a"));

@@ -51,7 +51,10 @@ public sealed class NodeProcessTests : IDisposable
     public async Task Systemd_is_notified_when_it_is_ready_and_when_it_stops(bool isAbstract)
     {
         if (!OperatingSystem.IsLinux())
+        {
             return;
+        }
+
         string path = isAbstract ? $"@akkakv-test-{Guid.NewGuid():N}" : Path.Combine(_directory.FullName, "notify");
         using var manager = new Socket(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified);
         manager.Bind(new UnixDomainSocketEndPoint(isAbstract ? "\0" + path[1..] : path));
@@ -73,7 +76,10 @@ public sealed class NodeProcessTests : IDisposable
     public async Task The_memory_of_the_system_is_not_the_budget_of_the_garbage_collector()
     {
         if (!OperatingSystem.IsLinux())
+        {
             return;
+        }
+
         using DataNode node = await DataNode.StartAsync(new Dictionary<string, string> { ["DOTNET_GCHeapHardLimit"] = "0x10000000" });
 
         long bytes = long.Parse((await RespConnection.InfoAsync(node.Port, "memory", "total_system_memory"))!, System.Globalization.CultureInfo.InvariantCulture);
@@ -188,7 +194,10 @@ public sealed class NodeProcessTests : IDisposable
     public async Task Its_sockets_run_on_few_threads_and_complete_inline()
     {
         if (!OperatingSystem.IsLinux())
+        {
             return; // threads are told apart by their names in /proc
+        }
+
         using DataNode node = await DataNode.StartAsync();
         int socketThreads = Directory.GetDirectories($"/proc/{node.Process.Id}/task")
             .Count(task => File.ReadAllText(Path.Combine(task, "comm")).StartsWith(".NET Sockets", StringComparison.Ordinal));

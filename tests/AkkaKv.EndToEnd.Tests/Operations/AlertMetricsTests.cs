@@ -23,7 +23,9 @@ public sealed class AlertMetricsTests(SharedCluster shared)
             {
                 Assert.True(series.Contains(metric), $"{metric} is not exported");
                 foreach (string label in MatchedLabels(matchers).Concat(NamedLabels(rule)))
+                {
                     Assert.True(series[metric].Any(name => Regex.IsMatch(name, "[{,]" + label)), $"{metric} has no {label}");
+                }
             }
         });
     }
@@ -54,7 +56,10 @@ public sealed class AlertMetricsTests(SharedCluster shared)
         int[] members = [shared.Cluster.RouterPort, .. shared.Cluster.SentinelPorts, .. shared.Cluster.DataPorts];
         List<string> series = [];
         foreach (int port in members.Select(member => member + HttpOffset).Concat([nodePort, followerPort]))
+        {
             series.AddRange(MetricsReader.Read(await Eventually.ResultAsync($"the metrics at {port}", () => TryScrapeAsync(port))).Keys);
+        }
+
         return series;
     }
 

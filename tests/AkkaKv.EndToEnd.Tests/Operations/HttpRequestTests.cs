@@ -17,7 +17,10 @@ public sealed class HttpRequestTests
     {
         byte[] bytes = Encoding.Latin1.GetBytes(text);
         for (int length = 0; length < bytes.Length; length++)
+        {
             Assert.Equal(HttpReadStatus.Incomplete, HttpRequest.TryRead(bytes.AsSpan(0, length), out _, out _));
+        }
+
         Assert.Equal(HttpReadStatus.Ok, HttpRequest.TryRead([.. bytes, .. "GET"u8], out HttpRequest request, out int taken));
         Assert.Equal(new HttpRequest(method, path, keepsAlive), request);
         Assert.Equal(bytes.Length, taken);

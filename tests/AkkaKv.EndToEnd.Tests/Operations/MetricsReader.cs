@@ -13,7 +13,10 @@ internal static class MetricsReader
         foreach (string line in text.TrimEnd('\n').Split('\n'))
         {
             if (line.StartsWith("# HELP ", StringComparison.Ordinal))
+            {
                 continue;
+            }
+
             if (line.StartsWith("# TYPE ", StringComparison.Ordinal))
             {
                 family = line.Split(' ')[2];

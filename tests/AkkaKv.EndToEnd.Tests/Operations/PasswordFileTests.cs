@@ -17,7 +17,10 @@ public sealed class PasswordFileTests
         Task rotation = RotateAsync(cluster, secrets);
         int count = 0;
         while (!rotation.IsCompleted)
+        {
             Assert.Equal($"{++count}", (await client.CallAsync("INCR", "count")).Text);
+        }
+
         await rotation;
 
         Assert.Equal($"{count + 1}", (await client.CallAsync("INCR", "count")).Text);

@@ -34,7 +34,10 @@ public sealed class StatusCommandTests
         Assert.Matches(@"^\d+\.", await RespConnection.InfoAsync(cluster.SentinelPorts[0], "server", "akkakv_version"));
 
         foreach (var port in cluster.SentinelPorts.Append(master))
+        {
             await LocalCluster.KillAsync(port);
+        }
+
         await Task.WhenAll(AwaitAsync(2, "No sentinel answers", router), AwaitAsync(3, At(master), At(master)));
     }
 

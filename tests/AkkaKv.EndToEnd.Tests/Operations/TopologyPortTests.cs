@@ -109,7 +109,10 @@ public sealed class TopologyPortTests(SharedCluster shared) : IDisposable
         using RespConnection idle = await RespConnection.OpenAsync(port);
         await client.CallAsync("SET", "slowly read", value);
         for (int read = 0; read < Reads; read++)
+        {
             await client.SendAsync("GET", "slowly read");
+        }
+
         await client.SendAsync("INCR", "behind the reads");
         await Eventually.TrueAsync("the last request", async () => (await idle.CallAsync("EXISTS", "behind the reads")).Integer == 1);
 
@@ -118,7 +121,10 @@ public sealed class TopologyPortTests(SharedCluster shared) : IDisposable
         await AwaitHealthAsync(port, "not ready: second is stopping");
         await client.SendAsync("INCR", "behind the reads");
         for (int read = 0; read < Reads; read++)
+        {
             Assert.Equal(value, (await client.ReceiveAsync()).Text);
+        }
+
         Assert.Equal(1, (await client.ReceiveAsync()).Integer);
         Assert.Equal(0, await router.EndAsync());
     }

@@ -25,7 +25,10 @@ public sealed class AofKillTests
             // One at a time, and many at once.
             var clients = Enumerable.Range(0, Clients).Select(client => CountAsync(node.Port, $"client:{client}", acknowledged[client], client % 2 == 0 ? 1 : 16)).ToArray();
             if (kill % 3 == 1)
+            {
                 await node.CallAsync("BGREWRITEAOF");
+            }
+
             await Task.Delay(random.Next(20, kill % 4 == 3 ? 1500 : 250));
             node.Process.Kill();
             acknowledged = await Task.WhenAll(clients);
@@ -98,7 +101,9 @@ public sealed class AofKillTests
         {
             using var connection = await RespConnection.OpenAsync(port);
             while (true)
+            {
                 await request(connection);
+            }
         }
         catch (Exception e) when (e is IOException or System.Net.Sockets.SocketException)
         {

@@ -36,9 +36,14 @@ public sealed class AofTests
         using (var connection = await node.ConnectAsync())
         {
             for (var number = 0; number < 3000; number++)
+            {
                 await connection.SendAsync("INCR", $"counter:{number % 100}");
+            }
+
             for (var number = 0; number < 3000; number++)
+            {
                 Assert.False((await connection.ReceiveAsync()).IsError);
+            }
         }
 
         Assert.Equal("ok", await AofFolder.RewrittenAsync(node.Port));
@@ -57,7 +62,10 @@ public sealed class AofTests
         using var connection = await node.ConnectAsync();
         var value = new string('x', 1000);
         for (var number = 0; number < 100; number++)
+        {
             await connection.CallAsync("SET", "key", value);
+        }
+
         await Eventually.TrueAsync("a rewrite", async () => await RespConnection.InfoAsync(node.Port, "persistence", "aof_rewrites") != "0");
         Assert.Equal("ok", await AofFolder.RewrittenAsync(node.Port));
         Assert.InRange(long.Parse((await RespConnection.InfoAsync(node.Port, "persistence", "aof_current_size"))!), 100, 64 * 1024);
@@ -95,7 +103,10 @@ public sealed class AofTests
         using var node = await DataNode.StartAsync("akkakv.persistence.save=");
         await node.CallAsync("DEBUG", "POPULATE", "200000", "key", "50");
         using (var connection = await node.ConnectAsync())
+        {
             await AofFolder.PipelineAsync(connection, ["BGREWRITEAOF"], ["INCR", "counter"], ["CONFIG", "SET", "appendonly", "yes"], ["INCR", "counter"]);
+        }
+
         Assert.Equal("ok", await AofFolder.RewrittenAsync(node.Port));
         await node.CallAsync("INCR", "counter");
         Assert.Equal("OK", (await node.CallAsync("CONFIG", "SET", "appendonly", "no")).Text);
@@ -125,7 +136,10 @@ public sealed class AofTests
 
         Assert.Equal("OK", (await node.CallAsync("CONFIG", "SET", "appendonly", "no")).Text);
         using (var connection = await node.ConnectAsync())
+        {
             await AofFolder.PipelineAsync(connection, ["CONFIG", "SET", "appendonly", "yes"], ["CONFIG", "SET", "appendonly", "no"]);
+        }
+
         await Eventually.TrueAsync("the files of the abandoned rewrite to go", () => Task.FromResult(node.NamedAofFiles().SequenceEqual(node.AofFiles())));
     }
 

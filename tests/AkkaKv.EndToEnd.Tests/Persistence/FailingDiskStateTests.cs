@@ -55,7 +55,10 @@ public sealed class FailingDiskStateTests : IDisposable
             using var asker = await RespConnection.OpenAsync(_port);
             var vote = asker.CallAsync(request);
             for (var failures = 0; failures < 3; failures++)
+            {
                 Assert.True((await RespConnection.OnceAsync(_port, "SENTINEL", "FLUSHCONFIG")).IsError);
+            }
+
             Assert.False(vote.IsCompleted && (await vote).Items.Any(item => item.Text == candidate));
             Assert.Equal(old, File.ReadAllText(state));
             disk.Repair();
@@ -91,13 +94,19 @@ public sealed class FailingDiskStateTests : IDisposable
 
         string[] arguments = ["node", "--set", $"akkakv.data-dir={_directory.FullName}", "--set", $"akkakv.gateway.port={_port}"];
         foreach (var operation in (string[])["fsync", "rename"])
+        {
             await AssertNoStartAsync(disk, operation, "dump.rdb", arguments);
+        }
+
         (await StartAsync(disk, arguments)).Dispose();
 
         // The address is written when it is another one than the directory's name says.
         Directory.Move(PathOf($"127.0.0.1-{_port}"), PathOf($"10.1.0.7-{_port}"));
         foreach (var operation in FailingDisk.Operations)
+        {
             await AssertNoStartAsync(disk, operation, "address.json", arguments);
+        }
+
         using var node = await StartAsync(disk, arguments);
         await Eventually.TrueAsync("the backup's data", async () => (await RespConnection.OnceAsync(_port, "GET", "key")).Text == "value");
     }

@@ -146,7 +146,10 @@ public sealed class FailingDiskTests
         using var copy = new TestDirectory();
         var directory = Directory.CreateDirectory(Path.Combine(copy.FullName, "appendonlydir")).FullName;
         foreach (var name in node.NamedAofFiles())
+        {
             File.Copy(node.AofPath(name), Path.Combine(directory, name));
+        }
+
         using var other = await DataNode.StartAsync([.. AppendOnly, $"akkakv.data-dir={copy.FullName}"]);
         return (await other.CallAsync("GET", "counter")).Text;
     }

@@ -31,7 +31,10 @@ public sealed class RdbFileTests
         var second = await node.CallAsync("BGSAVE");
         Assert.True(second.Text is "ERR Background save already in progress" or "Background saving started", second.Text);
         for (var number = 0; number < 200; number++)
+        {
             await node.CallAsync("SET", $"key:{number * 1000}", "changed");
+        }
+
         await Eventually.TrueAsync("the end of the save", async () =>
             await RespConnection.InfoAsync(node.Port, "persistence", "rdb_bgsave_in_progress") == "0");
         Assert.Equal("ok", await RespConnection.InfoAsync(node.Port, "persistence", "rdb_last_bgsave_status"));
@@ -48,7 +51,10 @@ public sealed class RdbFileTests
     {
         using var node = await DataNode.StartAsync("akkakv.persistence.save=1 3");
         for (var number = 0; number < 3; number++)
+        {
             await node.CallAsync("SET", $"key:{number}", "value");
+        }
+
         await Eventually.TrueAsync("a save", async () => await RespConnection.InfoAsync(node.Port, "persistence", "rdb_saves") == "1");
         Assert.Equal("0", await RespConnection.InfoAsync(node.Port, "persistence", "rdb_changes_since_last_save"));
     }
@@ -64,9 +70,14 @@ public sealed class RdbFileTests
         using var node = await DataNode.StartAsync($"akkakv.persistence.save={savePoints}");
         await node.CallAsync("SET", "key", "value");
         if (end == "TERM")
+        {
             node.Process.Signal(end);
+        }
         else
+        {
             await SendAsync(node, end.Split(' '));
+        }
+
         Assert.Equal(0, await node.Process.EndAsync());
         Assert.Equal(isSaved, File.Exists(Path.Combine(node.Folder, "dump.rdb")));
         await node.RestartAsync();

@@ -21,7 +21,9 @@ internal sealed class CountingClients : IAsyncDisposable
         await StopAsync();
         _isStopping = false;
         for (var client = 0; client < ClientCount; client++)
+        {
             _clients[client] = CountAsync(client, routerPort);
+        }
     }
 
     /// <summary>Waits until every counter has been incremented again, and fails if a client has seen a problem.</summary>
@@ -68,7 +70,10 @@ internal sealed class CountingClients : IAsyncDisposable
                 var key = (client * KeysPerClient) + (round % KeysPerClient);
                 var reply = await connection.CallAsync("INCR", Name(key));
                 if (reply.Kind != RespKind.Integer || reply.Integer != _counts[key] + 1)
+                {
                     throw new InvalidDataException($"{Name(key)} was {_counts[key]}, and INCR answered {reply}");
+                }
+
                 Volatile.Write(ref _counts[key], reply.Integer);
             }
         }

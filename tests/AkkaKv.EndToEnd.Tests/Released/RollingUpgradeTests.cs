@@ -56,7 +56,9 @@ public sealed class RollingUpgradeTests : IAsyncLifetime
     private async Task UpgradeSentinelsAsync()
     {
         foreach (var port in _cluster.SentinelPorts)
+        {
             await UpgradeAsync(port, "--set", "akkakv.sentinel.master-defaults.down-after=3s");
+        }
     }
 
     /// <summary>One replica, the master, the other replica: so each release leads the other for a while.</summary>
@@ -76,7 +78,10 @@ public sealed class RollingUpgradeTests : IAsyncLifetime
     private async Task HandOverAsync(int shard, int port)
     {
         if (await MasterOfAsync(shard) != port)
+        {
             return;
+        }
+
         await PlannedFailover.RunAsync(_cluster.SentinelPorts[0], $"shard{shard + 1}", "COORDINATED");
         await WaitForWholeQuorumAsync(shard);
         await _clients.AssertProgressAsync($"the handover of {port}");

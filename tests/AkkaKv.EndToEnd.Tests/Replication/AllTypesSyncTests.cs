@@ -70,7 +70,10 @@ public sealed class AllTypesSyncTests
             await connection.CallAsync(["HSET", $"hash:{number}", .. range.SelectMany(i => new[] { $"field:{i}", $"{i}" })]);
             await connection.CallAsync(["ZADD", $"zset:{number}", .. range.SelectMany(i => new[] { $"{i}.25", $"member:{i}" })]);
             foreach (var entry in range)
+            {
                 await connection.CallAsync("XADD", $"stream:{number}", $"{entry + 1}-1", "name", $"value:{entry}");
+            }
+
             await connection.CallAsync("XDEL", $"stream:{number}", $"{number + 1}-1");
             await connection.CallAsync("XGROUP", "CREATE", $"stream:{number}", "group", "0");
             await connection.CallAsync("XREADGROUP", "GROUP", "group", "consumer", "COUNT", "5", "STREAMS", $"stream:{number}", ">");

@@ -31,7 +31,10 @@ internal sealed class CuttableLink : IDisposable
         lock (_open)
         {
             foreach (var client in _open)
+            {
                 client.Dispose();
+            }
+
             _open.Clear();
         }
     }
@@ -47,7 +50,9 @@ internal sealed class CuttableLink : IDisposable
         try
         {
             while (true)
+            {
                 _ = ServeAsync(await _listener.AcceptTcpClientAsync());
+            }
         }
         catch (Exception e) when (e is SocketException or ObjectDisposedException)
         {
@@ -59,7 +64,10 @@ internal sealed class CuttableLink : IDisposable
     {
         var far = new TcpClient();
         lock (_open)
+        {
             _open.AddRange([near, far]);
+        }
+
         try
         {
             await far.ConnectAsync(IPAddress.Loopback, _target);
@@ -81,7 +89,10 @@ internal sealed class CuttableLink : IDisposable
         {
             var length = await from.ReadAsync(buffer.AsMemory(0, (int)Math.Min(buffer.Length, CutAfter - carried)));
             if (length == 0)
+            {
                 return;
+            }
+
             await to.WriteAsync(buffer.AsMemory(0, length));
             carried += length;
         }

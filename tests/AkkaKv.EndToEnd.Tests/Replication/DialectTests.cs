@@ -168,7 +168,10 @@ public sealed class DialectTests
         Assert.Equal(1, client.Ask("WAIT", "1", "15000").Integer);
         Fill(source);
         foreach (var key in (string[])["plain", "h"])
+        {
             Assert.Equal("OK", client.Ask("RESTORE", key, "900000", Encoding.Latin1.GetString(source.Ask("DUMP", key).Bytes)).Text);
+        }
+
         await ServerContent.AssertReplicatedAsync(master.Port, valkey.Port);
         Assert.Equal("1", await master.InfoAsync("stats", "sync_full"));
     }
@@ -248,7 +251,9 @@ public sealed class DialectTests
         while (true)
         {
             if (connection.ReadLine() is { Length: > 0 } line)
+            {
                 return Encoding.ASCII.GetString(line);
+            }
         }
     }
 }

@@ -22,7 +22,10 @@ public sealed class FleetTests
         await Task.WhenAll(fleet.Select(replica => replica.FollowAsync(master.Port)));
         await writing;
         foreach (var replica in fleet)
+        {
             await AssertSameAsync(master, replica);
+        }
+
         Assert.Equal("4", await master.InfoAsync("stats", "sync_full"));
         Assert.Equal("0", await master.InfoAsync("memory", "used_memory_snapshots"));
     }
@@ -46,14 +49,20 @@ public sealed class FleetTests
         using var client = await RespConnection.OpenAsync(master.Port);
         var value = new string('v', 100_000);
         for (var index = 0; index < 400; index++)
+        {
             Assert.Equal("OK", (await client.CallAsync("SET", $"key:{index}", value)).Text);
+        }
+
         Assert.Equal("OK", await master.CallAsync("CONFIG", "SET", "client-output-buffer-limit", "replica 5mb 5mb 60"));
         using var still = new TcpClient("127.0.0.1", master.Port);
         await still.GetStream().WriteAsync("REPLCONF capa eof capa psync2\r\nPSYNC ? -1\r\n"u8.ToArray());
         await Eventually.TrueAsync("the snapshot has begun", async () =>
             (await master.InfoAsync("replication", "slave0"))?.Contains("send_bulk", StringComparison.Ordinal) == true);
         for (var index = 0; index < 400; index++)
+        {
             Assert.Equal("OK", (await client.CallAsync("SET", $"key:{index}", "changed")).Text);
+        }
+
         await Eventually.TrueAsync("it is dropped", async () =>
             await master.InfoAsync("replication", "connected_slaves") == "0" && await master.InfoAsync("memory", "used_memory_snapshots") == "0");
     }

@@ -50,7 +50,10 @@ public sealed class FullSyncTests
         using var client = await RespConnection.OpenAsync(master.Port);
         var value = new string('v', 100_000);
         for (var index = 0; index < 400; index++)
+        {
             Assert.Equal("OK", (await client.CallAsync("SET", $"key:{index}", value)).Text);
+        }
+
         using var slow = new TcpClient("127.0.0.1", master.Port);
         var stream = slow.GetStream();
         await stream.WriteAsync("REPLCONF capa eof capa psync2\r\nPSYNC ? -1\r\n"u8.ToArray());
@@ -59,7 +62,10 @@ public sealed class FullSyncTests
 
         // Values that the snapshot has not reached yet are preserved for it. That is most of them, because the snapshot waits for the replica.
         for (var index = 0; index < 400; index++)
+        {
             Assert.Equal("OK", (await client.CallAsync("SET", $"key:{index}", "changed")).Text);
+        }
+
         Assert.InRange(long.Parse((await master.InfoAsync("memory", "used_memory_snapshots"))!), 10_000_000, 45_000_000);
 
         // Each value once as it was, and the end mark at the end.
@@ -73,7 +79,9 @@ public sealed class FullSyncTests
             received += count;
             tail = (tail.Length > 200 ? tail[^200..] : tail) + System.Text.Encoding.Latin1.GetString(buffer, 0, count);
             if (mark.Length == 0 && tail.IndexOf("$EOF:", StringComparison.Ordinal) is >= 0 and var at && tail.Length >= at + 45)
+            {
                 mark = tail.Substring(at + 5, 40);
+            }
         }
 
         Assert.InRange(received, 400 * 100_000, (400 * 100_000) + 100_000);
@@ -86,14 +94,20 @@ public sealed class FullSyncTests
         await using var master = await InProcessNode.StartAsync();
         using var client = await RespConnection.OpenAsync(master.Port);
         for (var index = 0; index < 200; index++)
+        {
             await client.CallAsync("SET", $"key:{index}", new string('v', 100_000));
+        }
+
         using var old = new TcpClient("127.0.0.1", master.Port);
         var stream = new BufferedStream(old.GetStream());
         await old.GetStream().WriteAsync("PSYNC ? -1\r\n"u8.ToArray());
         Assert.StartsWith("+FULLRESYNC ", await LineAsync(stream));
         var length = await LineAsync(stream);
         while (length.Length == 0)
+        {
             length = await LineAsync(stream);
+        }
+
         Assert.Empty(Directory.GetFiles(master.Folder, "replica-*"));
         var rdb = new byte[int.Parse(length.AsSpan(1), System.Globalization.CultureInfo.InvariantCulture)];
         await stream.ReadExactlyAsync(rdb).AsTask().WaitAsync(Eventually.DefaultDeadline);
@@ -112,7 +126,10 @@ public sealed class FullSyncTests
         await using var master = await InProcessNode.StartAsync();
         using var client = await RespConnection.OpenAsync(master.Port);
         for (var index = 0; index < 400; index++)
+        {
             await client.CallAsync("SET", $"key:{index}", new string('v', 100_000));
+        }
+
         for (var round = 0; round < 20; round++)
         {
             using var leaving = await RespConnection.OpenAsync(master.Port);
@@ -135,7 +152,10 @@ public sealed class FullSyncTests
         {
             await stream.ReadExactlyAsync(next).AsTask().WaitAsync(Eventually.DefaultDeadline);
             if (next[0] == '\n')
+            {
                 return line.ToString().TrimEnd('\r');
+            }
+
             line.Append((char)next[0]);
         }
     }
@@ -150,7 +170,9 @@ public sealed class FullSyncTests
         }
 
         for (var index = 0; index < KeyCount; index++)
+        {
             Assert.False((await connection.ReceiveAsync()).IsError);
+        }
     }
 
     private static async Task ChangeUntilAsync(IServer master, int seed, CancellationToken stop)
@@ -161,9 +183,14 @@ public sealed class FullSyncTests
         {
             const int together = 50;
             for (var index = 0; index < together; index++)
+            {
                 await connection.SendAsync(Change(random));
+            }
+
             for (var index = 0; index < together; index++)
+            {
                 await connection.ReceiveAsync();
+            }
         }
     }
 

@@ -33,7 +33,10 @@ internal sealed record MasterTranscript(byte[] Snapshot, byte[] Stream)
         var received = new MemoryStream();
         var buffer = new byte[64 * 1024];
         while (!Encoding.Latin1.GetString(received.ToArray()).Contains(endMarker, StringComparison.Ordinal))
+        {
             received.Write(buffer, 0, await stream.ReadAsync(buffer, deadline.Token));
+        }
+
         return new MasterTranscript(snapshot, received.ToArray());
     }
 }
@@ -59,7 +62,10 @@ internal sealed class HostileMaster : IDisposable
         try
         {
             if (answersHandshake)
+            {
                 await AnswerUntilPsyncAsync(stream, deadline.Token);
+            }
+
             await stream.WriteAsync(bytes, deadline.Token);
             replica.Client.Shutdown(SocketShutdown.Send);
             var nothing = new byte[4096];

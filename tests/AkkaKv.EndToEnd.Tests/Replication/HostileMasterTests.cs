@@ -62,7 +62,10 @@ public sealed class HostileMasterTests
         using var replica = await DataNode.StartAsync();
         using var master = new HostileMaster();
         if (answer.StartsWith("+CONTINUE", StringComparison.Ordinal))
+        {
             answer = $"+FULLRESYNC {Id} 0\r\nRDB" + answer[(answer.IndexOf('\n') + 1)..];
+        }
+
         answer = answer.Replace("ID", Id, StringComparison.Ordinal).Replace("RDB", $"${snapshot.Length}\r\n{snapshot}", StringComparison.Ordinal);
         await AttachAsync(replica, master, 0, Encoding.Latin1.GetBytes(answer));
         await AssertAliveAsync(replica, answer.Length > 200 ? "this answer" : answer);

@@ -30,13 +30,21 @@ internal static class MixedLoad
         foreach (var requests in generator.Steps(count).SelectMany(step => step.Requests).Chunk(Together))
         {
             if (stop.IsCancellationRequested)
+            {
                 return;
+            }
+
             output.Clear();
             foreach (var request in requests)
+            {
                 request.WriteTo(output);
+            }
+
             await connection.SendRawAsync(output.WrittenMemory);
             for (var index = 0; index < requests.Length; index++)
+            {
                 await connection.ReceiveAsync();
+            }
         }
     }
 

@@ -63,7 +63,9 @@ public sealed class MixedLoadTests
         await MixedLoad.RunAsync(chain[0], seed, 1000);
         List<CuttableLink> links = [.. chain.SkipLast(1).Select(server => new CuttableLink(server.Port))];
         for (var index = 1; index < chain.Length; index++)
+        {
             Assert.StartsWith("OK", await chain[index].CallAsync("REPLICAOF", "127.0.0.1", $"{links[index - 1].Port}"));
+        }
 
         var random = new Random(seed);
         var load = MixedLoad.RunAsync(chain[0], seed + 1000, Commands);
@@ -75,9 +77,15 @@ public sealed class MixedLoadTests
 
         await load;
         for (var index = 1; index < chain.Length; index++)
+        {
             await chain[index].WaitLinkAsync();
+        }
+
         for (var index = 1; index < chain.Length; index++)
+        {
             await MixedLoad.SettleAsync(chain[0], chain[index]);
+        }
+
         links.ForEach(link => link.Dispose());
     }
 }

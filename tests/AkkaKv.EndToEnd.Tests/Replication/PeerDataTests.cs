@@ -55,11 +55,19 @@ public sealed class PeerDataTests
         Assert.Equal("OK", (await RespConnection.OnceAsync(peer.Port, "SAVE")).Text);
 
         await using (var ours = await InProcessNode.StartWithFilesAsync(target => CopyAof(theirs.FullName, target), AppendOnly))
+        {
             ServerContent.AssertSame(expected, ours.Port);
+        }
+
         if (preamble == "no")
+        {
             return;
+        }
+
         await using (var ours = await InProcessNode.StartWithFilesAsync(target => CopyRdb(theirs.FullName, target)))
+        {
             ServerContent.AssertSame(expected, ours.Port);
+        }
     }
 
     [RequiresProgramTheory(Peer.Redis70Server, Peer.Redis88Server, Peer.ValkeyServer)]
@@ -75,7 +83,10 @@ public sealed class PeerDataTests
 
         // Valkey reads our increments, but no base with hash fields that expire.
         if (peer != Peer.Valkey)
+        {
             await RewriteAsync(ours.Port);
+        }
+
         await load.RoundAsync(ours.Port);
         var expected = ServerContent.Read(ours.Port);
         Assert.Equal(1, (await RespConnection.OnceAsync(ours.Port, "WAITAOF", "1", "0", "0"))[0].Integer);
@@ -88,7 +99,9 @@ public sealed class PeerDataTests
         await AssertLoadsAsync("yes", target => Assert.Null(conversion.Convert(rdb, Path.Combine(target, AofDirectory), dialect, "appendonly.aof")));
         await AssertLoadsAsync("no", target => Assert.Null(conversion.Convert(rdb, Path.Combine(target, "dump.rdb"), dialect, appendFileName: null)));
         if (peer != Peer.Valkey)
+        {
             await AssertLoadsAsync("no", target => CopyRdb(folder, target));
+        }
 
         async Task AssertLoadsAsync(string appendOnly, Action<string> fill)
         {
@@ -125,6 +138,8 @@ public sealed class PeerDataTests
     {
         var target = Directory.CreateDirectory(Path.Combine(to, AofDirectory));
         foreach (var file in new DirectoryInfo(Path.Combine(from, AofDirectory)).GetFiles())
+        {
             file.CopyTo(Path.Combine(target.FullName, file.Name));
+        }
     }
 }

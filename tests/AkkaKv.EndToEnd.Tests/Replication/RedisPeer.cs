@@ -51,7 +51,10 @@ internal sealed class RedisPeer : IServer, IDisposable
     public void Dispose()
     {
         if (!_process.HasExited)
+        {
             _process.Kill();
+        }
+
         _process.WaitForExit();
         _process.Dispose();
         Directory.Delete(_folder, recursive: true);

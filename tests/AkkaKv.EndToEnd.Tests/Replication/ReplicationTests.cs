@@ -107,7 +107,10 @@ public sealed class ReplicationTests
         using var client = await RespConnection.OpenAsync(master.Port);
         var value = new string('x', 100_000);
         for (var index = 0; index < 300; index++)
+        {
             Assert.Equal("OK", (await client.CallAsync("SET", $"key:{index % 10}", value)).Text);
+        }
+
         await Eventually.TrueAsync("the deaf replica is gone", async () => await master.InfoAsync("replication", "connected_slaves") == "0");
         var kept = long.Parse((await master.InfoAsync("replication", "repl_backlog_histlen"))!);
         Assert.InRange(kept, 0, 5_000_000);
@@ -137,7 +140,10 @@ public sealed class ReplicationTests
         await replica.FollowAsync(master.Port);
         using var client = await RespConnection.OpenAsync(master.Port);
         foreach (var request in (string[][])[["MULTI"], ["SET", "a", "1"], ["SELECT", "5"], ["INCRBY", "b", "7"], ["EXEC"]])
+        {
             await client.CallAsync(request);
+        }
+
         await AssertSameAsync(master, replica);
         using var reader = await RespConnection.OpenAsync(replica.Port);
         await reader.CallAsync("SELECT", "5");

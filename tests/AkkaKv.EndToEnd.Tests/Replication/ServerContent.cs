@@ -81,12 +81,17 @@ internal static class ServerContent
     {
         yield return $"last id {Field(connection.Ask("XINFO", "STREAM", key), "last-generated-id")}";
         foreach (var entry in connection.Ask("XRANGE", key, "-", "+").Items)
+        {
             yield return Show(entry);
+        }
+
         foreach (var group in connection.Ask("XINFO", "GROUPS", key).Items)
         {
             yield return $"group {Show(group[1])} at {Field(group, "last-delivered-id")}";
             foreach (var pending in connection.Ask("XPENDING", key, Encoding.Latin1.GetString(group[1].Bytes), "-", "+", "100000").Items)
+            {
                 yield return $"group {Show(group[1])} pending {Show(pending[0])} for {Show(pending[1])}";
+            }
         }
     }
 

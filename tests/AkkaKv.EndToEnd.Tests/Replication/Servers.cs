@@ -70,7 +70,10 @@ internal static class Servers
         var random = new Random(seed);
         using var connection = await RespConnection.OpenAsync(master.Port);
         for (var index = 0; index < count; index++)
+        {
             await connection.SendAsync(Write(random));
+        }
+
         for (var index = 0; index < count; index++)
         {
             var reply = await connection.ReceiveAsync();

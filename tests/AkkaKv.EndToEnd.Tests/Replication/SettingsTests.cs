@@ -19,7 +19,9 @@ public sealed class SettingsTests
             var (expected, actual) = (await ParametersAsync(redis, pattern), await ParametersAsync(ours, pattern));
             Assert.Empty(expected.Keys.Except(actual.Keys));
             foreach (var (name, value) in expected.Where(parameter => !Different.Contains(parameter.Key)))
+            {
                 Assert.Equal($"{name} {value}", $"{name} {actual[name]}");
+            }
         }
 
         await ours.FollowAsync(redis.Port);
@@ -54,7 +56,9 @@ public sealed class SettingsTests
         {
             var (expected, actual) = (await ParametersAsync(redis, pattern), await ParametersAsync(ours, pattern));
             foreach (var name in settings.Select(setting => setting[0]).Where(expected.ContainsKey))
+            {
                 Assert.Equal($"{name} {expected[name]}", $"{name} {actual[name]}");
+            }
         }
     }
 
@@ -147,7 +151,10 @@ public sealed class SettingsTests
         var items = (await RespConnection.OnceAsync(server.Port, "CONFIG", "GET", pattern)).Items;
         var parameters = new SortedDictionary<string, string>(StringComparer.Ordinal);
         for (var index = 0; index < items.Count; index += 2)
+        {
             parameters.Add(items[index].Text, items[index + 1].Text);
+        }
+
         return parameters;
     }
 

@@ -20,9 +20,14 @@ public sealed class StopWithReplicasTests
         using DataNode replica = await DataNode.StartReplicaAsync(master.Port);
         using RespConnection client = await LeaveBehindAsync(master, replica);
         if (how == "TERM")
+        {
             master.Process.Signal(how);
+        }
         else
+        {
             await client.SendAsync(how);
+        }
+
         replica.Process.Signal("CONT");
         Assert.Equal(0, await master.Process.EndAsync());
         await Eventually.TrueAsync("the replica has the last write", async () => (await replica.CallAsync("GET", "last")).Text == $"{Writes}");

@@ -44,7 +44,9 @@ public sealed class UnknownCommandsTests
         {
             stream.Append(CultureInfo.InvariantCulture, $"*{words.Length}\r\n");
             foreach (var word in words)
+            {
                 stream.Append(CultureInfo.InvariantCulture, $"${word.Length}\r\n{word}\r\n");
+            }
         }
 
         var header = string.Create(CultureInfo.InvariantCulture, $"+FULLRESYNC {new string('a', 40)} 0\r\n${snapshot.Length}\r\n");

@@ -17,7 +17,10 @@ public sealed class MissingLuaTests
             ["FUNCTION", "LOAD", "#!lua name=lib\nredis.register_function('f', function() return 1 end)"],
         ];
         foreach (string[] request in requests)
+        {
             Assert.StartsWith("ERR Scripts cannot run here", (await client.CallAsync(request)).Text);
+        }
+
         Assert.StartsWith("NOSCRIPT", (await client.CallAsync("EVALSHA", new string('a', 40), "0")).Text);
         Assert.Equal("OK", (await client.CallAsync("SET", "a", "1")).Text);
     }

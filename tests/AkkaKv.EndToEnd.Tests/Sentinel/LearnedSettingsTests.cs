@@ -13,7 +13,10 @@ public sealed class LearnedSettingsTests
         servers.Process(servers.MasterPort).Kill();
         var master = await group.AgreedMasterAsync(servers.MasterPort);
         for (var index = 0; index < 3; index++)
+        {
             await group.RestartOursAsync(index);
+        }
+
         group.Introduce();
         Assert.Equal(master, await group.AgreedMasterAsync(servers.MasterPort));
 

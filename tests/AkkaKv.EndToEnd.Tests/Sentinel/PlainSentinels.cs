@@ -23,7 +23,9 @@ internal sealed class PlainSentinels : IDisposable
         (_masterPort, _ours, _settings) = (masterPort, ours, settings);
         Ports = [.. Enumerable.Range(FreePorts.Block(ours + redis), ours + redis)];
         foreach (var port in Ports)
+        {
             Start(port);
+        }
     }
 
     public IReadOnlyList<int> Ports { get; }
@@ -32,7 +34,10 @@ internal sealed class PlainSentinels : IDisposable
     public void Start(int port)
     {
         if (_processes.Remove(port, out var former))
+        {
             former.Dispose();
+        }
+
         _processes[port] = port < Ports[0] + _ours ? StartOurs(port) : StartRedis(port);
     }
 
@@ -54,7 +59,10 @@ internal sealed class PlainSentinels : IDisposable
     public void Dispose()
     {
         foreach (var process in _processes.Values)
+        {
             process.Dispose();
+        }
+
         _directory.Dispose();
     }
 

@@ -22,7 +22,10 @@ public sealed class PlainSentinelsTests
 
         // The last sentinel cannot rediscover the others, and must not fail over a master alone.
         foreach (var port in sentinels.Ports)
+        {
             sentinels.Kill(port);
+        }
+
         sentinels.Start(sentinels.Ports[0]);
         await Eventually.TrueAsync("the sentinel that came back remembers the others", async () =>
             (await RespConnection.OnceAsync(sentinels.Ports[0], "SENTINEL", "sentinels", "mymaster")).Items.Count == 2);

@@ -14,7 +14,10 @@ public sealed class ScriptTests : IDisposable
     public async Task Both_scripts_are_run_with_redis_arguments_when_the_master_changes()
     {
         if (OperatingSystem.IsWindows())
+        {
             return;
+        }
+
         var log = Path.Combine(_directory.FullName, "log");
         var notify = Script("notify.sh", $"echo \"notify $# $1 $2\" >> '{log}'");
         var reconfig = Script("reconfig.sh", $"echo \"reconfig $# $*\" >> '{log}'");
@@ -40,7 +43,10 @@ public sealed class ScriptTests : IDisposable
     public async Task A_script_that_runs_is_shown_and_one_that_fails_with_1_waits_to_be_run_again()
     {
         if (OperatingSystem.IsWindows())
+        {
             return;
+        }
+
         var gate = Path.Combine(_directory.FullName, "gate");
         var script = Script("slow.sh", $"while [ ! -e '{gate}' ]; do sleep 0.05; done; exit 1");
         using var servers = await WatchedServers.StartAsync(areOurs: false, count: 1);
@@ -73,7 +79,10 @@ public sealed class ScriptTests : IDisposable
     {
         var path = _directory.Write(name, $"#!/bin/sh\n{body}\n");
         if (!OperatingSystem.IsWindows())
+        {
             File.SetUnixFileMode(path, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+        }
+
         return path;
     }
 }

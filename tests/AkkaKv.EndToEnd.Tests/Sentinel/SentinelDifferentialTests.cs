@@ -67,7 +67,9 @@ public sealed class SentinelDifferentialTests
             var request = line.Split(' ');
             var (mine, theirs) = (Describe(await ours.CallAsync(request)), Describe(await redis.CallAsync(request)));
             if (mine != theirs)
+            {
                 differences.Add($"{line}\n  ours:  {mine}\n  redis: {theirs}");
+            }
         }
         Assert.True(differences.Count == 0, string.Join('\n', differences));
     }

@@ -63,13 +63,22 @@ internal sealed class SentinelGroup : IAsyncDisposable
         try
         {
             for (var index = 0; index < redis; index++)
+            {
                 group.StartRedis(index, quorum, password);
+            }
+
             for (var index = 0; index < ours; index++)
+            {
                 await group.StartOursAsync(index, quorum, masterSettings, password);
+            }
+
             group.Introduce();
             foreach (var port in group.Ports)
+            {
                 await Eventually.TrueAsync($"sentinel {port} knows everybody", async () => await SummaryAsync(port, password) is { } line
                     && line.Contains($"slaves={replicas},sentinels={ours + redis}", StringComparison.Ordinal));
+            }
+
             return group;
         }
         catch
@@ -88,7 +97,10 @@ internal sealed class SentinelGroup : IAsyncDisposable
     {
         using var connection = await RespConnection.OpenAsync(sentinelPort);
         if (password.Length > 0)
+        {
             await connection.CallAsync("AUTH", password);
+        }
+
         return (await connection.CallAsync("INFO", "sentinel")).Text.Split("\r\n").FirstOrDefault(line => line.StartsWith("master0:", StringComparison.Ordinal));
     }
 
@@ -103,7 +115,10 @@ internal sealed class SentinelGroup : IAsyncDisposable
         {
             var named = new HashSet<int>();
             foreach (var port in sentinels)
+            {
                 named.Add(await MasterPortAsync(port));
+            }
+
             agreed = named.First();
             return named.Count == 1 && agreed != old;
         });
@@ -148,7 +163,10 @@ internal sealed class SentinelGroup : IAsyncDisposable
     {
         await _system.Terminate();
         foreach (var process in _redis)
+        {
             process.Dispose();
+        }
+
         _directory.Dispose();
     }
 
@@ -213,7 +231,10 @@ internal sealed class SentinelGroup : IAsyncDisposable
             for (var to = 0; to < _ours.Count; to++)
             {
                 if (from == to)
+                {
                     continue;
+                }
+
                 var hello = new SentinelHello(
                     "mymaster", SentinelIds.Of("group", $"sentinel-{from}"), new HostPort("127.0.0.1", OurPorts[from]), 0,
                     new HostPort("127.0.0.1", _masterPort), 0, false, "", 0, FailoverPhase.None, 0);

@@ -44,18 +44,33 @@ internal sealed class SentinelTrio : IAsyncDisposable
     {
         var trio = new SentinelTrio(FreePorts.Block(2 * Count));
         foreach (var port in trio.ServerPorts)
+        {
             trio.StartServer(port, port == trio.BasePort ? null : trio.BasePort);
+        }
+
         foreach (var port in trio.ServerPorts)
+        {
             await Eventually.TrueAsync($"redis-server on {port} answers", async () => (await RespConnection.OnceAsync(port, "PING")).Text == "PONG");
+        }
+
         for (var index = 0; index < Count; index++)
+        {
             await trio.StartSentinelAsync(index, masterSettings);
+        }
+
         trio.Introduce();
         foreach (var port in trio.SentinelPorts)
+        {
             await Eventually.TrueAsync($"sentinel {port} knows everybody", async () => await trio.SummaryAsync(port) is { } line
                 && line.Contains("slaves=2,sentinels=3", StringComparison.Ordinal));
+        }
+
         // A replica can only be promoted once its link to the master is known to be up.
         foreach (var port in trio.ServerPorts.Skip(1))
+        {
             await Eventually.TrueAsync($"{port} replicates", async () => await RespConnection.InfoAsync(port, "replication", "master_link_status") == "up");
+        }
+
         return trio;
     }
 
@@ -64,7 +79,10 @@ internal sealed class SentinelTrio : IAsyncDisposable
         var directory = Directory.CreateDirectory(Path.Combine(_directory.FullName, $"redis-{port}"));
         string[] arguments = ["--port", $"{port}", "--bind", "127.0.0.1", "--dir", directory.FullName, "--save", "", "--repl-diskless-sync-delay", "0"];
         if (masterPort is { } master)
+        {
             arguments = [.. arguments, "--replicaof", "127.0.0.1", $"{master}"];
+        }
+
         _servers[port] = TestProcess.Start("redis-server", arguments);
     }
 
@@ -81,7 +99,10 @@ internal sealed class SentinelTrio : IAsyncDisposable
     {
         await _system.Terminate();
         foreach (var server in _servers.Values)
+        {
             server.Dispose();
+        }
+
         _directory.Dispose();
     }
 
@@ -115,7 +136,10 @@ internal sealed class SentinelTrio : IAsyncDisposable
             for (var to = 0; to < Count; to++)
             {
                 if (from == to)
+                {
                     continue;
+                }
+
                 var hello = new SentinelHello(
                     "mymaster", SentinelIds.Of("trio", $"sentinel-{from}"), new HostPort("127.0.0.1", SentinelPorts[from]), 0,
                     new HostPort("127.0.0.1", BasePort), 0, false, "", 0, FailoverPhase.None, 0);

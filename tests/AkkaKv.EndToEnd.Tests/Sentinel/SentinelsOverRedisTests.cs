@@ -12,12 +12,18 @@ public sealed class SentinelsOverRedisTests
         await using var trio = await SentinelTrio.StartAsync();
         var listeners = await Task.WhenAll(trio.SentinelPorts.Select(port => RespConnection.OpenAsync(port)));
         foreach (var listener in listeners)
+        {
             await listener.CallAsync("PSUBSCRIBE", "*");
+        }
+
         await RespConnection.SetOnReplicasAsync(trio.BasePort, "k", "v", replicas: 2);
 
         trio.Server(trio.BasePort).Kill();
         foreach (var port in trio.SentinelPorts)
+        {
             await Eventually.TrueAsync($"sentinel {port} names another master", async () => await SentinelTrio.MasterPortAsync(port) != trio.BasePort);
+        }
+
         var newMaster = await SentinelTrio.MasterPortAsync(trio.SentinelPorts[0]);
 
         Assert.Equal("master", (await RespConnection.OnceAsync(newMaster, "ROLE"))[0].Text);
@@ -47,7 +53,9 @@ public sealed class SentinelsOverRedisTests
         try
         {
             foreach (var port in trio.SentinelPorts)
+            {
                 await Eventually.TrueAsync($"sentinel {port} names another master", async () => await SentinelTrio.MasterPortAsync(port) != trio.BasePort);
+            }
         }
         finally
         {
@@ -69,7 +77,10 @@ public sealed class SentinelsOverRedisTests
             await Eventually.TrueAsync("a replica can be promoted", async () =>
                 (await RespConnection.OnceAsync(sentinel, "SENTINEL", "failover", "mymaster")) is { IsError: false });
             foreach (var port in trio.SentinelPorts)
+            {
                 await Eventually.TrueAsync($"sentinel {port} names another master", async () => await SentinelTrio.MasterPortAsync(port) != master);
+            }
+
             var next = await SentinelTrio.MasterPortAsync(sentinel);
             await Eventually.TrueAsync("the old master follows the new one", async () =>
                 await RespConnection.InfoAsync(master, "replication", "master_port") == $"{next}"
@@ -139,7 +150,9 @@ public sealed class SentinelsOverRedisTests
             RespValue message = await listener.ReceiveAsync();
             events.Add($"{message[2].Text} {message[3].Text}");
             if (message[2].Text == channel)
+            {
                 return events;
+            }
         }
     }
 }

@@ -22,7 +22,10 @@ public sealed class StalledDiskTests
 
         // A lease lasts 1.6 s here, and writes wait one more second before they are refused.
         for (var stalled = Stopwatch.StartNew(); stalled.Elapsed < TimeSpan.FromSeconds(4);)
+        {
             Assert.Equal("OK", (await client.CallAsync("SET", "key", "during")).Text);
+        }
+
         Assert.False(change.IsCompleted, "The change was answered before it was written.");
     }
 }

@@ -36,7 +36,9 @@ public sealed class UnwritableStateTests : IDisposable
             ["SENTINEL", "FLUSHCONFIG"],
         ];
         foreach (var change in changes)
+        {
             Assert.StartsWith("ERR Failed to save config file", (await CallAsync(change)).Text);
+        }
 
         // The change still takes effect, as in Redis.
         var fields = (await CallAsync("SENTINEL", "MASTER", "mymaster")).Items.Select(item => item.Text).ToList();

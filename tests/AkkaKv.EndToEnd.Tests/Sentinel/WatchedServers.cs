@@ -32,9 +32,15 @@ internal sealed class WatchedServers : IDisposable
         try
         {
             foreach (var port in servers.Ports)
+            {
                 servers.Start(port, port == servers.MasterPort ? null : servers.MasterPort);
+            }
+
             foreach (var port in servers.Ports.Skip(1))
+            {
                 await Eventually.TrueAsync($"{port} replicates", async () => await RespConnection.InfoAsync(port, "replication", "master_link_status") == "up");
+            }
+
             return servers;
         }
         catch
@@ -49,7 +55,10 @@ internal sealed class WatchedServers : IDisposable
     {
         var servers = new WatchedServers(areOurs: true, 3, [$"akkakv.gateway.password={password}", $"akkakv.replication.master-password={password}"]);
         foreach (var port in servers.Ports)
+        {
             servers.Start(port, port == servers.MasterPort ? null : servers.MasterPort);
+        }
+
         foreach (var port in servers.Ports.Skip(1))
         {
             await Eventually.TrueAsync($"{port} replicates", async () =>
@@ -65,7 +74,10 @@ internal sealed class WatchedServers : IDisposable
     public void Start(int port, int? masterPort)
     {
         if (_processes.Remove(port, out var former))
+        {
             former.Dispose();
+        }
+
         var folder = Directory.CreateDirectory(Path.Combine(_directory.FullName, $"{port}")).FullName;
         _processes[port] = _areOurs ? StartOurs(port, masterPort, folder) : StartRedis(port, masterPort, folder);
     }
@@ -75,7 +87,10 @@ internal sealed class WatchedServers : IDisposable
     public void Dispose()
     {
         foreach (var process in _processes.Values)
+        {
             process.Dispose();
+        }
+
         _directory.Dispose();
     }
 
@@ -83,7 +98,10 @@ internal sealed class WatchedServers : IDisposable
     {
         string[] sets = [$"akkakv.gateway.port={port}", $"akkakv.data-dir={folder}", .. _settings];
         if (masterPort is { } master)
+        {
             sets = [.. sets, $"akkakv.replication.replicaof=127.0.0.1:{master}"];
+        }
+
         return TestProcess.AkkaKv(["node", .. sets.SelectMany(set => new[] { "--set", set })]);
     }
 
@@ -92,7 +110,10 @@ internal sealed class WatchedServers : IDisposable
         string[] arguments =
             ["--port", $"{port}", "--bind", "127.0.0.1", "--dir", folder, "--save", "", "--repl-diskless-sync-delay", "0", .. _settings];
         if (masterPort is { } master)
+        {
             arguments = [.. arguments, "--replicaof", "127.0.0.1", $"{master}"];
+        }
+
         return TestProcess.Start("redis-server", arguments);
     }
 }

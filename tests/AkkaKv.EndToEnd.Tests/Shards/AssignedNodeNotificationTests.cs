@@ -26,7 +26,10 @@ public sealed class AssignedNodeNotificationTests : IDisposable
     public async Task Systemd_is_not_told_of_a_stop_when_a_node_is_assigned_to_a_shard()
     {
         if (!OperatingSystem.IsLinux())
+        {
             return;
+        }
+
         string path = Path.Combine(_directory.FullName, "notify");
         using var manager = new Socket(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified);
         manager.Bind(new UnixDomainSocketEndPoint(path));
@@ -38,7 +41,9 @@ public sealed class AssignedNodeNotificationTests : IDisposable
 
         // One start without a shard assignment, and one with it.
         for (int start = 0; start < 2; start++)
+        {
             Assert.Contains("READY=1\n", Encoding.UTF8.GetString(message, 0, await manager.ReceiveAsync(message, deadline.Token)));
+        }
     }
 
     private void Start(int node, Dictionary<string, string>? environment = null)

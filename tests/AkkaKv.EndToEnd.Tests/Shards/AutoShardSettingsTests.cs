@@ -26,7 +26,10 @@ public sealed class AutoShardSettingsTests : IDisposable
     public void Dispose()
     {
         foreach (TestProcess process in _processes.Values)
+        {
             process.Dispose();
+        }
+
         _directory.Dispose();
     }
 
@@ -55,9 +58,15 @@ public sealed class AutoShardSettingsTests : IDisposable
         }
 
         foreach (int number in (int[])[4, 5, 6])
+        {
             _processes[Data + number].Signal("TERM");
+        }
+
         foreach (int number in (int[])[4, 5, 6])
+        {
             Assert.Equal(0, await _processes[Data + number].EndAsync(Patience));
+        }
+
         Assert.Equal(KeySlotCount, await SlotsOfAsync(1, 2, 3));
         await Eventually.TrueAsync("nobody speaks of the shard that is gone", async () => (await NodesAsync()).Count == 3, Patience);
         using var http = new HttpClient();
@@ -72,7 +81,10 @@ public sealed class AutoShardSettingsTests : IDisposable
         string[] keys = [.. Enumerable.Range(0, 50).Select(number => $"key:{number}")];
         static int ZoneOf(int number) => (number + 1) / 2;
         foreach (int number in numbers)
+        {
             Start(Data + number, "roles=data", $"gateway.port={_basePort + Data + number}", $"zone=zone{ZoneOf(number)}");
+        }
+
         await Eventually.TrueAsync("two shards with slots, each in three zones", async () =>
         {
             foreach (int number in numbers)
@@ -90,16 +102,22 @@ public sealed class AutoShardSettingsTests : IDisposable
 
         int zone = ZoneOf((await NodesAsync()).First(node => node.IsMaster).Number);
         foreach (int port in numbers.Where(number => ZoneOf(number) == zone).Select(number => Data + number).Append(Sentinel + zone))
+        {
             _processes[port].Kill();
+        }
 
         await AddToAllAsync("after");
         foreach (string key in keys)
+        {
             Assert.Equal("2", (await RespConnection.OnceAsync(_basePort, "SCARD", key)).Text);
+        }
 
         async Task AddToAllAsync(string member)
         {
             foreach (string key in keys)
+            {
                 await Eventually.TrueAsync($"a write to {key}", async () => !(await RespConnection.OnceAsync(_basePort, "SADD", key, member)).IsError, Patience);
+            }
         }
     }
 
@@ -150,14 +168,19 @@ public sealed class AutoShardSettingsTests : IDisposable
     private void StartOthers()
     {
         for (int number = 1; number <= 3; number++)
+        {
             Start(Sentinel + number, "roles=sentinel", $"name=s{number}", $"sentinel.port={_basePort + Sentinel + number}");
+        }
+
         Start(Router, "roles=gateway", "name=router", $"router.port={_basePort}", $"http.port={_basePort + RouterHttp}");
     }
 
     private void StartData(params int[] numbers)
     {
         foreach (int number in numbers)
+        {
             Start(Data + number, "roles=data", $"gateway.port={_basePort + Data + number}");
+        }
     }
 
     private void Start(int port, params string[] settings)
@@ -180,10 +203,15 @@ public sealed class AutoShardSettingsTests : IDisposable
         foreach (int port in _processes.Keys.Where(port => port > Data && !_processes[port].HasEnded).Order())
         {
             if ((await RespConnection.OnceAsync(_basePort + port, "CLUSTER", "INFO")).Text.Contains("known_nodes:1\r", StringComparison.Ordinal))
+            {
                 continue;
+            }
+
             RespValue nodes = await RespConnection.OnceAsync(_basePort + port, "CLUSTER", "NODES");
             if (nodes.Text.Contains("myself", StringComparison.Ordinal))
+            {
                 return [.. nodes.Text.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => line.Split(' ')).Select(Read)];
+            }
         }
 
         return [];
@@ -223,7 +251,9 @@ public sealed class AutoShardSettingsTests : IDisposable
             await _end.CancelAsync();
             await _counting;
             for (int key = 0; key < KeyCount; key++)
+            {
                 Assert.Equal($"{_counted[key]}", (await _connection.CallAsync("GET", $"count:{key}")).Text);
+            }
         }
 
         public void Dispose()

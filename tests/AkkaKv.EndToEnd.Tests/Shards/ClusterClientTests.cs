@@ -26,7 +26,10 @@ public sealed class ClusterClientTests(SharedShards shared)
     {
         using DataNode single = await DataNode.StartAsync();
         for (int number = 0; number < 50; number++)
+        {
             await single.CallAsync("SET", $"imported:{number}", $"{number}", "EX", "1000");
+        }
+
         string seed = $"127.0.0.1:{shared.SeedPorts.First()}";
         (int code, string output) = await TestProcess.RunAsync("redis-cli", "--cluster", "import", seed, "--cluster-from", $"127.0.0.1:{single.Port}", "--cluster-replace");
         Assert.True(code == 0, output);
@@ -133,7 +136,9 @@ public sealed class ClusterClientTests(SharedShards shared)
         await end.CancelAsync();
         await Task.WhenAll(workers);
         foreach (string key in keys)
+        {
             Assert.True((long)await database.StringGetAsync(key) >= counted[key], $"{key}: an acknowledged count is lost");
+        }
     }
 
     private static async Task CountAsync(IDatabase database, string key, ConcurrentDictionary<string, long> counted, CancellationToken end)

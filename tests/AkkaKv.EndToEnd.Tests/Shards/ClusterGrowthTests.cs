@@ -16,9 +16,14 @@ public sealed partial class ClusterGrowthTests
         using LocalCluster cluster = await LocalCluster.StartShardsAsync(shards: 2, replicas: 0, "--set", "akkakv.sentinel.master-defaults.down-after=5s");
         using RespConnection client = await RespConnection.OpenAsync(cluster.RouterPort);
         for (int i = 0; i < KeyCount; i++)
+        {
             await client.SendAsync("SET", $"key:{i}", $"{i}");
+        }
+
         for (int i = 0; i < KeyCount; i++)
+        {
             Assert.Equal("OK", (await client.ReceiveAsync()).Text);
+        }
 
         int first = cluster.BasePort + 1;
         int port = cluster.BasePort + 104;
@@ -41,7 +46,9 @@ public sealed partial class ClusterGrowthTests
         // The two masters of a move hear of its end one after the other.
         await Eventually.TrueAsync("all keys counted", async () => (await client.CallAsync("DBSIZE")).Integer == KeyCount);
         for (int i = 0; i < KeyCount; i += 97)
+        {
             Assert.Equal($"{i}", (await client.CallAsync("GET", $"key:{i}")).Text);
+        }
     }
 
     private static async Task<long> SlotCountAsync(int node, int master)

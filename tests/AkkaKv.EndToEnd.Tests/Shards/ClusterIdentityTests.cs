@@ -20,7 +20,10 @@ public sealed class ClusterIdentityTests : IDisposable
     public void Dispose()
     {
         foreach (TestProcess process in _processes.Values)
+        {
             process.Dispose();
+        }
+
         _directory.Dispose();
     }
 
@@ -83,7 +86,10 @@ public sealed class ClusterIdentityTests : IDisposable
     private async Task StopAsync(params int[] numbers)
     {
         foreach (int number in numbers)
+        {
             _processes[number].Signal("TERM");
+        }
+
         foreach (int number in numbers)
         {
             await _processes[number].EndAsync(Patience);

@@ -70,7 +70,10 @@ public sealed class ClusterToolTests : IDisposable
         }
 
         foreach (int port in Ports)
+        {
             await Eventually.TrueAsync($"{port} answers", async () => (await RespConnection.OnceAsync(port, "PING")).Text == "PONG", Patience);
+        }
+
         Assert.StartsWith("8.8", await RespConnection.InfoAsync(_basePort, "server", "redis_version"), StringComparison.Ordinal);
     }
 
@@ -96,7 +99,9 @@ public sealed class ClusterToolTests : IDisposable
         {
             using RespConnection connection = await RespConnection.OpenAsync(port);
             for (int number = 0; number < KeyCount; number++)
+            {
                 count += (await connection.CallAsync(request(KeyOf(number)))).Text == expected ? 1 : 0;
+            }
         }
 
         return count;

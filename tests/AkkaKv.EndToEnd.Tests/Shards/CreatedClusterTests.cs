@@ -19,7 +19,10 @@ public sealed class CreatedClusterTests : IDisposable
     public void Dispose()
     {
         foreach (TestProcess process in _processes.Values)
+        {
             process.Dispose();
+        }
+
         _directory.Dispose();
     }
 
@@ -30,7 +33,9 @@ public sealed class CreatedClusterTests : IDisposable
         await RunAsync(["--cluster", "create", .. Enumerable.Range(0, 6).Select(AddressOf), "--cluster-replicas", "1", "--cluster-yes"]);
         await ServesAsync(0);
         for (int number = 0; number < 50; number++)
+        {
             Assert.Equal("OK", await OfKeyAsync("SET", $"key:{number}", $"{number}"));
+        }
 
         // There is no quorum, so a write survives its master only if the replica has it. The key hello is in the first master's slots.
         await Eventually.TrueAsync("its replica has what the first master has", async () =>
@@ -45,9 +50,15 @@ public sealed class CreatedClusterTests : IDisposable
         await AssertWholeAsync();
 
         foreach (TestProcess process in _processes.Values)
+        {
             process.Signal("TERM");
+        }
+
         foreach (TestProcess process in _processes.Values)
+        {
             Assert.Equal(0, await process.EndAsync(Patience));
+        }
+
         await StartAsync(0, 1, 2, 3, 4, 5);
         await ServesAsync(1);
         await AssertWholeAsync();
@@ -92,7 +103,9 @@ public sealed class CreatedClusterTests : IDisposable
         }
 
         foreach (int number in numbers)
+        {
             await Eventually.TrueAsync($"{number} serves", async () => (await RespConnection.OnceAsync(_basePort + number, "PING")).Text == "PONG", Patience);
+        }
     }
 
     private static async Task<string> RunAsync(params string[] arguments)
@@ -118,6 +131,8 @@ public sealed class CreatedClusterTests : IDisposable
     private async Task AssertWholeAsync()
     {
         for (int number = 0; number < 50; number++)
+        {
             await Eventually.TrueAsync($"key:{number}", async () => await OfKeyAsync("GET", $"key:{number}") == $"{number}", Patience);
+        }
     }
 }

@@ -16,12 +16,16 @@ public sealed class DatabaseRulesOfShardsTests(SharedShards shared)
         using RespConnection client = await RespConnection.OpenAsync(port);
         Assert.Equal("OK", (await client.CallAsync("AUTH", "ninth", "pw")).Text);
         foreach (string request in (string[])["GET a", "MSET a 1 b 2 c 3", "KEYS *", "SELECT 1", "GET b"])
+        {
             Assert.Equal((request, Refused), (request, (await client.CallAsync(request.Split(' '))).Text));
+        }
 
         Assert.Equal("OK", (await client.CallAsync("SELECT", "9")).Text);
         Assert.Equal("OK", (await client.CallAsync("MSET", "a", "1", "b", "2", "c", "3")).Text);
         foreach (string request in (string[])["MOVE a 0", "COPY a {a}2 DB 0", "FLUSHALL", "SELECT 0"])
+        {
             Assert.Equal((request, Refused), (request, (await client.CallAsync(request.Split(' '))).Text));
+        }
 
         Assert.Equal(3, (await client.CallAsync("DEL", "a", "b", "c")).Integer);
         Assert.Equal(1, (await RespConnection.OnceAsync(port, "ACL", "DELUSER", "ninth")).Integer);

@@ -27,9 +27,13 @@ public sealed class RefusedMoveTests(SharedShards shared) : IAsyncLifetime
         {
             int master = await shared.MasterPortAsync($"shard{shard}");
             if ((await RespConnection.OnceAsync(master, "SETRANGE", Key, "8000000", "x")).IsError)
+            {
                 _target = master;
+            }
             else
+            {
                 _source = master;
+            }
         }
 
         _sourceId = (await RespConnection.OnceAsync(_source, "CLUSTER", "MYID")).Text;

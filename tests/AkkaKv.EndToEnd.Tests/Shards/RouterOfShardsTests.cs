@@ -58,12 +58,18 @@ public sealed class RouterOfShardsTests(SharedShards shared)
         await atNode.CallAsync("SUBSCRIBE", "shards:news");
         int[] publishers = [shared.Cluster.RouterPort, .. shared.SeedPorts];
         foreach (int port in publishers)
+        {
             Assert.False((await RespConnection.OnceAsync(port, "PUBLISH", "shards:news", $"from {port}")).IsError);
+        }
+
         foreach (RespConnection listener in (RespConnection[])[atRouter, atNode])
         {
             var heard = new List<string>();
             for (int i = 0; i < publishers.Length; i++)
+            {
                 heard.Add((await listener.ReceiveAsync())[2].Text);
+            }
+
             Assert.Equal(publishers.Select(port => $"from {port}").Order(), heard.Order());
         }
     }

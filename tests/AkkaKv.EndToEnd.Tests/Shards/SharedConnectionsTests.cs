@@ -25,7 +25,10 @@ public sealed class SharedConnectionsTests(SharedShards shared)
             await writer.SendAsync("SET", "b", "2");
             long from = System.Diagnostics.Stopwatch.GetTimestamp();
             for (int i = 0; i < 3; i++)
+            {
                 Assert.Equal("1", (await reader.CallAsync("GET", "b")).Text);
+            }
+
             Assert.True(System.Diagnostics.Stopwatch.GetElapsedTime(from) < TimeSpan.FromSeconds(20));
         }
         finally
@@ -46,7 +49,10 @@ public sealed class SharedConnectionsTests(SharedShards shared)
         Assert.Equal("OK", (await other.CallAsync("SET", "b", value)).Text);
         await slow.SendAsync("GET", "b");
         for (int i = 0; i < Requests; i++)
+        {
             Assert.Equal(value.Length, (await other.CallAsync("STRLEN", "b")).Integer);
+        }
+
         Assert.Equal(value, (await slow.ReceiveAsync()).Text);
         await other.CallAsync("DEL", "b");
     }
@@ -63,7 +69,10 @@ public sealed class SharedConnectionsTests(SharedShards shared)
             do
             {
                 foreach (string key in keys)
+                {
                     await client.SendAsync("INCR", key);
+                }
+
                 for (int i = 0; i < keys.Length; i++)
                 {
                     RespValue reply = await client.ReceiveAsync();
@@ -80,9 +89,14 @@ public sealed class SharedConnectionsTests(SharedShards shared)
         Volatile.Write(ref isOver, true);
         long[][] counted = await Task.WhenAll(clients);
         foreach (RespConnection connection in connections)
+        {
             connection.Dispose();
+        }
+
         for (int i = 0; i < keys.Length; i++)
+        {
             Assert.Equal(counted.Sum(counts => counts[i]), long.Parse((await RespConnection.OnceAsync(shared.Cluster.RouterPort, "GET", keys[i])).Text, null));
+        }
     }
 
     [Fact]
@@ -100,7 +114,10 @@ public sealed class SharedConnectionsTests(SharedShards shared)
             // Another test may have moved the key's slot.
             string clients = "";
             for (int shard = 1; shard <= SharedShards.Count; shard++)
+            {
                 clients += (await RespConnection.OnceAsync(await shared.MasterPortAsync($"shard{shard}"), "CLIENT", "LIST")).Text;
+            }
+
             return clients.Split('\n').Any(client => client.Contains(" name= ") && client.Contains(" cmd=set user=app "));
         });
 
@@ -140,9 +157,15 @@ public sealed class SharedConnectionsTests(SharedShards shared)
     {
         RespConnection client = await RespConnection.OpenAsync(shared.Cluster.RouterPort);
         if (hello.Length > 0)
+        {
             Assert.False((await client.CallAsync(hello)).IsError);
+        }
+
         for (int i = 0; i < Requests; i++)
+        {
             Assert.False((await client.CallAsync("EXISTS", key)).IsError);
+        }
+
         return client;
     }
 
@@ -152,7 +175,9 @@ public sealed class SharedConnectionsTests(SharedShards shared)
         {
             int master = await shared.MasterPortAsync($"shard{shard}");
             if (!(await RespConnection.OnceAsync(master, "EXISTS", key)).IsError)
+            {
                 return master;
+            }
         }
 
         throw new InvalidOperationException($"No master serves {key}.");

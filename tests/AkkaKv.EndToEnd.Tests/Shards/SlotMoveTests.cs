@@ -18,7 +18,9 @@ public sealed class SlotMoveTests(SharedShards shared)
         string[] keys = [.. Enumerable.Range(0, 50).Select(number => $"moving:{number}")];
         await database.KeyDeleteAsync(keys[0]);
         foreach (string key in keys)
+        {
             await database.KeyDeleteAsync(key);
+        }
 
         var counted = new ConcurrentDictionary<string, long>(keys.Select(key => KeyValuePair.Create(key, 0L)));
         var errors = new ConcurrentBag<string>();
@@ -30,7 +32,10 @@ public sealed class SlotMoveTests(SharedShards shared)
             // Every range to the next shard.
             string[] ids = [.. owned.Select(range => range.Id).Distinct()];
             foreach ((int first, int last, string id) in owned)
+            {
                 await shared.MoveSlotsAsync(id, first, last, ids[(Array.IndexOf(ids, id) + 1) % ids.Length]);
+            }
+
             owned = await OwnedAsync();
         }
 
@@ -38,7 +43,10 @@ public sealed class SlotMoveTests(SharedShards shared)
         await Task.WhenAll(workers);
         Assert.Empty(errors);
         foreach (string key in keys)
+        {
             Assert.Equal(counted[key], (long)await database.StringGetAsync(key));
+        }
+
         Assert.True(counted.Values.Sum() > 1000, $"Only {counted.Values.Sum()} counts.");
     }
 
@@ -69,7 +77,9 @@ public sealed class SlotMoveTests(SharedShards shared)
     private async Task SetRuleOfMastersAsync(string rule)
     {
         for (int shard = 1; shard <= SharedShards.Count; shard++)
+        {
             Assert.Equal("OK", (await RespConnection.OnceAsync(await shared.MasterPortAsync($"shard{shard}"), "ACL", "SETUSER", "default", rule)).Text);
+        }
     }
 
     private async Task<List<(int First, int Last, string Id)>> OwnedAsync()

@@ -83,7 +83,9 @@ public sealed class ClusterRotationTests
     {
         using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
         foreach (var port in PortsOf(cluster))
+        {
             await Eventually.TrueAsync(line, async () => (await http.GetStringAsync($"http://127.0.0.1:{port + LocalOptions.HttpOffset}/metrics")).Contains(line));
+        }
     }
 
     private static async Task KillAsync(int port, SslClientAuthenticationOptions? client)

@@ -58,7 +58,10 @@ public sealed class TestAuthority : IDisposable
         names.AddUri(new Uri("spiffe://test/all"));
         names.AddUri(new Uri($"spiffe://test/{name}"));
         if (host is null)
+        {
             names.AddIpAddress(IPAddress.Loopback);
+        }
+
         request.CertificateExtensions.Add(names.Build());
         using var certificate = Sign(request, -daysOld, daysLeft < 0 ? -1 : daysLeft);
         var pem = password is null

@@ -52,10 +52,16 @@ public sealed class TlsPortTests(TlsNode node) : IClassFixture<TlsNode>
         const int Count = 20_000;
         var requests = new StringBuilder();
         for (var index = 0; index < Count; index++)
+        {
             requests.Append($"*2\r\n$4\r\nECHO\r\n$5\r\n{index:00000}\r\n");
+        }
+
         var sending = connection.SendRawAsync(requests + "*2\r\n$3\r\nGET\r\n$9\r\ntls:large\r\n");
         for (var index = 0; index < Count; index++)
+        {
             Assert.Equal($"{index:00000}", (await connection.ReceiveAsync()).Text);
+        }
+
         await sending;
         Assert.Equal(large, (await connection.ReceiveAsync()).Text);
     }
@@ -67,11 +73,16 @@ public sealed class TlsPortTests(TlsNode node) : IClassFixture<TlsNode>
         var value = new string('y', 1_000_000);
         await connection.CallAsync("SET", "tls:slow", value);
         for (var index = 0; index < 40; index++)
+        {
             await connection.SendAsync("GET", "tls:slow");
+        }
+
         await Eventually.TrueAsync("replies that wait", async () =>
             (await node.Node.CallAsync("CLIENT", "LIST")).Text.Split('\n').Any(line => line.Contains($":{node.Port} ") && !line.Contains(" omem=0 ")));
         for (var index = 0; index < 40; index++)
+        {
             Assert.Equal(value.Length, (await connection.ReceiveAsync()).Text.Length);
+        }
     }
 
     [Fact]
@@ -153,7 +164,9 @@ public sealed class TlsPortTests(TlsNode node) : IClassFixture<TlsNode>
             using var connection = await node.ConnectAsync();
             Assert.Equal($"{index}", (await connection.CallAsync("ECHO", $"{index}")).Text);
             if (index % 3 == 0)
+            {
                 await connection.SendAsync("GET", "tls:nobody-reads-this");
+            }
         });
         await Eventually.TrueAsync("nobody is left", async () =>
             !(await node.Node.CallAsync("CLIENT", "LIST")).Text.Contains($":{node.Port} "));

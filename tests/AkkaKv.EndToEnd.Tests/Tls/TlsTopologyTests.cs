@@ -61,7 +61,9 @@ public sealed class TlsTopologyTests
         {
             using RespConnection connection = await RespConnection.OpenAsync(basePort, client);
             for (var i = 0; i < 400; i++)
+            {
                 Assert.False((await connection.CallAsync("INCR", i % 2 == 0 ? "a" : "b")).IsError);
+            }
         }));
         Assert.Equal(["1200", "1200"], (await RespConnection.OnceAsync(basePort, client, "MGET", "a", "b")).Items.Select(item => item.Text));
     }

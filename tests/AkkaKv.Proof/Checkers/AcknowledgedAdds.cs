@@ -23,7 +23,9 @@ public static class AcknowledgedAdds
         var violations = new List<Violation>();
         var seen = new HashSet<string>();
         foreach (string twice in content.Where(element => !seen.Add(element)))
+        {
             violations.Add(new Violation(Check, key, $"{twice} was added once and is there twice"));
+        }
 
         int acknowledged = 0;
         int lost = 0;
@@ -34,19 +36,35 @@ public static class AcknowledgedAdds
             added.Add(element);
             bool isThere = seen.Contains(element);
             if (add.Outcome == Outcome.Refused && isThere)
+            {
                 violations.Add(new Violation(Check, key, $"{element} was refused and is there"));
+            }
+
             if (add.Outcome != Outcome.Acknowledged)
+            {
                 continue;
+            }
+
             acknowledged++;
             if (isThere)
+            {
                 continue;
+            }
+
             if (allowed.Any(disturbance => disturbance.Touches(add.InvokedUs, add.CompletedUs)))
+            {
                 lost++;
+            }
             else
+            {
                 violations.Add(new Violation(Check, key, $"{element}, acknowledged at {add.CompletedUs / 1000} ms, is lost"));
+            }
         }
         foreach (string element in seen.Where(element => !added.Contains(element)))
+        {
             violations.Add(new Violation(Check, key, $"{element} is there and was never added"));
+        }
+
         return new AddsCheckResult(acknowledged, lost, violations);
     }
 }

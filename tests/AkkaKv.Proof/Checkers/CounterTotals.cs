@@ -20,9 +20,14 @@ public static class CounterTotals
         long certain = increments.Count(one => one.Outcome == Outcome.Acknowledged && !IsWithin(one, allowed));
         long possible = increments.Count(one => one.Outcome != Outcome.Refused);
         if (final < certain)
+        {
             violations.Add(new Violation(Check, key, $"is {final}; {certain} increments were acknowledged while nothing may be lost"));
+        }
+
         if (final > possible)
+        {
             violations.Add(new Violation(Check, key, $"is {final}; only {possible} increments can have been done"));
+        }
 
         var answered = new HashSet<(int Reign, long Value)>();
         foreach (Operation one in increments.Where(one => one.Outcome == Outcome.Acknowledged && !IsWithin(one, allowed)))
@@ -30,7 +35,9 @@ public static class CounterTotals
             // Increments separated by a failover may return the same value, because the new master may lack the earlier one.
             int reign = allowed.Count(disturbance => disturbance.ToUs < one.InvokedUs);
             if (!answered.Add((reign, long.Parse(one.Value!, CultureInfo.InvariantCulture))))
+            {
                 violations.Add(new Violation(Check, key, $"two increments of the same master were answered {one.Value}"));
+            }
         }
         return violations;
     }

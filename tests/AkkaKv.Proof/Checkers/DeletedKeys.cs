@@ -21,12 +21,21 @@ public static class DeletedKeys
         {
             Operation? deletion = key.FirstOrDefault(operation => operation is { Kind: OperationKind.Delete, Outcome: Outcome.Acknowledged });
             if (deletion is null || allowed.Any(disturbance => disturbance.Touches(deletion.InvokedUs, deletion.CompletedUs)))
+            {
                 continue;
+            }
+
             // A write whose fate was unknown may be done after the deletion; then the key is rightly there.
             if (key.Any(operation => operation is { Kind: OperationKind.Write, Outcome: Outcome.Unknown }))
+            {
                 continue;
+            }
+
             if (left.Contains(key.Key))
+            {
                 violations.Add(new Violation(Check, key.Key, $"was deleted at {deletion.CompletedUs / 1000} ms and is there at the end"));
+            }
+
             foreach (Operation read in key.Where(operation => operation is { Kind: OperationKind.Read, Outcome: Outcome.Acknowledged, Value: not null }
                 && operation.InvokedUs > deletion.CompletedUs))
             {

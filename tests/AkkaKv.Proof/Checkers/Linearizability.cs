@@ -45,7 +45,9 @@ public static class Linearizability
                 }
             }
             if (i < disturbances.Count)
+            {
                 fromUs = Math.Max(fromUs, disturbances[i].ToUs);
+            }
         }
         return new LinearizabilityResult(stretches, undecided, violations);
     }
@@ -56,12 +58,19 @@ public static class Linearizability
         foreach (Operation operation in history)
         {
             if (operation.Outcome == Outcome.Refused || operation.InvokedUs > toUs)
+            {
                 continue;
+            }
+
             bool isInside = operation.InvokedUs >= fromUs && operation.CompletedUs <= toUs;
             if (isInside && operation.Outcome == Outcome.Acknowledged)
+            {
                 stretch.Add(operation);
+            }
             else if (operation.Kind != OperationKind.Read && (operation.Outcome == Outcome.Unknown || operation.CompletedUs >= fromUs))
+            {
                 stretch.Add(operation with { InvokedUs = Math.Max(operation.InvokedUs, fromUs), Outcome = Outcome.Unknown });
+            }
         }
         // Drop writes of unknown outcome whose value was never read. They explain nothing, and enlarge the search.
         var read = stretch.Where(operation => operation.Kind == OperationKind.Read).Select(operation => operation.Value).ToHashSet();

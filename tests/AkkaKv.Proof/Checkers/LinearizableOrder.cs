@@ -40,7 +40,9 @@ public sealed class LinearizableOrder
         var random = new Random(1);
         _marks = new UInt128[_operations.Length];
         for (int i = 0; i < _marks.Length; i++)
+        {
             _marks[i] = new UInt128((ulong)random.NextInt64(long.MinValue, long.MaxValue), (ulong)random.NextInt64(long.MinValue, long.MaxValue));
+        }
     }
 
     /// <summary>Searches.</summary>
@@ -53,7 +55,10 @@ public sealed class LinearizableOrder
     private OrderSearch Run(RegisterState state, int stepsMax)
     {
         if (_mandatoryLeft == 0)
+        {
             return OrderSearch.Found;
+        }
+
         UInt128 done = 0;
         var path = new Stack<SearchFrame>();
         var level = new SearchFrame(Candidates(), state, -1);
@@ -62,7 +67,10 @@ public sealed class LinearizableOrder
             if (level.Next == level.Candidates.Count)
             {
                 if (path.Count == 0)
+                {
                     return OrderSearch.Impossible;
+                }
+
                 done ^= _marks[level.Chosen];
                 Undo(level.Chosen);
                 level = path.Pop();
@@ -71,11 +79,17 @@ public sealed class LinearizableOrder
             int candidate = level.Candidates[level.Next++];
             steps++;
             if (level.State.After(_operations[candidate]) is not { } after || !_visited.Add((done ^ _marks[candidate], after)))
+            {
                 continue;
+            }
+
             Do(candidate);
             done ^= _marks[candidate];
             if (_mandatoryLeft == 0)
+            {
                 return OrderSearch.Found;
+            }
+
             path.Push(level);
             level = new SearchFrame(Candidates(), after, candidate);
         }
@@ -86,16 +100,24 @@ public sealed class LinearizableOrder
     {
         _isDone[operation] = true;
         if (_operations[operation].Outcome == Outcome.Acknowledged)
+        {
             _mandatoryLeft--;
+        }
+
         while (_first < _isDone.Length && _isDone[_first])
+        {
             _first++;
+        }
     }
 
     private void Undo(int operation)
     {
         _isDone[operation] = false;
         if (_operations[operation].Outcome == Outcome.Acknowledged)
+        {
             _mandatoryLeft++;
+        }
+
         _first = Math.Min(_first, operation);
     }
 
@@ -107,7 +129,10 @@ public sealed class LinearizableOrder
         for (int i = _first; i < _operations.Length && _operations[i].InvokedUs <= firstEnd; i++)
         {
             if (_isDone[i])
+            {
                 continue;
+            }
+
             candidates.Add(i);
             firstEnd = Math.Min(firstEnd, End(_operations[i]));
         }

@@ -23,13 +23,21 @@ public static class QueueElements
         {
             string element = taking.Value!;
             if (!added.Contains(element))
+            {
                 violations.Add(new Violation(Check, key, $"{element} was taken and never added"));
+            }
+
             // A new master that lacks the pop may return the element again, or keep it.
             bool mayReturn = MayBeLost(taking);
             if (!taken.Add(element) && !mayReturn && !takings.Any(other => other.Value == element && MayBeLost(other)))
+            {
                 violations.Add(new Violation(Check, key, $"{element} was taken twice"));
+            }
+
             if (!mayReturn && left.Contains(element))
+            {
                 violations.Add(new Violation(Check, key, $"{element} was taken and is there"));
+            }
         }
 
         int unheard = operations.Count(operation => operation is { Kind: OperationKind.Take, Outcome: Outcome.Unknown });
@@ -39,7 +47,10 @@ public static class QueueElements
                 .Where(element => !taken.Contains(element) && !left.Contains(element)),
         ];
         if (missing.Length > unheard)
+        {
             violations.Add(new Violation(Check, key, $"{missing.Length} acknowledged elements are gone, of which unanswered clients can have taken {unheard}: {string.Join(", ", missing.Take(10))}"));
+        }
+
         return violations;
 
         bool MayBeLost(Operation operation) => allowed.Any(disturbance => disturbance.Touches(operation.InvokedUs, operation.CompletedUs));

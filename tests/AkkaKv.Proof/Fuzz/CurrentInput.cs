@@ -33,7 +33,10 @@ internal sealed class CurrentInput : IDisposable
     public static (long Number, byte[] Input) Read(string path)
     {
         if (!File.Exists(path))
+        {
             return (0, []);
+        }
+
         using var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite);
         Span<byte> header = stackalloc byte[HeaderBytes];
         file.ReadExactly(header);

@@ -17,7 +17,10 @@ internal static class FuzzCommand
         var folder = new Option<string>("--folder") { Description = "Where inputs with findings are written.", DefaultValueFactory = _ => "fuzz-findings" };
         var input = new Option<string>("--input") { Description = "Run this file, once.", DefaultValueFactory = _ => "" };
         foreach (Option option in (Option[])[minutes, target, seed, folder, input])
+        {
             command.Add(option);
+        }
+
         command.SetAction(async (parsed, cancel) =>
         {
             string one = parsed.GetValue(target)!;
@@ -27,7 +30,10 @@ internal static class FuzzCommand
                 return 2;
             }
             if (parsed.GetValue(input) is { Length: > 0 } file)
+            {
                 return Again(one, file);
+            }
+
             string[] targets = one.Length > 0 ? [one] : [.. FuzzTargets.Names];
             var options = new FuzzOptions(targets, TimeSpan.FromMinutes(parsed.GetValue(minutes)) / targets.Length, parsed.GetValue(seed), parsed.GetValue(folder)!);
             Console.WriteLine($"seed {options.Seed}, {options.PerTarget.TotalSeconds:0} s for each target");
@@ -46,7 +52,10 @@ internal static class FuzzCommand
         var folder = new Option<string>("--folder") { Required = true };
         var current = new Option<string>("--current") { Required = true };
         foreach (Option option in (Option[])[target, seconds, seed, folder, current])
+        {
             command.Add(option);
+        }
+
         command.SetAction(parsed =>
         {
             // Before anything that is instrumented runs.
@@ -58,9 +67,15 @@ internal static class FuzzCommand
             var inputs = new FuzzInputs(one, parsed.GetValue(seed));
             (_, FuzzFinding? finding) = FuzzLoop.Run(one, inputs, _ => clock.Elapsed.TotalSeconds > limit, map, announced.Announce);
             if (map is not null)
+            {
                 Console.WriteLine($"{one.Name}: {map.Count} branches were taken, {inputs.KeptCount} inputs did something new");
+            }
+
             if (finding is null)
+            {
                 return 0;
+            }
+
             Console.WriteLine(FuzzSupervisor.Write(parsed.GetValue(folder)!, one.Name, finding));
             return FuzzSupervisor.ExitWithFinding;
         });

@@ -20,19 +20,30 @@ internal sealed class FuzzInputs(IFuzzTarget target, int seed)
     public byte[] Next()
     {
         if (_next < _pool.Count && _next < PoolMax)
+        {
             return _pool[_next++];
+        }
+
         byte[] input = _random.Next(4) == 0 || _pool.Count == 0 ? target.Generate(_random)
             : _kept.Count > 0 && _random.Next(4) != 0 ? PickKept()
             : _pool[_random.Next(_pool.Count)];
         if (_random.Next(5) != 0)
+        {
             input = Mutator.Mutate(input, _pool.Count == 0 ? [] : _pool[_random.Next(_pool.Count)], target.Words, _random);
+        }
+
         // Keep some inputs for further mutation.
         if (_random.Next(20) == 0)
         {
             if (_pool.Count < PoolMax)
+            {
                 _pool.Add(input);
+            }
             else
+            {
                 _pool[_random.Next(_pool.Count)] = input;
+            }
+
             _next = _pool.Count;
         }
         return input;

@@ -26,14 +26,22 @@ internal static class FuzzLoop
         for (long count = 0; ; count++)
         {
             if (isOver(count))
+            {
                 return (count, null);
+            }
+
             byte[] input = inputs.Next();
             announce?.Invoke(input);
             map?.Clear();
             if (Try(target, input) is { } what)
+            {
                 return (count + 1, Shrink(target, input, what, announce));
+            }
+
             if (map?.TakeNewCoverage() == true)
+            {
                 inputs.Keep(input);
+            }
         }
     }
 
@@ -65,9 +73,13 @@ internal static class FuzzLoop
                 byte[] smaller = [.. input.AsSpan(0, at), .. input.AsSpan(at + size)];
                 announce?.Invoke(smaller);
                 if (Try(target, smaller) is { } still && Kind(still) == kind)
+                {
                     (input, what) = (smaller, still);
+                }
                 else
+                {
                     at += size;
+                }
             }
         }
         return new FuzzFinding(input, what);

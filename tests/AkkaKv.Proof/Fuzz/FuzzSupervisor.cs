@@ -26,10 +26,15 @@ internal static class FuzzSupervisor
             File.Delete(current);
             await output.WriteLineAsync($"{target}: {count} inputs{(death is null && process.ExitCode == 0 ? "" : ", FOUND something")}");
             if (death is null && process.ExitCode == 0)
+            {
                 continue;
+            }
+
             isClean = false;
             if (death is not null || process.ExitCode != ExitWithFinding)
+            {
                 await output.WriteLineAsync(Write(options.Folder, target, new FuzzFinding(input, death ?? $"the process ended with {process.ExitCode}")));
+            }
         }
         return isClean;
     }
@@ -48,11 +53,17 @@ internal static class FuzzSupervisor
         bool isByDotnet = Path.GetFileNameWithoutExtension(Environment.ProcessPath) == "dotnet";
         var info = new ProcessStartInfo(isByDotnet ? Environment.ProcessPath! : copy.PathOf(Environment.ProcessPath!));
         if (isByDotnet)
+        {
             info.ArgumentList.Add(copy.PathOf(typeof(FuzzSupervisor).Assembly.Location));
+        }
+
         string seconds = options.PerTarget.TotalSeconds.ToString(System.Globalization.CultureInfo.InvariantCulture);
         foreach (string argument in (string[])[
             "fuzz-one", "--target", target, "--seconds", seconds, "--seed", $"{options.Seed}", "--folder", options.Folder, "--current", current])
+        {
             info.ArgumentList.Add(argument);
+        }
+
         return Process.Start(info) ?? throw new InvalidOperationException($"{info.FileName} did not start");
     }
 
@@ -66,7 +77,10 @@ internal static class FuzzSupervisor
             await Task.Delay(LookAgain, CancellationToken.None);
             long number = CurrentInput.Read(current).Number;
             if (number != seen)
+            {
                 since.Restart();
+            }
+
             seen = number;
             process.Refresh();
             string? why = stop.IsCancellationRequested ? "it was stopped"
@@ -74,7 +88,10 @@ internal static class FuzzSupervisor
                 : !process.HasExited && process.WorkingSet64 > FuzzOptions.ResidentMax ? $"the process took {process.WorkingSet64 / 1024 / 1024} MB"
                 : null;
             if (why is null)
+            {
                 continue;
+            }
+
             process.Kill();
             await process.WaitForExitAsync(CancellationToken.None);
             return stop.IsCancellationRequested ? null : why;

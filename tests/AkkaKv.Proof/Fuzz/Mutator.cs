@@ -19,7 +19,10 @@ internal static class Mutator
     {
         var bytes = new List<byte>(input);
         for (int change = random.Next(1, 5); change > 0; change--)
+        {
             Change(bytes, other, words, random);
+        }
+
         return [.. bytes.Take(LengthMax)];
     }
 

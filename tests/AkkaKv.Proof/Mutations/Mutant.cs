@@ -24,7 +24,10 @@ internal sealed record SourceChange(string File, string Before, string After)
     {
         var at = text.IndexOf(Before, StringComparison.Ordinal);
         if (at < 0 || text.IndexOf(Before, at + 1, StringComparison.Ordinal) >= 0)
+        {
             throw new InvalidDataException($"{File} has this text {(at < 0 ? "not" : "more than once")}:\n{Before}");
+        }
+
         return string.Concat(text.AsSpan(0, at), After, text.AsSpan(at + Before.Length));
     }
 }

@@ -42,14 +42,20 @@ internal static class MutantList
         {
             var content = line.Length > 2 ? line[2..] : "";
             if (line.StartsWith('<') && after.Count > 0 || line.StartsWith('@') || line.StartsWith('#'))
+            {
                 EndChange();
+            }
+
             switch (line)
             {
                 case "":
                     break;
                 case ['#', ..]:
                     if (changes.Count > 0)
+                    {
                         mutants.Add(new Mutant(name, tests, worlds, [.. changes]));
+                    }
+
                     changes.Clear();
                     (name, tests, worlds) = (content, null, null);
                     break;
@@ -77,7 +83,10 @@ internal static class MutantList
         void EndChange()
         {
             if (before.Count > 0)
+            {
                 changes.Add(new SourceChange(file, string.Join('\n', before), string.Join('\n', after)));
+            }
+
             before.Clear();
             after.Clear();
         }

@@ -39,12 +39,21 @@ internal sealed partial class MutantSimulationRun(int from, int worlds, TextWrit
         {
             string written;
             using (await sources.BuildMutantAsync(mutant, Simulator))
+            {
                 written = (await SimulateAsync(sources, "--seeds", Text(worlds - tried), "--from", Text(next), "--with", mutant.Worlds ?? "", "--until-failure")).Output;
+            }
+
             tried += Summary().Match(written) is { Success: true } summary ? int.Parse(summary.Groups["count"].Value, CultureInfo.InvariantCulture) : 0;
             if (Failure().Matches(written).MinBy(SeedOf) is not { } failure)
+            {
                 break;
+            }
+
             if ((await SimulateAsync(sources, "--seed", Text(SeedOf(failure)))).ExitCode == 0)
+            {
                 return (failure, tried, failingAnyway);
+            }
+
             failingAnyway.Add(SeedOf(failure));
             next = SeedOf(failure) + 1;
         }

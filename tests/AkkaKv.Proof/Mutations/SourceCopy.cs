@@ -19,9 +19,14 @@ internal sealed class SourceCopy : IDisposable
     {
         var root = FindRoot();
         foreach (var file in root.EnumerateFiles())
+        {
             file.CopyTo(Path.Combine(_directory.FullName, file.Name));
+        }
+
         foreach (var name in (string[])["src", "hocon", "docs", "tests/AkkaKv.Simulation", "tests/AkkaKv.Tests", "tests/AkkaKv.EndToEnd.Tests", "tests/AkkaKv.Benchmarks"])
+        {
             Copy(new DirectoryInfo(Path.Combine(root.FullName, name)), Path.Combine(_directory.FullName, name));
+        }
     }
 
     /// <summary>The directory that has AkkaKv.sln.</summary>
@@ -30,7 +35,9 @@ internal sealed class SourceCopy : IDisposable
         for (var directory = new DirectoryInfo(AppContext.BaseDirectory); directory is not null; directory = directory.Parent)
         {
             if (File.Exists(Path.Combine(directory.FullName, "AkkaKv.sln")))
+            {
                 return directory;
+            }
         }
         throw new DirectoryNotFoundException("The sources are not there: this needs a build inside the repository.");
     }
@@ -46,11 +53,16 @@ internal sealed class SourceCopy : IDisposable
     public async Task<IDisposable> BuildMutantAsync(Mutant mutant, string testProject)
     {
         if (_built.Add(testProject))
+        {
             await BuildAsync($"tests/{testProject}");
+        }
 
         var originals = new Originals();
         foreach (var change in mutant.Changes)
+        {
             File.WriteAllText(originals.Keep(PathOf(change.File)), change.Apply(File.ReadAllText(PathOf(change.File))));
+        }
+
         foreach (var project in mutant.Changes.Select(change => change.File.Split('/')[1]).Distinct())
         {
             await BuildAsync($"src/{project}", "--no-restore", "--no-dependencies");
@@ -58,7 +70,9 @@ internal sealed class SourceCopy : IDisposable
             foreach (var user in ((string[])[$"tests/{testProject}", "src/AkkaKv.Server"]).Where(user => user != $"src/{project}"))
             {
                 if (PathOf($"{user}/{Output}/{assembly}") is var used && File.Exists(used))
+                {
                     File.Copy(PathOf($"src/{project}/{Output}/{assembly}"), originals.Keep(used), overwrite: true);
+                }
             }
         }
         return originals;
@@ -92,18 +106,28 @@ internal sealed class SourceCopy : IDisposable
     {
         var (code, written) = await RunAsync(BuildTimeMax, "dotnet", ["build", project, .. BuildOptions, .. options]);
         if (code == -1)
+        {
             throw new TimeoutException($"The build of {project} took more than {BuildTimeMax.TotalMinutes} minutes.");
+        }
+
         if (code != 0)
+        {
             throw new InvalidDataException($"A mutant does not compile:\n{written}");
+        }
     }
 
     private static void Copy(DirectoryInfo from, string to)
     {
         Directory.CreateDirectory(to);
         foreach (var file in from.EnumerateFiles())
+        {
             file.CopyTo(Path.Combine(to, file.Name));
+        }
+
         foreach (var directory in from.EnumerateDirectories().Where(directory => !NotSources.Contains(directory.Name)))
+        {
             Copy(directory, Path.Combine(to, directory.Name));
+        }
     }
 
     private sealed class Originals : IDisposable
@@ -119,7 +143,9 @@ internal sealed class SourceCopy : IDisposable
         public void Dispose()
         {
             foreach (var (path, bytes) in _contents)
+            {
                 File.WriteAllBytes(path, bytes);
+            }
         }
     }
 }

@@ -27,9 +27,14 @@ internal static class SoakRun
         }
         await output.WriteLineAsync(MarkdownReport.Summary(options, result));
         if (isTemporary && result.Passed)
+        {
             Directory.Delete(directory, recursive: true);
+        }
         else
+        {
             await output.WriteLineAsync($"configuration, state, logs and report: {directory}");
+        }
+
         return result.Passed;
     }
 
@@ -50,7 +55,10 @@ internal static class SoakRun
         using var end = new CancellationTokenSource();
 
         foreach (NodeProcess node in topology.Nodes)
+        {
             topology.Start(node);
+        }
+
         Task watching = Task.WhenAll(watch.RunAsync(end.Token), events.RunAsync(end.Token), resources.RunAsync(end.Token));
         Task load = LoadAsync(watch, clients, endOfLoad.Token);
 
@@ -67,7 +75,10 @@ internal static class SoakRun
         violations.AddRange(gaps.Where(gap => gap.Ms > options.GapMaxMs)
             .Select(gap => new Violation("writes go on", "router", $"no write was acknowledged for {gap.Ms} ms from {RunClock.Show(gap.FromUs)} on")));
         if (gaps.Count == 0)
+        {
             violations.Add(new Violation("writes go on", "router", "no write was acknowledged at all"));
+        }
+
         violations.AddRange(SessionGuarantees.All.Where(promise => !history.Kept.ContainsKey(promise)).Select(promise => new Violation("every promise is tried", "", $"never: {promise}")));
         IReadOnlyList<ProcessGrowth> growth = ResourceGrowthCheck.Of(resources.Samples);
         violations.AddRange(ResourceGrowthCheck.Violations(growth));
@@ -80,10 +91,15 @@ internal static class SoakRun
     {
         // A history can only begin once the topology has first been stable.
         while (watch.CalmAtUs < 0 && !stop.IsCancellationRequested)
+        {
             await Task.Delay(50, CancellationToken.None);
+        }
+
         await Task.WhenAll(clients.Select(client => client.RunAsync(stop)));
         foreach (WorkloadClient client in clients)
+        {
             client.Dispose();
+        }
     }
 
     private static async Task<HistoryCheckResult?> ExamineAsync(ProofTopology topology, TopologyWatch watch, History history, bool isAsynchronous, List<Violation> violations)
@@ -104,7 +120,10 @@ internal static class SoakRun
         }
         var states = new Dictionary<string, FinalState>();
         foreach (NodeProcess node in topology.DataNodes)
+        {
             states[node.Name] = await FinalState.ReadAsync(node);
+        }
+
         violations.AddRange(FinalState.Differences(states, watch.Master.Name));
         // With a quorum, a failover excuses no lost write.
         var examination = HistoryCheckResult.Of(history.Operations(), states[watch.Master.Name], isAsynchronous ? watch.Disturbances() : []);

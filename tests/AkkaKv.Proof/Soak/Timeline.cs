@@ -21,6 +21,8 @@ internal sealed class Timeline(RunClock clock, TextWriter? echo)
     public IReadOnlyList<(long AtUs, string Text)> Entries()
     {
         lock (_gate)
+        {
             return [.. _entries];
+        }
     }
 }

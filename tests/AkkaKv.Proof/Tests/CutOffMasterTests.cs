@@ -24,7 +24,10 @@ public sealed class CutOffMasterTests
         using (var topology = new ProofTopology(options, directory))
         {
             foreach (NodeProcess node in topology.Nodes)
+            {
                 topology.Start(node);
+            }
+
             NodeProcess old = topology.Nodes.Single(node => node.Plan.Role == LocalRole.Master);
             await UntilAsync("both replicas", async () => (await AskAsync(old, "INFO", "replication")).Split("state=online").Length == 3);
 
@@ -85,7 +88,9 @@ public sealed class CutOffMasterTests
             try
             {
                 if (await condition())
+                {
                     return;
+                }
             }
             catch (Exception e) when (e is IOException or SocketException or OperationCanceledException)
             {
@@ -113,7 +118,9 @@ public sealed class CutOffMasterTests
             get
             {
                 lock (_gate)
+                {
                     return [.. _acknowledged];
+                }
             }
         }
 
@@ -135,9 +142,14 @@ public sealed class CutOffMasterTests
                         RespValue reply = await client.CallAsync(end, "RPUSH", list, value);
                         long answeredAt = Stopwatch.GetTimestamp();
                         if (reply.Kind == RespKind.Error)
+                        {
                             LastError = reply.Text;
+                        }
                         else
+                        {
                             Keep(new Write(value, sentAt, answeredAt));
+                        }
+
                         await Task.Delay(PaceMs, end);
                     }
                 }
@@ -152,7 +164,9 @@ public sealed class CutOffMasterTests
         private void Keep(Write write)
         {
             lock (_gate)
+            {
                 _acknowledged.Add(write);
+            }
         }
     }
 }

@@ -12,7 +12,9 @@ public sealed class FuzzLoopTests
         (long count, FuzzFinding? finding) = Run(new PlantedDefectTarget(input =>
         {
             if (input.Contains((byte)'!'))
+            {
                 throw new InvalidOperationException("planted");
+            }
         }));
 
         Assert.InRange(count, 1, 10_000);
@@ -26,7 +28,9 @@ public sealed class FuzzLoopTests
         (_, FuzzFinding? finding) = Run(new PlantedDefectTarget(input =>
         {
             if (input.Contains((byte)'!'))
+            {
                 GC.KeepAlive(GC.AllocateUninitializedArray<byte>((int)FuzzLoop.AllocatedMax));
+            }
         }));
 
         Assert.Contains("allocate", finding!.What);
@@ -39,7 +43,9 @@ public sealed class FuzzLoopTests
         var one = new FuzzInputs(target, 7);
         var other = new FuzzInputs(target, 7);
         for (int i = 0; i < 1_000; i++)
+        {
             Assert.Equal(one.Next(), other.Next());
+        }
     }
 
     [Fact]

@@ -65,7 +65,10 @@ public sealed class LinearizabilityTests
     {
         var history = new List<Operation>();
         for (int i = 0; i < 2_000; i++)
+        {
             history.Add(Increment($"{i + 1}", i * 10, (i * 10) + 35));
+        }
+
         Well([.. history]);
         history[1_500] = history[1_500] with { Value = "1500" };
         Violated([.. history]);

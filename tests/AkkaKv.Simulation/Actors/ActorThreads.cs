@@ -63,7 +63,10 @@ internal sealed class ActorThreads(ProcessLifetime life, SimulatedClock clock, S
     public void ReleaseKeyspace()
     {
         if (--_keyspaceHolds > 0)
+        {
             return;
+        }
+
         _held.ForEach(entry => life.After(0, () => RunScheduled(entry)));
         _held.Clear();
     }
@@ -73,14 +76,19 @@ internal sealed class ActorThreads(ProcessLifetime life, SimulatedClock clock, S
     {
         _unordered.Add((name, step));
         if (_unordered.Count == 1)
+        {
             Schedule(new ActionRunnable(RunUnordered));
+        }
     }
 
     /// <summary>Runs the oldest scheduled mailbox ahead of its time. False if there is none.</summary>
     public bool RunNext()
     {
         if (_scheduled.First is not { } first)
+        {
             return false;
+        }
+
         _scheduled.Remove(first);
         first.Value.Run();
         return true;
@@ -89,7 +97,10 @@ internal sealed class ActorThreads(ProcessLifetime life, SimulatedClock clock, S
     private void RunScheduled(LinkedListNode<IRunnable> entry)
     {
         if (entry.List is null)
+        {
             return;
+        }
+
         _scheduled.Remove(entry);
         Run(entry.Value);
     }

@@ -60,9 +60,13 @@ internal sealed class SimulatedActorSystems(SimulatedCluster cluster, ActorThrea
     public void Watch(ActorSystem system, Action ended)
     {
         if (_running.Find(running => running.System == system) is { } found)
+        {
             found.Ended.Add(ended);
+        }
         else
+        {
             threads.Life.After(0, ended);
+        }
     }
 
     /// <summary>Stops the guardian as <see cref="ActorSystem.Terminate"/> does in the end; the steps before that are tasks, and concern remoting.</summary>
@@ -70,7 +74,10 @@ internal sealed class SimulatedActorSystems(SimulatedCluster cluster, ActorThrea
     {
         Watch(system, terminated);
         if (_running.Find(running => running.System == system) is not { } found)
+        {
             return;
+        }
+
         found.Member?.OnEnded();
         found.System.Guardian.Stop();
         AwaitEnd(found);
@@ -123,7 +130,9 @@ internal sealed class SimulatedActorSystems(SimulatedCluster cluster, ActorThrea
         protected override void TellInternal(object message, IActorRef sender)
         {
             if (message is LogEvent logged && !logged.LogClass.IsAssignableTo(typeof(LoggingBus)))
+            {
                 log(logged);
+            }
         }
     }
 }

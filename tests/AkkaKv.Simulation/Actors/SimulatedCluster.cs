@@ -37,7 +37,9 @@ internal sealed class SimulatedCluster
         foreach (var member in _members)
         {
             if (member.Host == host && member.IsAlive)
+            {
                 return member;
+            }
         }
         return null;
     }
@@ -54,7 +56,9 @@ internal sealed class SimulatedCluster
             var side = TakeSide(running);
             var hasMajority = 2 * side.Count(member => member.Self.Roles.Contains(RoleNames.Sentinel)) > _sentinels;
             foreach (var member in side.Where(_ => _fabric.Random.Chance(NewsChance)))
+            {
                 Gossip(member, side, hasMajority);
+            }
         }
     }
 
@@ -88,7 +92,10 @@ internal sealed class SimulatedCluster
 
         var nowMs = _fabric.Queue.NowMs;
         foreach (var other in side.Where(other => other.HasJoined && !other.IsRemoved))
+        {
             member.Hear(other, nowMs);
+        }
+
         foreach (var silent in member.SilentSince(nowMs - (hasMajority ? MajorityPatienceMs : MinorityPatienceMs)))
         {
             member.Remove(silent);

@@ -35,17 +35,25 @@ public sealed class SimulatedDispatcherConfigurator : MessageDispatcherConfigura
         public override void SystemDispatch(ActorCell cell, SystemMessage message)
         {
             if (message is Terminate or DeathWatchNotification)
+            {
                 _threads.RunInOrderOfNames(cell.Self.Path.ToStringWithoutAddress(), () => base.SystemDispatch(cell, message));
+            }
             else
+            {
                 base.SystemDispatch(cell, message);
+            }
         }
 
         protected override void ExecuteTask(IRunnable run)
         {
             if (_isInline)
+            {
                 _threads.Borrow(run, _isKeyspace);
+            }
             else
+            {
                 _threads.Schedule(run);
+            }
         }
 
         protected override void Shutdown()

@@ -58,7 +58,10 @@ internal sealed class SimulatedMember : IMembership
     {
         _subscribers.Add(subscriber);
         foreach (var member in Members.ToList())
+        {
             subscriber.Tell(member, ActorRefs.NoSender);
+        }
+
         return new Subscription(() => _subscribers.Remove(subscriber));
     }
 
@@ -75,7 +78,10 @@ internal sealed class SimulatedMember : IMembership
             return;
         }
         if (index >= 0)
+        {
             Remove(_known[index].Member);
+        }
+
         _known.Add((other, nowMs));
         Publish(other.Self);
     }
@@ -98,7 +104,9 @@ internal sealed class SimulatedMember : IMembership
     private void Publish(ClusterMember change)
     {
         foreach (var subscriber in _subscribers.ToList())
+        {
             subscriber.Tell(change, ActorRefs.NoSender);
+        }
     }
 
     private sealed class Subscription(Action end) : IDisposable

@@ -35,13 +35,22 @@ internal sealed class SimulatedRemoting(SimulatedCluster cluster, SimulatedMembe
     private void Send(string host, string path, SimulatedMember? only, object message, IActorRef? sender)
     {
         if (!self.IsAlive)
+        {
             return;
+        }
+
         cluster.Observe(self, message);
         var (length, unpack) = Pack(message);
         if ((only ?? cluster.At(host)) is not { IsAlive: true } target)
+        {
             return;
+        }
+
         if (!_associations.TryGetValue(host, out var association) || association.Target != target)
+        {
             _associations[host] = association = new Association(cluster.Fabric, self, target);
+        }
+
         var senderPath = PathOf(sender);
         association.Send(length, () => target.Remoting.Local(path).Tell(unpack(target), senderPath is null ? null : target.Remoting.Remote(self.SelfAddress, senderPath, self)));
     }
@@ -94,14 +103,18 @@ internal sealed class SimulatedRemoting(SimulatedCluster cluster, SimulatedMembe
             _lastArrivalUs = Math.Max(_lastArrivalUs, fabric.Queue.NowUs + fabric.DrawDelayUs());
             _messages.Enqueue((length, deliver, _lastArrivalUs));
             if (!_isTransmitting)
+            {
                 PlanTransmission();
+            }
         }
 
         private void PlanTransmission()
         {
             _isTransmitting = _messages.TryPeek(out var next);
             if (_isTransmitting)
+            {
                 fabric.Queue.After(next.ArrivesUs - fabric.Queue.NowUs, Transmit);
+            }
         }
 
         private void Transmit()
@@ -119,9 +132,13 @@ internal sealed class SimulatedRemoting(SimulatedCluster cluster, SimulatedMembe
                 // Each timeout dropped the connection together with its queued messages.
                 _messages.Dequeue();
                 if (target.IsAlive && (waitedUs < LinkTimeoutUs || nowUs - next.ArrivesUs < waitedUs % LinkTimeoutUs))
+                {
                     HandOver(next.Length, next.Deliver);
+                }
                 else
+                {
                     BacklogBytes -= next.Length;
+                }
             }
             PlanTransmission();
         }

@@ -60,9 +60,15 @@ public sealed class SimulatedScheduler(Config config, ILoggingAdapter log) : Sch
         void Elapse()
         {
             if (_isStopped || cancelable is { IsCancellationRequested: true })
+            {
                 return;
+            }
+
             if (interval is { } period)
+            {
                 Threads.Life.After(Threads.Clock.TrueUs(period), Elapse);
+            }
+
             action();
         }
     }

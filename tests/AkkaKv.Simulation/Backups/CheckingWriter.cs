@@ -48,7 +48,10 @@ internal sealed class CheckingWriter : IArchiveWriter
         Assert.True(new SlotSet(point.Shards.SelectMany(shard => shard.Slots.Ranges)).IsAll);
         Assert.Equal(SlotSet.All.Count, point.Shards.Sum(shard => shard.Slots.Count));
         foreach (var shard in point.Shards)
+        {
             Assert.InRange(shard.Offset, FindOpen(shard.ChainId).Facts.BaseOffset, FindOpen(shard.ChainId).Facts.End.Offset);
+        }
+
         Points.Add(point);
     }
 
@@ -81,7 +84,10 @@ internal sealed class CheckingWriter : IArchiveWriter
         public async ValueTask WriteAsync(ReadOnlyMemory<byte> bytes, CancellationToken stop)
         {
             while (archive.IsStalled)
+            {
                 await archive.Loop!.DelayAsync(100, stop);
+            }
+
             Facts = Facts with { BaseBytes = Facts.BaseBytes + bytes.Length };
         }
 

@@ -33,7 +33,10 @@ internal static class ClusterData
         RespValue?[]? replies = null;
         link.Send(commands, ReplyMaxMs, (answers, _) => replies = answers);
         while (replies is null)
+        {
             host.World.Run(1);
+        }
+
         link.Close();
         return Array.TrueForAll(replies, reply => reply is { IsError: false }) ? [.. replies.OfType<RespValue>()] : null;
     }
@@ -41,7 +44,10 @@ internal static class ClusterData
     private static bool TryRead(Host master, SortedDictionary<string, string> data)
     {
         if (TrySend(master, ["INFO", "keyspace"]) is not [var info])
+        {
             return false;
+        }
+
         foreach (var database in info.Text.Split("\r\n").Where(line => line.StartsWith("db", StringComparison.Ordinal)).Select(line => line.Split(':')[0][2..]))
         {
             if (TrySend(master, ["SELECT", database], ["KEYS", "*"]) is not [_, { Items: var keys }]
@@ -52,7 +58,9 @@ internal static class ClusterData
 
             // A key that two masters report gets both values, so that any comparison fails.
             foreach (var (key, facts) in keys.Select(key => $"{database}:{key.Text}").Zip(replies.Skip(1).Chunk(2)))
+            {
                 data[key] = $"{data.GetValueOrDefault(key)}{facts[0][0].Text} {facts[1].Text}";
+            }
         }
         return true;
     }

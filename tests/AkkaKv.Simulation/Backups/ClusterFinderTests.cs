@@ -57,7 +57,10 @@ public sealed class ClusterFinderTests(ITestOutputHelper output) : BackupTest(ou
 
         Stop([.. World.Hosts]);
         foreach (var host in World.Hosts)
+        {
             host.Disk.Mount().DeleteDirectory($"/data/{host.Name}", recursive: true);
+        }
+
         Restart([.. World.Hosts]);
         AwaitClusterId();
         World.Run(2_000);

@@ -30,7 +30,10 @@ public sealed class ClusterTargetTests(ITestOutputHelper output) : TargetTest(ou
         Start(SingleServer);
         var target = Begin();
         for (var i = 0; i < 17_000; i++)
+        {
             target.WriteString(0, BitConverter.GetBytes(i), new byte[i == 9 ? 100_000 : 1]);
+        }
+
         Commit(target);
 
         Assert.True(Inspect(Open("copy")) is { Keys: 17_000, Mark.Job: "restore" });

@@ -34,7 +34,9 @@ public abstract class CopyTest(ITestOutputHelper output) : BackupTest(output)
     private protected void IncrementAll()
     {
         for (var key = 0; key < KeyCount; key++)
+        {
             Assert.False(Call(From, "INCR", $"key{key}").IsError);
+        }
     }
 
     private protected ToolProcess<CopyReport> StartCopy(CopyOptions? options = null, bool cutsOver = false, Host? to = null)
@@ -44,7 +46,10 @@ public abstract class CopyTest(ITestOutputHelper output) : BackupTest(output)
         {
             var job = _job = new CopyJob(loop, AccessTo(From), AccessTo(to ?? To), options ?? Usual, progress);
             if (cutsOver)
+            {
                 job.RequestCutover();
+            }
+
             var report = await job.RunAsync(stop);
             await job.GuardPauseAsync(stop);
             return report;
@@ -68,7 +73,9 @@ public abstract class CopyTest(ITestOutputHelper output) : BackupTest(output)
     private protected void AwaitMoment(string what, Func<bool> hasCome)
     {
         for (var endMs = World.Queue.NowMs + PatienceMs; !hasCome(); World.Run(1))
+        {
             Assert.True(World.Queue.NowMs < endMs, what);
+        }
     }
 
     private protected void RequestCutover() => _job!.RequestCutover();

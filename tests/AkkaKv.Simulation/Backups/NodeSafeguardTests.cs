@@ -16,7 +16,9 @@ public sealed class NodeSafeguardTests(ITestOutputHelper output) : BackupTest(ou
         var saved = ReadFile(node, PathOf(node, "dump.rdb"));
 
         foreach (var command in "FLUSHDB|SET a 1|FLUSHALL|SAVE|SET a 1|FLUSHALL".Split('|'))
+        {
             Assert.Equal("OK", Ask(node, command.Split(' ')));
+        }
 
         Assert.Contains("precious", saved);
         Assert.Equal(saved, ReadFile(node, PathOf(node, "before-flush-dump.rdb")));

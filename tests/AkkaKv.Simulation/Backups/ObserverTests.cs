@@ -16,7 +16,10 @@ public sealed class ObserverTests(ITestOutputHelper output) : BackupTest(output)
         var (master, replica) = (Master, Replicas[0]);
         Kill(replica);
         for (var index = 0; index < 40; index++)
+        {
             AwaitReply("200001", master, "SETRANGE", $"key{index}", "200000", "x");
+        }
+
         Observe(master, reads: false);
 
         Restart(replica);
@@ -52,7 +55,9 @@ public sealed class ObserverTests(ITestOutputHelper output) : BackupTest(output)
         Assert.DoesNotContain(Router.Address + ":", who);
 
         foreach (var command in "FLUSHALL|MULTI|SELECT 1|SET a 1|FLUSHDB|SET b 1|EXEC|EVAL redis.call('FLUSHALL') 0|SET last 1".Split('|'))
+        {
             Ask(client, command.Split(' '));
+        }
 
         AwaitLog(Master, $"removes 1 keys; sent by {who} in a script");
         Await("the stream", () => _stream.Contains("last", StringComparison.Ordinal));

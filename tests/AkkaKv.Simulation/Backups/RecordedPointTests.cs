@@ -153,7 +153,10 @@ public sealed class RecordedPointTests(ITestOutputHelper output) : RecorderTest(
         Start(SingleServer);
         var follower = Follow();
         foreach (var connection in follower.Connections)
+        {
             connection.Stall(4_000_000);
+        }
+
         World.Run(3_500);
 
         var beforeMs = Tool.UnixMs;

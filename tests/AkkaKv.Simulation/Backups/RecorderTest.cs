@@ -44,7 +44,9 @@ public abstract class RecorderTest(ITestOutputHelper output) : BackupTest(output
     private protected void DelayRequests(Host node, long delayMs) => World.Fabric.Opened += client =>
     {
         if (client.Peer.Host == node.Address && Tool.Running.Any(tool => tool.Address == client.Host))
+        {
             client.ExtraDelayUs = delayMs * 1_000;
+        }
     };
 
     private protected Recorder CreateRecorder(JobEventLoop loop, ServerAccess access, RecorderOptions? options = null)

@@ -61,7 +61,10 @@ public sealed class RestoreJobTests(ITestOutputHelper output) : BackupTest(outpu
         var progress = new JobProgress();
         var interrupted = StartRestore(target, new(), progress);
         while (progress.Phase != "restoring")
+        {
             World.Run(1);
+        }
+
         interrupted.Kill();
         Assert.Equal(1, Restore(target, new()).Indexes);
         AssertNames("own", "saved");
@@ -101,7 +104,10 @@ public sealed class RestoreJobTests(ITestOutputHelper output) : BackupTest(outpu
         AwaitPoint();
         var interrupted = StartRestore(World, new() { Replaces = true }, restored);
         while (restored.Phase != "restoring" && !interrupted.HasEnded)
+        {
             World.Run(1);
+        }
+
         interrupted.Kill();
         AwaitPoint();
         Assert.InRange(Call(Node(1), "DBSIZE").Integer, 1, 19_999);
@@ -125,7 +131,10 @@ public sealed class RestoreJobTests(ITestOutputHelper output) : BackupTest(outpu
         Do(World, "SET a 1", "ACL SETUSER new on >secret ~a* +get (~b* +set)", "ACL SETUSER both on nopass ~source");
         Do(target, "ACL SETUSER both on nopass ~target");
         foreach (var (cluster, name) in ((ClusterWorld, string)[])[(World, "theirs"), (target, "ours")])
+        {
             AwaitReply(name, EntryOf(cluster), "FUNCTION", "LOAD", $"#!lua name={name}\nredis.register_function('{name}', function() end)");
+        }
+
         Create();
 
         var report = Restore(target, new());
@@ -154,11 +163,16 @@ public sealed class RestoreJobTests(ITestOutputHelper output) : BackupTest(outpu
         var progress = new JobProgress();
         var interrupted = StartRestore(World, MatchingUsers, progress);
         while (progress.Phase != "restoring" && !interrupted.HasEnded)
+        {
             World.Run(1);
+        }
+
         interrupted.Kill();
 
         foreach (var other in (RestoreOptions[])[new(), new() { Match = "*"u8.ToArray() }])
+        {
             Assert.Contains("unfinished restore", Assert.Throws<BackupException>(() => Restore(World, other)).Message);
+        }
 
         // A backup of the marked server must not carry the mark into its own target.
         Assert.Equal(Call(Node(1), "DBSIZE").Integer - 1, RestoreFiles(new() { Replaces = true, IsDryRun = true }, Save("/marked.rdb")).BaseKeys);

@@ -53,7 +53,10 @@ public sealed class ShardedTargetTests(ITestOutputHelper output) : TargetTest(ou
         World.Run(200);
         var master = World.Monitoring.Masters.First();
         foreach (var end in World.Fabric.OpenEnds.Where(end => end.Host == master.Address && end.Port == Topology.DataPort && World.DataHosts.Any(host => host.Address == end.Peer.Host)))
+        {
             end.ExtraDelayUs = 60_000_000;
+        }
+
         Assert.True(Commit(target, "INCR a", "INCR b").IsEmpty);
         Kill(master);
 
@@ -74,7 +77,9 @@ public sealed class ShardedTargetTests(ITestOutputHelper output) : TargetTest(ou
         World.Fabric.Sent += (end, _) =>
         {
             if (end.Host == Process.Address && random.Chance(0.005))
+            {
                 World.Queue.AfterMs(random.Between(0, 1), end.Reset);
+            }
         };
 
         Do(() => target.BeginAsync(Never));
@@ -90,7 +95,10 @@ public sealed class ShardedTargetTests(ITestOutputHelper output) : TargetTest(ou
             }
 
             if (batch == batches / 2)
+            {
                 Do(() => target.ClearMatchingAsync("*"u8.ToArray(), Never));
+            }
+
             Replay(target, history, batch == batches / 2 ? 0 : from);
             World.Run(random.Between(0, 100));
         }
@@ -113,9 +121,15 @@ public sealed class ShardedTargetTests(ITestOutputHelper output) : TargetTest(ou
     private void Replay(ClusterTarget target, List<(int Database, string Line)> history, int from)
     {
         foreach (var (database, line) in history.Skip(from))
+        {
             target.Write(database, Words(line).View);
+        }
+
         if (Commit(target).IsEmpty)
+        {
             return;
+        }
+
         Assert.False(World.Options.HasQuorum, string.Join('\n', Tool.Log));
         Do(() => target.ClearAsync(SlotSet.All, null, Never));
         Replay(target, history, 0);
@@ -125,13 +139,19 @@ public sealed class ShardedTargetTests(ITestOutputHelper output) : TargetTest(ou
     private void MoveRange(SimulationRandom random)
     {
         if (World.Monitoring.Masters.ToArray() is not { Length: > 0 } masters)
+        {
             return;
+        }
+
         var source = random.Pick(masters);
         World.Cli.Ask(source, Topology.DataPort, ["CLUSTER", "NODES"], reply =>
         {
             var nodes = ListedNode.Read(reply).FindAll(node => node.IsMaster);
             if (nodes.Find(node => node.IsMyself)?.Slots is not [var range, ..] || nodes.Find(node => !node.IsMyself) is not { } other)
+            {
                 return;
+            }
+
             var middle = (range.First + range.Last) / 2;
             var (first, last) = random.Pick((range.First, middle), (middle, range.Last));
             World.Cli.Order(source, ["CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", $"{first}", $"{last}", "NODE", other.Id]);

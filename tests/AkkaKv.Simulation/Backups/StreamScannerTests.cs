@@ -19,7 +19,9 @@ public sealed class StreamScannerTests
         var (stream, scanner, passed) = (Encoding.ASCII.GetBytes(string.Concat(units)), new StreamScanner(0, 0), new List<int>());
 
         for (var end = 0; end <= stream.Length; end++)
+        {
             passed.Add(scanner.Scan(stream.AsSpan((int)scanner.Offset..end)));
+        }
 
         Assert.Equal(units.Select(unit => unit.Length), passed.Where(length => length > 0));
         Assert.Equal(

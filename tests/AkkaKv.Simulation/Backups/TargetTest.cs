@@ -34,7 +34,10 @@ public abstract class TargetTest(ITestOutputHelper output) : BackupTest(output)
     private protected SlotSet Commit(ClusterTarget target, params string[] lines)
     {
         foreach (var line in lines)
+        {
             target.Write(0, Words(line).View);
+        }
+
         return Do(() => target.CommitAsync(Never));
     }
 

@@ -13,9 +13,13 @@ internal sealed class ThreadCheckingWorkers(IWorkers workers, ClusterWorld world
     public void Run(Action work)
     {
         if (Environment.CurrentManagedThreadId == _thread)
+        {
             workers.Run(work);
+        }
         else
+        {
             world.Fail("determinism", $"a tool has left its loop: {Environment.StackTrace}");
+        }
     }
 
     public void RunLong(string name, Action work) => workers.RunLong(name, work);

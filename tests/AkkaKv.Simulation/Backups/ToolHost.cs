@@ -72,7 +72,10 @@ internal sealed class ToolHost
     {
         var index = Array.FindIndex(_processes, process => process is not { HasEnded: false });
         if (index < 0)
+        {
             throw new InvalidOperationException($"{ProcessesMax} tools are running already.");
+        }
+
         var started = new ToolProcess<T>(this, name, AddressOf(index), job);
         _processes[index] = started;
         return started;
@@ -90,7 +93,10 @@ internal sealed class ToolHost
     public void CutPower()
     {
         foreach (var process in Running)
+        {
             process.End("loses power", isPowerCut: true);
+        }
+
         Disk.PowerCut();
     }
 

@@ -31,7 +31,9 @@ internal sealed class ToolNetwork(ClusterWorld world, string address, ProcessLif
     public void End(bool isPowerCut)
     {
         foreach (var site in world.Sites)
+        {
             At(site).End(isPowerCut);
+        }
     }
 
     private ProcessNetwork At(ClusterWorld site) => new(site.Fabric, address, life, workers);

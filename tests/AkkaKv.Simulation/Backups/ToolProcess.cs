@@ -77,7 +77,10 @@ internal abstract class ToolProcess : ILog
     public void End(string how, bool isPowerCut)
     {
         if (HasEnded)
+        {
             return;
+        }
+
         _host.World.Trace.Note(_name, how);
         Life.End();
         _network.End(isPowerCut);
@@ -90,7 +93,9 @@ internal abstract class ToolProcess : ILog
     void ILog.Debug(string format, params object?[] arguments)
     {
         if (_host.World.Trace.IsDetailed)
+        {
             Write(format, arguments);
+        }
     }
 
     void ILog.Info(string format, params object?[] arguments) => Write(format, arguments);
@@ -103,13 +108,18 @@ internal abstract class ToolProcess : ILog
     {
         Write(format, arguments);
         if (!HasEnded)
+        {
             _host.World.Fail("defect", $"{_name}: {cause}");
+        }
     }
 
     private void Write(string format, object?[] arguments)
     {
         if (HasEnded)
+        {
             return;
+        }
+
         _host.Log.Add(arguments.Length == 0 ? format : string.Format(CultureInfo.InvariantCulture, format, arguments));
         _host.World.Trace.Note(_name, $"| {_host.Log[^1]}");
     }
@@ -127,7 +137,10 @@ internal sealed class ToolProcess<T> : ToolProcess
     public T GetResult()
     {
         if (Thrown is not null)
+        {
             ExceptionDispatchInfo.Throw(Thrown);
+        }
+
         return HasSucceeded ? _result! : throw new InvalidOperationException($"{this} has not finished its job.");
     }
 

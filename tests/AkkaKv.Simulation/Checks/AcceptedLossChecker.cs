@@ -16,20 +16,31 @@ internal sealed class AcceptedLossChecker(ClusterWorld world)
     public void Prepare()
     {
         if (world.Options.MaxMemoryBytes > 0)
+        {
             return;
+        }
+
         HashSet<Host> seen = [];
         foreach (var shard in world.DataHosts.Select(world.Monitoring.ShardOf).OrderByDescending(shard => shard.Count).ToList())
         {
             if (shard.Exists(seen.Contains))
+            {
                 continue;
+            }
+
             seen.UnionWith(shard);
             if (FindBest(shard) is not { } best)
+            {
                 continue;
+            }
+
             _expected.Add((best, ColdKeysOf(best)));
             foreach (var node in shard.Where(node => node != best))
             {
                 if (world.Monitoring.InfoOf(node)?.Quorum is { Epoch: > 0 } quorum && quorum.Members.Contains(quorum.Name) && ColdKeysOf(node).Count > 0)
+                {
                     KeptFilesChecker.Watch(world, node, quorum.Epoch);
+                }
             }
         }
     }
@@ -42,7 +53,9 @@ internal sealed class AcceptedLossChecker(ClusterWorld world)
         {
             world.Count("accepted losses that were checked");
             if (Ask(router, Topology.RouterPort, ["EXISTS", .. keys]) is { IsError: false, Integer: var left } && left < keys.Count)
+            {
                 throw new InvariantViolation("accepted loss", $"{node.Name} had the most data, but only {left} of its {keys.Count} cold keys are left");
+            }
         }
     }
 
@@ -51,7 +64,10 @@ internal sealed class AcceptedLossChecker(ClusterWorld world)
     {
         var infos = shard.Select(node => (Node: node, Info: world.Monitoring.InfoOf(node))).ToList();
         if (infos.Exists(one => one.Info is null or { IsMaster: true, IsAtWork: true } or { Quorum.IsLoading: true }))
+        {
             return null;
+        }
+
         var (best, info) = infos.MaxBy(one => (one.Info!.Quorum?.Epoch, OffsetOf(one.Info), !one.Info.IsMaster));
         return info!.Quorum is { Epoch: > 0 } quorum && quorum.Members.Contains(quorum.Name) && infos.Count(one => one.Info!.Quorum is { IsWhole: true }) < quorum.Majority ? best : null;
     }

@@ -20,7 +20,10 @@ internal sealed class ConvergenceChecker(ClusterWorld world)
             () =>
             {
                 if (WhatIsMissing() is { } problem)
+                {
                     (missing, sinceMs) = (problem, world.Queue.NowMs);
+                }
+
                 return world.Queue.NowMs - sinceMs >= StableMs;
             },
             timeoutMs);
@@ -40,7 +43,10 @@ internal sealed class ConvergenceChecker(ClusterWorld world)
                 .Select(pair => $"{pair.Node.Name} has digest {digests[pair.Node]}, and its master {pair.Master!.Name} has {digests.GetValueOrDefault(pair.Master)}")
                 .FirstOrDefault();
             if (difference is null)
+            {
                 return;
+            }
+
             world.Run(DigestRetryMs);
         }
         throw new InvariantViolation("replicas", difference!);
@@ -61,24 +67,42 @@ internal sealed class ConvergenceChecker(ClusterWorld world)
     private string? WhatIsMissing()
     {
         if (world.Hosts.FirstOrDefault(host => host.IsWanted ? !host.IsServing : host.Process is not null) is { } late)
+        {
             return late.IsWanted ? $"{late.Name} does not serve" : $"{late.Name} does not end";
+        }
+
         var spares = 0;
         foreach (var node in world.DataHosts)
         {
             if (world.Monitoring.InfoOf(node) is not { } info)
+            {
                 return $"{node.Name} does not answer";
+            }
+
             if (world.Monitoring.IsSpare(node))
+            {
                 spares++;
+            }
             else if (!info.IsAtWork || info["quorum_problem"] != "" || (info.Quorum is { IsWhole: false } quorum && quorum.Members.Contains(quorum.Name)))
+            {
                 return $"{node.Name} is not at work: {info}";
+            }
             else if (!info.IsMaster && (MasterOf(node) is not { } master || world.Monitoring.InfoOf(master) is not { IsMaster: true }))
+            {
                 return $"{node.Name} follows {info.MasterHost}, which is no master";
+            }
         }
 
         if (spares >= world.Options.NodesPerShard)
+        {
             return $"{spares} data nodes have no shard";
+        }
+
         if (world.Options.Layout == Layout.FoundShards && world.Monitoring.UnservedShards.FirstOrDefault() is { } unserved)
+        {
             return $"{unserved} has slots and no master that serves";
+        }
+
         var shards = world.DataHosts.Select(node => node.Plan.Shard).Distinct().Count();
         return world.Options.Layout != Layout.FoundShards && world.Monitoring.Masters.Count() != shards
             ? $"{shards} shards have these masters: {string.Join(' ', world.Monitoring.Masters.Select(master => master.Name))}"

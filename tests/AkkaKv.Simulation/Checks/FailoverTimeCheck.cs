@@ -14,11 +14,17 @@ internal static class FailoverTimeCheck
     {
         var masters = world.Monitoring.Masters.Where(host => !host.HasSentinel).ToList();
         if (masters.Count == 0)
+        {
             return;
+        }
+
         var master = world.Random.Pick([.. masters]);
         var others = world.Monitoring.ShardOf(master).Where(node => world.Monitoring.InfoOf(node)?.MasterHost == master.Address).ToList();
         if (others.Count < world.Options.NodesPerShard - 1)
+        {
             return;
+        }
+
         world.Count("timed failovers");
         master.HoldDown();
         master.Kill();
@@ -26,7 +32,10 @@ internal static class FailoverTimeCheck
         // The failure is detected after down-after, and the master's lease lasts no longer than that.
         var limitMs = (2 * world.Options.DownAfterMs) + ReplacementMaxMs;
         if (!world.RunUntil(() => world.Monitoring.Masters.Intersect(others).Any() || IsDissolved(world, others), limitMs))
+        {
             throw new InvariantViolation("replacement", $"{master.Name} has no successor {limitMs} ms after its death");
+        }
+
         master.Release();
     }
 

@@ -29,7 +29,10 @@ internal sealed class FormerMasterChecker
     private void OnHeard(Host node, NodeInfo info)
     {
         if (info is not { IsMaster: true, Quorum: not null } || _links.GetValueOrDefault(node) is { IsOpen: true })
+        {
             return;
+        }
+
         _links[node] = _world.Cli.Connect(node, Topology.DataPort);
         _links[node].Call(["PING"], TimeoutMs, _ => { });
     }
@@ -37,14 +40,19 @@ internal sealed class FormerMasterChecker
     private void OnEnded(Host node)
     {
         if (_links.Remove(node, out var link))
+        {
             link.Close();
+        }
     }
 
     private void OnLogged(Host leader, string line)
     {
         var start = line.IndexOf(Leads, StringComparison.Ordinal);
         if (start < 0 || !long.TryParse(line.AsSpan(start + Leads.Length), out var epoch))
+        {
             return;
+        }
+
         foreach (var other in _world.Monitoring.ShardOf(leader).Where(other => other != leader && _links.ContainsKey(other)))
         {
             _links[other].Call(["INFO", "replication"], TimeoutMs, reply =>

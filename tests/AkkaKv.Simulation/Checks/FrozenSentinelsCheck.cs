@@ -13,7 +13,10 @@ internal static class FrozenSentinelsCheck
     public static void Check(ClusterWorld world)
     {
         if (world.Options.SentinelsShareHosts)
+        {
             return;
+        }
+
         var downAfterMs = world.Options.DownAfterMs;
         var masters = world.Monitoring.Masters.Select(master => (Host: master, master.Process)).ToList();
         var frozen = world.SentinelHosts.Where(_ => world.Random.Chance(0.85)).Select(host => host.Process?.Life).OfType<ProcessLifetime>().ToList();
@@ -31,7 +34,9 @@ internal static class FrozenSentinelsCheck
         {
             // An operator's earlier action may still stop a master.
             if (line.StartsWith("+promoted-slave", StringComparison.Ordinal) && masters.TrueForAll(master => master.Host.IsWanted && master.Host.Process == master.Process))
+            {
                 world.Fail("need", $"only sentinels stood still, and {sentinel.Name} logs {line}");
+            }
         }
     }
 }

@@ -32,12 +32,18 @@ internal sealed class HarmlessFaults(IReadOnlyList<Fault> faults, bool isMasterS
     {
         var world = scene.World;
         if (scene.Pick(world.Monitoring.Masters.Where(host => !host.HasSentinel)) is not { } master)
+        {
             return;
+        }
+
         world.Count("harmless rounds");
         var (shard, pollsWithoutLease) = (world.Monitoring.ShardOf(master), 0);
         var durationMs = isMasterSlowed ? 8_000 + (8 * Math.Min(world.Options.DownAfterMs, 1_000)) : 6_000;
         foreach (var fault in faults)
+        {
             scene.Lasting(durationMs, durationMs, () => scene.Cause(fault, master));
+        }
+
         world.Monitoring.Heard += OnHeard;
         world.Run(durationMs);
         world.Monitoring.Heard -= OnHeard;
@@ -48,15 +54,29 @@ internal sealed class HarmlessFaults(IReadOnlyList<Fault> faults, bool isMasterS
         {
             // A shard without slots is dissolved after a while.
             if (shard.Contains(node) && world.Options.HasQuorum && info.Quorum is null)
+            {
                 shard.Clear();
+            }
+
             if (!shard.Contains(node) || !master.IsWanted)
+            {
                 return;
+            }
+
             if (node != master && info.IsMaster)
+            {
                 world.Fail("need", $"{node.Name} has replaced {master.Name}, which lived and did its work");
+            }
+
             if (node == master && !isMasterSlowed)
+            {
                 pollsWithoutLease = info["write_lease"] == "held" ? 0 : pollsWithoutLease + 1;
+            }
+
             if (pollsWithoutLease > PollsWithoutLeaseMax)
+            {
                 world.Fail("lease", $"{master.Name} has had no lease for a second, though all processes run and reach each other");
+            }
         }
     }
 }

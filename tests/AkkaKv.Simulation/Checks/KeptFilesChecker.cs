@@ -27,24 +27,37 @@ internal sealed class KeptFilesChecker
     private void OnLogged(Host host, string line)
     {
         if (host != _node)
+        {
             return;
+        }
+
         _isOverwritten |= line.EndsWith("sync: Finished with success", StringComparison.Ordinal);
 
         // After a partial resynchronisation the master has all of this node's data.
         if (!_isOverwritten && line.StartsWith("Successful partial resynchronization", StringComparison.Ordinal))
+        {
             Stop();
+        }
     }
 
     private void OnHeard(Host host, NodeInfo info)
     {
         if (host != _node || info.Quorum is not { } quorum || quorum.Epoch <= _epoch)
+        {
             return;
+        }
+
         Stop();
         if (!_isOverwritten || _node.Process != _process || !EpochGeneration.IsLossAcceptedBetween(_epoch, quorum.Epoch))
+        {
             return;
+        }
+
         _world.Count("nodes that were overwritten after an accepted loss");
         if (!_node.Disk.Files.Any(file => file.Path.StartsWith($"{_node.Directory}/{DataFiles.KeptName}/", StringComparison.Ordinal)))
+        {
             _world.Fail("accepted loss", $"the keys of {_node} from epoch {_epoch} were overwritten, and it has kept no files aside");
+        }
     }
 
     private void Stop()

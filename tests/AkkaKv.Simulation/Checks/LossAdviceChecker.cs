@@ -25,7 +25,10 @@ internal sealed partial class LossAdviceChecker
     public void Check()
     {
         if (!_isNamed && _world.DataHosts.FirstOrDefault(WaitsForOperator) is { } node)
+        {
             throw new InvariantViolation("advice", $"a majority of the shard of {node.Name} may have lost writes, and no log names {Command}");
+        }
+
         _isNamed = false;
     }
 
@@ -33,16 +36,22 @@ internal sealed partial class LossAdviceChecker
     {
         _isNamed |= line.Contains(Command, StringComparison.Ordinal);
         if (line.Contains("Will lead:", StringComparison.Ordinal))
+        {
             _haveLoggedPlan.Add(host);
+        }
         else if (line.StartsWith("A user accepts that", StringComparison.Ordinal) && !_haveLoggedPlan.Remove(host))
+        {
             _world.Fail("advice", $"{host} has accepted a loss without logging which node will lead");
+        }
     }
 
     /// <summary>A master knows that a member may have lost writes only because that member is connected and reports it. Counting it as absent would send the operator looking for a node that is running.</summary>
     private void CheckCount(Host master, string problem)
     {
         if (Account().Match(problem) is { Success: true, Groups: var account } && int.Parse(account["connected"].Value, CultureInfo.InvariantCulture) < account["named"].Value.Split(" and ").Length)
+        {
             _world.Fail("advice", $"{master} names more members than it counts as connected: {problem}");
+        }
     }
 
     [GeneratedRegex(@"(?<connected>\d+) of \d+ data nodes are connected, but (?<named>.+) may have lost writes")]
@@ -51,7 +60,9 @@ internal sealed partial class LossAdviceChecker
     private bool WaitsForOperator(Host node)
     {
         if (_world.Monitoring.InfoOf(node)?.Quorum is not { Epoch: > 0 } quorum)
+        {
             return false;
+        }
 
         // A member that cannot load its files needs a repair first, and its own log says which.
         var members = _world.DataHosts.Where(host => quorum.Members.Contains(host.Plan.DataAddress)).Select(_world.Monitoring.InfoOf).Where(info => info?.Quorum is { IsLoading: false }).ToList();

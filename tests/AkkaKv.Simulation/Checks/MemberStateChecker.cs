@@ -29,7 +29,10 @@ internal sealed partial class MemberStateChecker
     public static void Watch(ClusterWorld world, LossBudget budget)
     {
         if (!world.Options.HasQuorum)
+        {
             return;
+        }
+
         var checker = new MemberStateChecker(world, budget);
         world.Starting += checker.OnStarting;
         world.Damaged += host => checker._byAddress[host.Address].DamagedInBoot = host.Disk.BootId;
@@ -41,7 +44,10 @@ internal sealed partial class MemberStateChecker
     private void OnStarting(Host host)
     {
         if (!_byAddress.TryGetValue(host.Address, out var member))
+        {
             return;
+        }
+
         member.ConfirmedBeforeStart = member.Confirmed;
         member.HasItsLastFiles = !_budget.IsSuspect(host) && new QuorumFile(host.Disk.Mount(), host.Directory).Read() is { IsWhole: true } record
             && (record.KeptBy == DurabilityLevel.Disk || (record.KeptBy == DurabilityLevel.System && record.Boot == host.Disk.BootId));
@@ -50,19 +56,28 @@ internal sealed partial class MemberStateChecker
     private void OnLogged(Host host, string line)
     {
         if (!_byAddress.TryGetValue(host.Address, out var member) || StartLine().Match(line) is not { Success: true, Groups: var start })
+        {
             return;
+        }
+
         if (start["offset"].Success)
         {
             var offset = long.Parse(start["offset"].Value, CultureInfo.InvariantCulture);
             if (member.DamagedInBoot == host.Disk.BootId)
+            {
                 _world.Fail("standing", $"{member.Name} has loaded a damaged file, and says that it has lost nothing");
+            }
+
             Vouches(member, "its log", offset, member.ConfirmedBeforeStart);
             member.Confirmed = Math.Max(member.Confirmed, offset);
         }
         else
         {
             if (member.HasItsLastFiles && start["otherFiles"].Success)
+            {
                 _world.Fail("standing", $"{member.Name} doubts its data files, although nothing has happened to them");
+            }
+
             member.Confirmed = 0;
         }
 
@@ -75,7 +90,9 @@ internal sealed partial class MemberStateChecker
         {
             // A new master's snapshot may end before what a replica confirmed to the former one.
             if (bytes.TrimStart((byte)'\n').StartsWith("+FULLRESYNC"u8) && _byAddress.TryGetValue(end.Peer.Host, out var replica))
+            {
                 replica.Confirmed = 0;
+            }
         }
         else if (end.Peer.Port == Topology.DataPort && bytes.Length <= MessageLengthMax && _byAddress.TryGetValue(end.Host, out var member))
         {
@@ -90,7 +107,9 @@ internal sealed partial class MemberStateChecker
         {
             var argument = bytes[(at + acknowledgement.Length)..];
             if (Utf8Parser.TryParse(argument[(argument.IndexOf((byte)'\n') + 1)..], out long offset, out _))
+            {
                 member.Confirmed = Math.Max(member.Confirmed, offset);
+            }
         }
         else if (bytes.IndexOf("quorum-member:"u8) is >= 0 and var start && QuorumMemberHello.TryRead(bytes[start..]) is { IsWhole: true } statement)
         {
@@ -101,7 +120,9 @@ internal sealed partial class MemberStateChecker
     private void Vouches(Member member, string listener, long offset, long confirmed)
     {
         if (offset < confirmed)
+        {
             _world.Fail("standing", $"{member.Name} tells {listener} that it has lost nothing and is at offset {offset}, but it has confirmed offset {confirmed}");
+        }
     }
 
     [GeneratedRegex(@"^This node (has every write that it ever confirmed \(epoch \d+, offset (?<offset>\d+)|starts without data|has data but|may not have every write(?<otherFiles>.*are not the last ones)?)")]

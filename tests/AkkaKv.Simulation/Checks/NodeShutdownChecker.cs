@@ -31,7 +31,10 @@ internal sealed class NodeShutdownChecker
     public static void Watch(ClusterWorld world)
     {
         if (world.Options.Layout != Layout.FoundShards)
+        {
             return;
+        }
+
         var checker = new NodeShutdownChecker(world);
         world.Membership.Sent += checker.OnSent;
         world.Signalled += checker.OnSignalled;
@@ -53,9 +56,15 @@ internal sealed class NodeShutdownChecker
             case ShardsUpdate told:
                 _toldShard.UnionWith(told.Shards.Select(shard => (sender, shard.Name)));
                 if (told.Map is not null)
+                {
                     _toldMap.Add(sender);
+                }
+
                 if (told.Map?.Version > (_map?.Version ?? 0))
+                {
                     _map = told.Map;
+                }
+
                 break;
         }
     }
@@ -63,7 +72,9 @@ internal sealed class NodeShutdownChecker
     private void OnSignalled(Host node)
     {
         if (node is { HasData: true, Process: { IsServing: true } process } && ShardOf(node) != "" && _departures.GetValueOrDefault(node) is not { IsWaiting: true })
+        {
             _departures[node] = new NodeShutdownRecord(_world, node, process, (host, member) => IsWitness(node, host, member));
+        }
     }
 
     /// <summary>A sentinel that does not know the shard gives no answer.</summary>
@@ -77,18 +88,25 @@ internal sealed class NodeShutdownChecker
     private void OnLogged(Host node, string line)
     {
         if (_departures.GetValueOrDefault(node) is not { IsWaiting: true } departure)
+        {
             return;
+        }
+
         if (line.StartsWith("No sentinel answers", StringComparison.Ordinal))
         {
             // Only the nodes of other shards keep it from stopping now.
             if (departure.IsUndisturbed && departure.Witnesses.FirstOrDefault(witness => !witness.HasData) is { } sentinel)
+            {
                 _world.Fail("departure", $"{node.Name} gets no answer from {sentinel.Name}, though it has reached it all the time");
+            }
         }
         else if (line.StartsWith("This node stops", StringComparison.Ordinal) || line == "refuses to stop")
         {
             _departures.Remove(node);
             if (line.Contains("no sentinel answers", StringComparison.Ordinal) && departure.IsUndisturbed && departure.Witnesses.FirstOrDefault() is { } witness)
+            {
                 _world.Fail("departure", $"{node.Name} stops without the sentinels' consent, though it has reached {witness.Name} all the time");
+            }
         }
         else if (line == $"{node.Name} has stopped")
         {
@@ -112,6 +130,8 @@ internal sealed class NodeShutdownChecker
             .Where(other => quorum.Members.Contains(other.Plan.DataAddress))
             .ToList();
         if (leaving.Contains(node) && quorum.Members.Count - leaving.Count < quorum.Majority)
+        {
             _world.Fail("departure", $"{node.Name} was let go while {shard} has slots, though {string.Join(", ", leaving)} were told to stop together");
+        }
     }
 }

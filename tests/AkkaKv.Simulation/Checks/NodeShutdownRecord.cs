@@ -20,7 +20,9 @@ internal sealed class NodeShutdownRecord
         foreach (var host in world.Hosts.Where(host => host != node))
         {
             if (world.Membership.At(host.Address) is { } member && isWitness(host, member))
+            {
                 _witnesses.Add((host, member));
+            }
         }
 
         Look();
@@ -51,7 +53,10 @@ internal sealed class NodeShutdownRecord
     private void Look()
     {
         if (!IsWaiting)
+        {
             return;
+        }
+
         SeenAtMs = _world.Queue.NowMs;
         IsUndisturbed &= IsWell(Node) && !_world.Fabric.HasRules && _world.Fabric.Weather == _world.Options.Weather
             && _world.SentinelHosts.All(sentinel => Knows(_world.Membership.At(sentinel.Address)));

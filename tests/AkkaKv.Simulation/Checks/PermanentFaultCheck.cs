@@ -31,12 +31,18 @@ internal sealed class PermanentFaultCheck(Fault fault)
     {
         var world = scene.World;
         if (scene.Pick(world.Monitoring.Masters.Where(host => HasAllMembers(world, host))) is not { } master)
+        {
             return;
+        }
+
         var (shard, hasHappened) = (world.Monitoring.ShardOf(master), false);
         var limitMs = (2 * world.Options.DownAfterMs) + OutageMaxMs;
         scene.Lasting(limitMs + (2 * LingerMs), long.MaxValue, () => hasHappened = scene.Cause(fault, master));
         if (!hasHappened)
+        {
             return;
+        }
+
         world.Count("lasting faults");
 
         // Until its lease ends, the master may go on as if nothing had happened.
@@ -48,7 +54,10 @@ internal sealed class PermanentFaultCheck(Fault fault)
         // A shard without slots is dissolved after a while, and an operator may still be replacing a member.
         bool HasLeft(Host node) => !node.IsWanted || world.Monitoring.InfoOf(node) is { Quorum: null };
         if (!world.RunUntil(() => shard.Exists(Commits) || shard.Exists(HasLeft), limitMs) && !OnlyMissesLeases(world, master))
+        {
             throw new InvariantViolation("availability", $"the shard of {master.Name} has committed nothing for {limitMs} ms after {fault.Name}, though its other nodes are well");
+        }
+
         world.Run(scene.Random.Pick(0, 0, 0, LingerMs));
         world.Trace.Note("world", "is healed");
         scene.RepairAll();

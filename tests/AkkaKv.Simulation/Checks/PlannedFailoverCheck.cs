@@ -25,14 +25,21 @@ internal sealed class PlannedFailoverCheck(ClusterWorld world, ConvergenceChecke
     public void Check()
     {
         if (world.Monitoring.Masters.FirstOrDefault() is not { } master)
+        {
             return;
+        }
+
         var replicas = world.DataHosts.Where(host => world.Monitoring.InfoOf(host) is { IsMaster: false, IsAtWork: true }).ToList();
         if (replicas.Count != world.Options.NodesPerShard - 1 || world.DataHosts.Count() != world.Options.NodesPerShard)
+        {
             return;
+        }
 
         // A node whose last save has failed refuses writes as a master, and is replaced in turn.
         if (convergence.AskAll("INFO", "persistence").Values.Any(reply => new NodeInfo(reply?.Text ?? "", world.Queue.NowMs)["rdb_last_bgsave_status"] == "err"))
+        {
             return;
+        }
 
         // The bases of a backup count as full resynchronisations, too.
         var hasNodeAsked = false;
@@ -46,40 +53,60 @@ internal sealed class PlannedFailoverCheck(ClusterWorld world, ConvergenceChecke
         _hasStopped = true;
         link.Close();
         if (!isHandedOver)
+        {
             return;
+        }
 
         world.Count("planned failovers");
         if (convergence.Await(RecoveryMaxMs) is { } missing)
+        {
             throw new InvariantViolation("handover", missing);
+        }
+
         foreach (var (host, reply) in convergence.AskAll("GET", Key))
         {
             if (reply is { IsError: false } && (reply.IsNull ? 0 : long.Parse(reply.Text, CultureInfo.InvariantCulture)) < _acknowledged)
+            {
                 throw new InvariantViolation("handover", $"{master.Name} had counted to {_acknowledged}, and {host.Name} has {reply}");
+            }
         }
 
         if (CountFullSyncs() - fullSyncs is > 0 and var more && hasNodeAsked)
+        {
             throw new InvariantViolation("handover", $"{more} nodes needed a full resynchronisation");
+        }
     }
 
     private void Order(Host master)
     {
         if (world.Random.Chance(0.5))
+        {
             world.Cli.Order(master, ["FAILOVER", "TIMEOUT", "2000"]);
+        }
         else
+        {
             world.Cli.Order(world.Random.Pick([.. world.SentinelHosts]), Topology.SentinelPort, ["SENTINEL", "FAILOVER", Topology.SingleMasterName, "COORDINATED"]);
+        }
     }
 
     /// <summary>Does not wait for replies, so that writes are on their way at every step of the handover.</summary>
     private void Write(ClientLink link)
     {
         if (_hasStopped)
+        {
             return;
+        }
+
         link.Call(["INCR", Key], HandoverMaxMs, reply =>
         {
             if (reply is { Kind: RespKind.Integer })
+            {
                 _acknowledged = Math.Max(_acknowledged, reply.Integer);
+            }
             else
+            {
                 _hasStopped = true;
+            }
         });
         world.Queue.AfterMs(WritePeriodMs, () => Write(link));
     }

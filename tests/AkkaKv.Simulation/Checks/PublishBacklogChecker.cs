@@ -18,7 +18,10 @@ internal sealed class PublishBacklogChecker(ClusterWorld world)
     private void OnSent(SimulatedMember sender, object message)
     {
         if (message is not MessagePublished)
+        {
             return;
+        }
+
         if (!_removed.TryGetValue(sender, out var removed))
         {
             _removed[sender] = removed = [];
@@ -26,6 +29,8 @@ internal sealed class PublishBacklogChecker(ClusterWorld world)
         }
 
         foreach (var (host, bytes) in sender.Remoting.Backlogs.Where(backlog => backlog.Bytes > BytesMax && !removed.Contains(backlog.Host)))
+        {
             world.Fail("bounds", $"{sender.Host} has {bytes} bytes on their way to {host}");
+        }
     }
 }

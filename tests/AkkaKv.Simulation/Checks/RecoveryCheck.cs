@@ -22,13 +22,25 @@ internal sealed class RecoveryCheck(ClusterWorld world, LossBudget budget)
         var missing = _convergence.Await(budget.MayNeedOperator ? OperatorPatienceMs : DurationMaxMs);
         _advice.Check();
         if (missing is not null && budget.MayNeedOperator)
+        {
             missing = new LossRecovery(world, _convergence).Run(DurationMaxMs);
+        }
+
         if (missing is not null && AofIncrementRepair.TryRun(world))
+        {
             missing = _convergence.Await(DurationMaxMs);
+        }
+
         if (missing is null && new ZoneSpreadCheck(world).Await())
+        {
             missing = _convergence.Await(DurationMaxMs);
+        }
+
         if (missing is not null)
+        {
             throw new InvariantViolation("convergence", missing);
+        }
+
         _routerEpochs.Check();
         budget.Settle();
         world.Trace.Note("world", "is in order");

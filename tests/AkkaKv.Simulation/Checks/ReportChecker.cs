@@ -21,9 +21,14 @@ internal sealed class ReportChecker(ClusterWorld world, Host node)
     public static void Start(ClusterWorld world)
     {
         if (!world.Options.HasExporter)
+        {
             return;
+        }
+
         foreach (var node in world.Hosts.Where(host => host.HasData))
+        {
             new ReportChecker(world, node).Poll(world.Cli.Connect(node, Topology.DataPort));
+        }
     }
 
     private void Poll(ClientLink link) => world.Queue.AfterMs(PeriodMs, () =>
@@ -38,7 +43,10 @@ internal sealed class ReportChecker(ClusterWorld world, Host node)
         link.Send(Questions, TimeoutMs, (replies, _) =>
         {
             if (replies[^1] is { Items: [var nodes, var cluster, var shards, var info] reports } && !reports.Any(report => report.IsError))
+            {
                 Check(ListedNode.Read(nodes), new NodeInfo($"\n{cluster.Text}{info.Text}", world.Queue.NowMs), shards);
+            }
+
             Poll(link);
         });
     });
@@ -47,16 +55,23 @@ internal sealed class ReportChecker(ClusterWorld world, Host node)
     {
         world.Count("reports that were compared");
         foreach (var (field, flag) in ((string, string)[])[("cluster_slots_fail", "fail"), ("cluster_slots_pfail", "fail?")])
+        {
             Expect(info, field, nodes.Where(listed => listed.Flags.Contains(flag)).Sum(listed => listed.Slots.Sum(range => range.Count)), "CLUSTER NODES");
+        }
+
         Expect(info, "total_system_memory", SimulatedProcessFacts.MachineMemoryBytes, "its machine");
         foreach (var listed in shards.Items.SelectMany(shard => SlotMoveMonitor.Field(shard, "nodes").Items))
+        {
             CheckOffset(info, SlotMoveMonitor.Field(listed, "ip").Text, SlotMoveMonitor.Field(listed, "replication-offset").Integer);
+        }
     }
 
     private void Expect(NodeInfo info, string field, long expected, string source)
     {
         if (info[field] != $"{expected}")
+        {
             world.Fail("reports", $"{node} reports {field}:{info[field]}, but it is {expected} according to {source}");
+        }
     }
 
     /// <summary>A node knows the offsets of its own replicas only. A replica that has reconnected may be listed twice.</summary>
@@ -67,6 +82,8 @@ internal sealed class ReportChecker(ClusterWorld world, Host node)
             .Where(fields => fields.Contains($"ip={address}"))
             .ToList();
         if (replicas.Count > 0 && !replicas.Exists(fields => fields.Contains($"offset={offset}")))
+        {
             world.Fail("reports", $"{node} reports offset {offset} for {address} in CLUSTER SHARDS, but {string.Join(',', replicas[0])} in INFO");
+        }
     }
 }

@@ -21,19 +21,27 @@ internal sealed partial class RouterEpochChecker
 
         // A shard that the sentinels have assigned may be dissolved, and then its epochs are no longer tracked.
         if (world.Options.Layout == Layout.DeclaredShards)
+        {
             world.Logged += OnLogged;
+        }
     }
 
     /// <summary>Call it when the cluster is healthy.</summary>
     public void Check()
     {
         if (_world.SentinelHosts.All(sentinel => sentinel.Disks == 1))
+        {
             return;
+        }
+
         var ahead = _known.Where(known => known.Value is { Epoch: > 0, Process.Life.IsOver: false }).ToList();
         for (var endMs = _world.Queue.NowMs + CatchUpMaxMs; ahead.Count > 0; _world.Run(AskEveryMs))
         {
             if (_world.Queue.NowMs >= endMs && ahead[0] is var ((router, shard), (_, epoch)))
+            {
                 throw new InvariantViolation("epochs", $"{router.Name} forwards to the master of {shard} in epoch {epoch}, and the sentinels count from an earlier one");
+            }
+
             foreach (var sentinel in _world.SentinelHosts)
             {
                 _world.Cli.Ask(sentinel, Topology.SentinelPort, ["SENTINEL", "MASTERS"], masters =>
@@ -50,6 +58,8 @@ internal sealed partial class RouterEpochChecker
     private void OnLogged(Host host, string line)
     {
         if (host is { HasRouter: true, Process: { } process } && Forwarding().Match(line) is { Success: true, Groups: var groups })
+        {
             _known[(host, groups["shard"].Value)] = (process, long.Parse(groups["epoch"].Value, CultureInfo.InvariantCulture));
+        }
     }
 }

@@ -42,7 +42,10 @@ internal sealed class SentinelChecker
             case SentinelHello hello when _world.Options.Layout != Layout.FoundShards:
                 CheckEpochs(HostOf(sender), hello);
                 if (hello.Phase == FailoverPhase.Leading && AreEpochsUnique)
+                {
                     CheckLeader(hello);
+                }
+
                 break;
             case MasterChanged { ConfigEpoch: > 0 } change when AreEpochsUnique:
                 ExpectOne(_configurations, (change.MasterName, change.ConfigEpoch), change.Host, "configurations");
@@ -57,7 +60,9 @@ internal sealed class SentinelChecker
     {
         var voter = HostOf(sender);
         if (epoch > 0 && _world.Options.Layout != Layout.FoundShards)
+        {
             ExpectOne(_votes, (voter, voter.Disks, message.MasterName, epoch), candidate, "votes");
+        }
     }
 
     /// <summary>An epoch that was sent before it was on disk would decrease after a crash.</summary>
@@ -65,7 +70,10 @@ internal sealed class SentinelChecker
     {
         var key = (sender, sender.Disks, hello.MasterName);
         if (_hellos.TryGetValue(key, out var last) && (hello.CurrentEpoch < last.CurrentEpoch || hello.ConfigEpoch < last.ConfigEpoch || hello.LeaderEpoch < last.LeaderEpoch))
+        {
             _world.Fail("epochs", $"{sender.Name} said {last}, and now says {hello}");
+        }
+
         _hellos[key] = hello;
     }
 
@@ -76,7 +84,9 @@ internal sealed class SentinelChecker
         {
             var votes = _votes.Where(vote => (vote.Key.Master, vote.Key.Epoch) == election && vote.Value == hello.SenderId).DistinctBy(vote => vote.Key.Voter).Count();
             if (2 * votes <= _world.Options.Sentinels)
+            {
                 _world.Fail("leaders", $"{hello.SenderId} leads in {election} with {votes} votes of {_world.Options.Sentinels}");
+            }
         }
 
         ExpectOne(_leaders, election, hello.SenderId, "leaders");
@@ -89,6 +99,8 @@ internal sealed class SentinelChecker
         where TValue : notnull
     {
         if (!seen.TryAdd(key, value) && !seen[key].Equals(value))
+        {
             _world.Fail(checker, $"{key} was {seen[key]}, and is now {value}");
+        }
     }
 }

@@ -11,11 +11,18 @@ internal static class SentinelFileChecker
         world.Logged += (host, _) =>
         {
             if (host is not { HasData: true, HasSentinel: true, Process: { } process } || world.Options.Layout != Layout.FoundShards)
+            {
                 return;
+            }
+
             if (host.Disk.Files.Any(file => file.Path == $"{host.Directory}/sentinel.json"))
+            {
                 hadFile.Add(process);
+            }
             else if (hadFile.Contains(process))
+            {
                 world.Fail("sentinel's file", $"{host.Name} has removed its sentinel.json");
+            }
         };
     }
 }

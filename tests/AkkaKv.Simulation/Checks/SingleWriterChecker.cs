@@ -25,7 +25,10 @@ internal sealed class SingleWriterChecker
     {
         // INFO does not say to which shard the sentinels have assigned a node.
         if (world.Options.Layout == Layout.FoundShards)
+        {
             return;
+        }
+
         var checker = new SingleWriterChecker(world);
         world.Monitoring.Heard += checker.OnInfo;
         world.Membership.Sent += checker.OnSent;
@@ -36,10 +39,15 @@ internal sealed class SingleWriterChecker
     private void OnInfo(Host host, NodeInfo info)
     {
         if (!info.IsMaster || info["write_lease"] != "held" || !SentinelChecker.RemembersThePast(_world))
+        {
             return;
+        }
+
         CheckLease(host, info);
         if (info["quorum_serving"] == "1" && info.Quorum is { Epoch: var epoch } && !_masters.TryAdd((host.Plan.Shard, epoch), host) && _masters[(host.Plan.Shard, epoch)] is var first && first != host)
+        {
             _world.Fail("writers", $"{first.Name} and {host.Name} have both served in epoch {epoch}");
+        }
     }
 
     /// <summary>The node held its lease at some moment between the query and now. A paused node counts, too: it may resume at any moment.</summary>
@@ -50,19 +58,26 @@ internal sealed class SingleWriterChecker
         {
             var isExcused = _takenForDead.Contains(host) || _takenForDead.Contains(other);
             if (other != host && other.Plan.Shard == host.Plan.Shard && lease.FromMs < info.AskedAtMs && nowMs < lease.UntilMs && !isExcused)
+            {
                 _world.Fail("writers", $"{host.Name} holds a lease, and so does {other.Name} for at least {lease.UntilMs - nowMs} ms more");
+            }
         }
 
         var remainingMs = long.Parse(info["write_lease_remaining_ms"], CultureInfo.InvariantCulture);
         var fromMs = _leases.TryGetValue(host, out var renewed) && renewed.UntilMs >= nowMs ? renewed.FromMs : nowMs;
         if (_returnedAtMs.GetValueOrDefault(host, -1) < info.AskedAtMs)
+        {
             _leases[host] = new Lease(fromMs, info.AskedAtMs + (long)(remainingMs * SureShare) - MarginMs);
+        }
     }
 
     private void OnSent(SimulatedMember sender, object message)
     {
         if (message is not LeaseReturned)
+        {
             return;
+        }
+
         var host = _world.Hosts.First(one => one.Address == sender.Host);
         _leases.Remove(host);
         _returnedAtMs[host] = _world.Queue.NowMs;
@@ -72,7 +87,9 @@ internal sealed class SingleWriterChecker
     private void OnRefused(string address, int port)
     {
         if (!_world.Options.HasQuorum && port == Topology.DataPort && _world.Hosts.FirstOrDefault(one => one.Address == address) is { Process.IsServing: true } host)
+        {
             _takenForDead.Add(host);
+        }
     }
 
     private void OnEnded(Host host)

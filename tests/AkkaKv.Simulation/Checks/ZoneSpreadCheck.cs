@@ -19,7 +19,10 @@ internal sealed class ZoneSpreadCheck(ClusterWorld world)
     public void Disturb()
     {
         if (!Applies)
+        {
             return;
+        }
+
         var nodes = world.DataHosts.ToList();
         foreach (var (node, zone) in nodes.Zip(nodes.Select(node => node.Zone).OrderBy(_ => world.Random.Next()).ToList()))
         {
@@ -40,19 +43,27 @@ internal sealed class ZoneSpreadCheck(ClusterWorld world)
         world.RunUntil(() => hasBegun || FindFlaw() is null, BeginMaxMs);
         world.Logged -= OnLogged;
         if (hasBegun)
+        {
             world.Count("zone repair");
+        }
     }
 
     /// <summary>Runs until nothing is left to repair. Returns false if the sentinels do not assign this world's nodes by zone.</summary>
     public bool Await()
     {
         if (!Applies)
+        {
             return false;
+        }
+
         var (flaw, seenAtMs) = ("", world.Queue.NowMs);
         bool IsDone()
         {
             if (FindFlaw() is { } found)
+            {
                 (flaw, seenAtMs) = (found, world.Queue.NowMs);
+            }
+
             return world.Queue.NowMs - seenAtMs >= StableMs;
         }
 
@@ -65,16 +76,24 @@ internal sealed class ZoneSpreadCheck(ClusterWorld world)
         var masters = world.Monitoring.Masters.ToList();
         var shards = masters.Select(world.Monitoring.ShardOf).ToList();
         if (masters.Zip(shards).Any(shard => world.Monitoring.InfoOf(shard.First)!.Quorum!.Members.Count > shard.Second.Count))
+        {
             return null;
+        }
+
         foreach (var shard in shards)
         {
             foreach (var outsider in world.DataHosts.Except(shard).Except(masters))
             {
                 var other = shards.Find(one => one.Contains(outsider));
                 if (shard.Count < world.Options.NodesPerShard && other is null)
+                {
                     return $"the shard of {string.Join(' ', shard)} lacks a member, and {outsider} is free";
+                }
+
                 if (shard.Except(masters).FirstOrDefault(replica => Gain(shard, outsider, replica) + (other is null ? 0 : Gain(other, replica, outsider)) > 0) is { } misplaced)
+                {
                     return $"{outsider} should replace {misplaced} among {string.Join(' ', shard.Select(node => $"{node}/{node.Zone}"))}";
+                }
             }
         }
 

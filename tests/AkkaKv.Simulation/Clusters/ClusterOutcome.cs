@@ -18,7 +18,10 @@ internal sealed record ClusterOutcome(ulong Seed, InvariantViolation? Violation,
         {
             using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
             foreach (var line in Trace.Concat(Counts.Select(count => count.ToString())))
+            {
                 hash.AppendData(Encoding.UTF8.GetBytes(line + '\n'));
+            }
+
             return Convert.ToHexStringLower(hash.GetHashAndReset().AsSpan(0, 8));
         }
     }

@@ -67,13 +67,22 @@ internal sealed class ClusterRun
         }
 
         if (violation is not null)
+        {
             world.Trace.Note("checker", violation.Message);
+        }
+
         world.Counts["acknowledged writes"] = world.Workload.Acknowledged;
         world.Counts["writes with an unknown outcome"] = world.Workload.Unknown;
         foreach (var (kind, count) in world.Workload.ModuleWrites)
+        {
             world.Counts[$"writes of {kind}"] = count;
+        }
+
         if (world.Options.Workload.HasSearch)
+        {
             world.Counts["compared searches"] = world.Workload.ComparedSearches;
+        }
+
         world.Counts["events"] = world.Queue.Count;
         world.Counts["simulated seconds"] = world.Queue.NowMs / 1000;
         return new ClusterOutcome(seed, violation, [.. world.Trace.Lines], world.Counts);
@@ -109,7 +118,10 @@ internal sealed class ClusterRun
         }
 
         for (var rounds = _harmless is null ? _world.Random.Pick(1, 2, 2, 3) : 1; rounds > 0; rounds--)
+        {
             PlayRound(restores: rounds == 1 && _world.Options.HasRestore);
+        }
+
         if (_world.Options.HasCarelessRollback)
         {
             CarelessRollback.Check(_calmScene);
@@ -131,14 +143,25 @@ internal sealed class ClusterRun
         var isVerified = false;
         _world.Workload.Verify(() => isVerified = true);
         if (!_world.RunUntil(() => isVerified, VerificationMaxMs))
+        {
             throw new InvariantViolation("convergence", "the keys cannot be read through the router");
+        }
+
         _convergence.CompareReplicas();
         if (PlannedFailoverCheck.Fits(_world.Options) && (!_world.Options.HasQuorum || _world.Random.Chance(PlannedFailoverChance)))
+        {
             new PlannedFailoverCheck(_world, _convergence).Check();
+        }
         else if (_world.Random.Chance(FrozenSentinelsChance))
+        {
             FrozenSentinelsCheck.Check(_world);
+        }
+
         if (_tool is null)
+        {
             return;
+        }
+
         _recovery.Await();
         _tool.Finish();
     }
@@ -156,7 +179,10 @@ internal sealed class ClusterRun
         _world.MoveChecker.AwaitEnd();
         _tool?.Recover();
         if (backup is null)
+        {
             return;
+        }
+
         StrayKeyChecker.Check(_world, backup.Shard, backup.File, () =>
         {
             backup.Restore();
@@ -168,6 +194,8 @@ internal sealed class ClusterRun
     private static void Expect(string? missing, string checker)
     {
         if (missing is not null)
+        {
             throw new InvariantViolation(checker, missing);
+        }
     }
 }

@@ -124,7 +124,10 @@ internal sealed class ClusterWorld : IDisposable
     public void Start()
     {
         foreach (var host in Hosts)
+        {
             Queue.AfterMs(Random.Between(0, 300), host.Start);
+        }
+
         Monitoring.Start();
     }
 
@@ -135,7 +138,9 @@ internal sealed class ClusterWorld : IDisposable
         {
         }
         if (_first._violation is not null)
+        {
             throw _first._violation;
+        }
     }
 
     /// <summary>False if the condition does not come true in time.</summary>
@@ -144,7 +149,9 @@ internal sealed class ClusterWorld : IDisposable
         for (var endMs = Queue.NowMs + timeoutMs; !isDone(); Run(LookEveryMs))
         {
             if (Queue.NowMs >= endMs)
+            {
                 return false;
+            }
         }
         return true;
     }
@@ -158,7 +165,10 @@ internal sealed class ClusterWorld : IDisposable
     {
         // Every process logs every other's arrival, which would be most of a trace.
         if (line.StartsWith("Node akka.tcp://", StringComparison.Ordinal))
+        {
             return;
+        }
+
         Trace.Note(host.Name, $"| {line}");
         Logged?.Invoke(host, line);
     }

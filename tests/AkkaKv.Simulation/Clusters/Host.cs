@@ -81,7 +81,10 @@ internal sealed class Host
     public void Start()
     {
         if (Process is not null || !IsWanted || IsHeldDown)
+        {
             return;
+        }
+
         _world.Trace.Note(Name, "starts");
         _world.Fabric.PowerOn(Address);
         _world.OnStarting(this);
@@ -137,7 +140,10 @@ internal sealed class Host
     private void End(string how, bool isPowerCut)
     {
         if (Process is not { } process)
+        {
             return;
+        }
+
         _world.Trace.Note(Name, how);
         Process = null;
         process.End(isPowerCut);

@@ -73,7 +73,9 @@ internal sealed class HostProcess : INodeProcessEnvironment
     public void OnSyncing()
     {
         if (_threads.IsInMailbox)
+        {
             Life.Spend(_host.Hardware.BlockingSyncMs * 1_000_000);
+        }
     }
 
     /// <summary>From now on nothing that the process does has an effect. It may be in the middle of an event, so it is cleaned up later.</summary>
@@ -99,7 +101,10 @@ internal sealed class HostProcess : INodeProcessEnvironment
         IsServing = false;
         var configuration = ConfigurationLoader.Load(_machine.Disk, [], _world.Topology.SettingsOf(_host), new Hashtable());
         foreach (var problem in configuration.Problems)
+        {
             ReportError(problem);
+        }
+
         return configuration.Settings is null ? null : configuration;
     }
 
@@ -117,25 +122,35 @@ internal sealed class HostProcess : INodeProcessEnvironment
     public void ReportError(string message)
     {
         if (!Life.IsOver)
+        {
             _host.StartError = message;
+        }
+
         Log($"cannot start: {message}", null);
     }
 
     public void OnExited(ProcessExit exit)
     {
         if (Life.IsOver)
+        {
             return;
+        }
 
         // An unrequested exit is a defect. The service manager's restart would hide it, and without files the node would come back empty.
         if (exit is ProcessExit.Stopped or ProcessExit.DataLost && !WasSignalled)
+        {
             _world.Fail("exit", $"{_host.Name} has stopped, though nobody told it to");
+        }
+
         _host.OnExited(exit);
     }
 
     private void Kill()
     {
         if (!Life.IsOver)
+        {
             _host.Kill();
+        }
     }
 
     private bool RunBackgroundWork()
@@ -157,9 +172,14 @@ internal sealed class HostProcess : INodeProcessEnvironment
     private void Log(string text, Exception? defect)
     {
         if (Life.IsOver)
+        {
             return;
+        }
+
         _world.OnLog(_host, text);
         if (defect is not (null or InjectedDefect))
+        {
             _world.Fail("defect", $"{_host.Name}: {text}: {defect}");
+        }
     }
 }

@@ -39,9 +39,15 @@ internal sealed class Topology
             _hosts.Add(new HostPlan($"{prefix}d{index + 1}", $"10.{site}.1.{index + 1}", roles, options.Layout == Layout.DeclaredShards ? index / options.NodesPerShard : 0, index >= dataNodes));
         }
         for (var index = Sentinels.Count(); index < options.Sentinels; index++)
+        {
             _hosts.Add(new HostPlan($"{prefix}s{index + 1}", $"10.{site}.2.{index + 1}", RoleSet.Sentinel));
+        }
+
         for (var index = 0; index < options.Routers; index++)
+        {
             _hosts.Add(new HostPlan($"{prefix}r{index + 1}", $"10.{site}.3.{index + 1}", RoleSet.Gateway));
+        }
+
         DeclaredShards = options.Shards;
         QuorumNodes = [.. DataNodes.Where(node => !node.IsSpare)];
     }
@@ -86,9 +92,14 @@ internal sealed class Topology
         yield return "cluster.secret=only-for-the-simulation";
         yield return $"cluster.seeds={List(Sentinels.Select(sentinel => $"{sentinel.Address}:{ClusterPort}"))}";
         if (_options.Layout == Layout.FoundShards)
+        {
             yield return $"shards={List(["*"])}";
+        }
+
         if (_options.Layout == Layout.DeclaredShards)
+        {
             yield return $"shards={List(DataNodes.GroupBy(node => node.Shard).Take(DeclaredShards).Select(shard => string.Join(' ', shard.Select(node => node.DataAddress))))}";
+        }
     }
 
     private IEnumerable<string> OfRoles(HostPlan host) =>
@@ -104,11 +115,19 @@ internal sealed class Topology
         yield return "gateway.protected-mode=off";
         var quorumNodes = QuorumNodes.Contains(host) ? QuorumNodes : _formerQuorumNodes;
         if (_options.HasQuorum)
+        {
             yield return $"replication.quorum.nodes={List(_options.Layout == Layout.OneMaster ? quorumNodes.Select(node => node.DataAddress) : ["*"])}";
+        }
+
         if (_options.Layout == Layout.OneMaster && host != _hosts[0])
+        {
             yield return $"replication.replicaof={_hosts[0].DataAddress}";
+        }
+
         foreach (var setting in _options.DataSettings.Concat(Passwords("gateway.password", "replication.master-password")))
+        {
             yield return setting;
+        }
     }
 
     private IEnumerable<string> OfSentinel(HostPlan host)
@@ -116,9 +135,14 @@ internal sealed class Topology
         yield return $"sentinel.host={host.Address}";
         yield return $"sentinel.voters={List(Sentinels.Select(sentinel => sentinel.Name))}";
         if (_options.Layout == Layout.OneMaster)
+        {
             yield return $"sentinel.masters.{SingleMasterName}.host={_hosts[0].Address}";
+        }
+
         foreach (var setting in _options.SentinelSettings.Concat(Passwords("sentinel.password", "sentinel.master-defaults.password")))
+        {
             yield return setting;
+        }
     }
 
     private IEnumerable<string> OfRouter(HostPlan host) =>

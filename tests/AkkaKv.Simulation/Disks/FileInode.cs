@@ -38,19 +38,27 @@ internal sealed class FileInode(UnixFileMode permissions, DateTime createdUtc) :
     public void Write(ReadOnlySpan<byte> bytes, int offset)
     {
         if (bytes.IsEmpty)
+        {
             return;
+        }
+
         var end = offset + bytes.Length;
         Resize(_cached, Math.Max(Length, end));
         bytes.CopyTo(CollectionsMarshal.AsSpan(_cached)[offset..]);
         _firstDirtyByte = Math.Min(_firstDirtyByte, offset);
         for (var sector = offset / SectorLength; sector * SectorLength < end; sector++)
+        {
             _dirtySectors.Add(sector);
+        }
     }
 
     public void SetLength(int length)
     {
         if (length < Length)
+        {
             _cutAt = Math.Min(_cutAt, length);
+        }
+
         Resize(_cached, length);
     }
 
@@ -72,7 +80,10 @@ internal sealed class FileInode(UnixFileMode permissions, DateTime createdUtc) :
     public void CutPower(SimulationRandom random)
     {
         if (_dirtySectors.Count > 0 || _cutAt != None || _durable.Count != Length)
+        {
             WriteBackPartly(random);
+        }
+
         _cached.Clear();
         _cached.AddRange(_durable);
         MarkClean();
@@ -83,7 +94,9 @@ internal sealed class FileInode(UnixFileMode permissions, DateTime createdUtc) :
     {
         _cached[offset] ^= (byte)(1 << bit);
         if (offset < _durable.Count)
+        {
             _durable[offset] ^= (byte)(1 << bit);
+        }
     }
 
     /// <summary>Damages the cache, and not the device.</summary>
@@ -94,7 +107,9 @@ internal sealed class FileInode(UnixFileMode permissions, DateTime createdUtc) :
         var before = bytes.Count;
         CollectionsMarshal.SetCount(bytes, length);
         if (length > before)
+        {
             CollectionsMarshal.AsSpan(bytes)[before..].Clear();
+        }
     }
 
     private void WriteBackPartly(SimulationRandom random)
@@ -128,7 +143,9 @@ internal sealed class FileInode(UnixFileMode permissions, DateTime createdUtc) :
         {
             var start = sector * SectorLength;
             if (start < end)
+            {
                 Bytes[start..Math.Min(start + SectorLength, end)].CopyTo(CollectionsMarshal.AsSpan(_durable)[start..]);
+            }
         }
     }
 }

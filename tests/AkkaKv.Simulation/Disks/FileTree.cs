@@ -44,7 +44,10 @@ internal sealed class FileTree
         {
             var entry = new DirectoryEntry(directory, name);
             if (entry.Inode is null)
+            {
                 Link(entry, new DirectoryInode());
+            }
+
             directory = entry.Inode as DirectoryInode ?? throw DiskErrors.Exists(path);
         }
 
@@ -69,7 +72,9 @@ internal sealed class FileTree
         _journal.Clear();
         Revert(_root);
         foreach (var file in WalkFiles().Select(found => found.File).Distinct())
+        {
             file.CutPower(random);
+        }
     }
 
     private static string[] Split(string path) => Path.GetFullPath(path).Split(Path.DirectorySeparatorChar, StringSplitOptions.RemoveEmptyEntries);
@@ -80,9 +85,14 @@ internal sealed class FileTree
         {
             yield return ($"{path}/{name}", inode);
             if (inode is not DirectoryInode below)
+            {
                 continue;
+            }
+
             foreach (var found in Walk($"{path}/{name}", below))
+            {
                 yield return found;
+            }
         }
     }
 
@@ -93,30 +103,42 @@ internal sealed class FileTree
         {
             directory.Entries.Add(name, inode);
             if (inode is DirectoryInode below)
+            {
                 Revert(below);
+            }
         }
     }
 
     private static void Set(SortedDictionary<string, Inode> entries, string name, Inode? inode)
     {
         if (inode is null)
+        {
             entries.Remove(name);
+        }
         else
+        {
             entries[name] = inode;
+        }
     }
 
     private Inode? Find(string[] names)
     {
         Inode? found = _root;
         foreach (var name in names)
+        {
             found = (found as DirectoryInode)?.Entries.GetValueOrDefault(name);
+        }
+
         return found;
     }
 
     private void Change(params (DirectoryEntry Entry, Inode? Inode)[] change)
     {
         foreach (var (entry, inode) in change)
+        {
             Set(entry.Directory.Entries, entry.Name, inode);
+        }
+
         _journal.Add(change);
     }
 
@@ -128,13 +150,18 @@ internal sealed class FileTree
         {
             var change = _journal[index];
             if (!change.Any(edit => directories.Contains(edit.Entry.Directory)) && !isChosen())
+            {
                 continue;
+            }
+
             directories.UnionWith(change.Select(edit => edit.Entry.Directory));
             committed.Push(change);
             _journal.RemoveAt(index);
         }
 
         foreach (var (entry, inode) in committed.SelectMany(change => change))
+        {
             Set(entry.Directory.DurableEntries, entry.Name, inode);
+        }
     }
 }

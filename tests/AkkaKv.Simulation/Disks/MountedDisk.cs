@@ -35,7 +35,10 @@ internal sealed class MountedDisk(SimulatedDisk disk, FileTree tree, int process
 
         // .NET takes an exclusive flock for FileShare.None, and a shared one for everything else.
         if (disk.OpenFiles.Any(other => other.Inode == inode && (other.Share == FileShare.None || share == FileShare.None)))
+        {
             throw DiskErrors.Locked(path);
+        }
+
         var file = new OpenFile(disk, this, inode, path, access, share, options);
         _openFiles.Add(file);
         if (isNew)
@@ -66,7 +69,10 @@ internal sealed class MountedDisk(SimulatedDisk disk, FileTree tree, int process
     public void Move(string source, string target, bool overwrite = false)
     {
         if (Tree.Find(source) is not FileInode)
+        {
             throw DiskErrors.NoFile(source);
+        }
+
         Rename(source, target, overwrite);
     }
 
@@ -80,7 +86,10 @@ internal sealed class MountedDisk(SimulatedDisk disk, FileTree tree, int process
     public bool TryLink(string source, string target)
     {
         if (Find(source) is not FileInode file || Find(target) is not null || !DirectoryExists(Path.GetDirectoryName(Path.GetFullPath(target))!))
+        {
             return false;
+        }
+
         tree.Link(tree.Locate(target), file);
         disk.CountOperation();
         return true;
@@ -90,9 +99,15 @@ internal sealed class MountedDisk(SimulatedDisk disk, FileTree tree, int process
     {
         var entry = Tree.Locate(path);
         if (entry.Inode is DirectoryInode)
+        {
             throw DiskErrors.Denied(path);
+        }
+
         if (entry.Inode is null)
+        {
             return;
+        }
+
         tree.Unlink(entry);
         disk.CountOperation();
     }
@@ -100,24 +115,38 @@ internal sealed class MountedDisk(SimulatedDisk disk, FileTree tree, int process
     public void CreateDirectory(string path)
     {
         if (Tree.CreateDirectory(path))
+        {
             disk.CountOperation();
+        }
     }
 
     public void MoveDirectory(string source, string target)
     {
         if (Tree.Find(source) is null)
+        {
             throw DiskErrors.NoDirectory(source);
+        }
+
         Rename(source, target, overwrite: false);
     }
 
     public void DeleteDirectory(string path, bool recursive = false)
     {
         if (GetDirectory(path).Entries.Count > 0 && !recursive)
+        {
             throw DiskErrors.NotEmpty(path);
+        }
+
         foreach (var file in ListFiles(path))
+        {
             Delete(file);
+        }
+
         foreach (var directory in ListDirectories(path))
+        {
             DeleteDirectory(directory, recursive);
+        }
+
         Tree.Unlink(tree.Locate(path));
         disk.CountOperation();
     }
@@ -125,9 +154,15 @@ internal sealed class MountedDisk(SimulatedDisk disk, FileTree tree, int process
     public void SyncDirectory(string path)
     {
         if (Tree.Find(path) is not DirectoryInode directory)
+        {
             throw new IOException($"Cannot open {path}: No such file or directory");
+        }
+
         if (disk.Fails(disk.FailFsyncs))
+        {
             throw new IOException($"Cannot fsync {path}: Input/output error");
+        }
+
         tree.Sync(directory);
         disk.CountOperation();
     }
@@ -142,7 +177,9 @@ internal sealed class MountedDisk(SimulatedDisk disk, FileTree tree, int process
     public void ThrowIfEnded()
     {
         if (HasEnded)
+        {
             throw DiskErrors.Unmounted();
+        }
     }
 
     public void Close(OpenFile file) => _openFiles.Remove(file);
@@ -157,9 +194,15 @@ internal sealed class MountedDisk(SimulatedDisk disk, FileTree tree, int process
     {
         var entry = tree.Locate(target);
         if (entry.Inode is DirectoryInode || (entry.Inode is not null && !overwrite))
+        {
             throw DiskErrors.Exists(target);
+        }
+
         if (disk.Fails(disk.FailRenames))
+        {
             throw DiskErrors.Broken(target);
+        }
+
         tree.Rename(tree.Locate(source), entry);
         disk.CountOperation();
         disk.CountOperation(CrashPoint.AfterRename);

@@ -33,23 +33,34 @@ internal sealed class OpenFile(SimulatedDisk disk, MountedDisk mount, FileInode 
     {
         Require(FileAccess.Write);
         if (bytes.IsEmpty)
+        {
             return;
+        }
+
         var fitting = disk.Capacity is { } capacity ? (int)Math.Clamp(inode.Length + Math.Max(0, capacity - disk.Used) - offset, 0, bytes.Length) : bytes.Length;
         if (disk.MayCrashAt(CrashPoint.InsideWrite))
         {
             inode.Write(bytes[..Math.Min(fitting, disk.PartOf(bytes.Length))], checked((int)offset));
             disk.CountOperation(CrashPoint.InsideWrite);
             if (mount.HasEnded)
+            {
                 return;
+            }
         }
 
         var isBroken = disk.Fails(disk.FailWrites);
         inode.Write(bytes[..(isBroken ? Math.Min(fitting, disk.PartOf(bytes.Length)) : fitting)], checked((int)offset));
         inode.LastWriteUtc = disk.UtcNow;
         if (isBroken)
+        {
             throw DiskErrors.Broken(path);
+        }
+
         if (fitting < bytes.Length)
+        {
             throw DiskErrors.Full(path);
+        }
+
         disk.CountOperation();
     }
 
@@ -78,11 +89,16 @@ internal sealed class OpenFile(SimulatedDisk disk, MountedDisk mount, FileInode 
     public void Dispose()
     {
         if (_isClosed)
+        {
             return;
+        }
+
         _isClosed = true;
         mount.Close(this);
         if (options.HasFlag(FileOptions.DeleteOnClose) && mount.FileExists(path))
+        {
             mount.Delete(path);
+        }
     }
 
     private void Require(FileAccess needed)
@@ -90,6 +106,8 @@ internal sealed class OpenFile(SimulatedDisk disk, MountedDisk mount, FileInode 
         mount.ThrowIfEnded();
         ObjectDisposedException.ThrowIf(_isClosed, this);
         if (!access.HasFlag(needed))
+        {
             throw DiskErrors.Denied(path);
+        }
     }
 }

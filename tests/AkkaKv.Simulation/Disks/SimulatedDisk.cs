@@ -59,7 +59,10 @@ internal sealed class SimulatedDisk(SimulationRandom random, Func<DateTimeOffset
     public void Unmount()
     {
         foreach (var mount in _mounts)
+        {
             mount.End();
+        }
+
         _mounts.Clear();
         _crash = null;
     }
@@ -87,7 +90,9 @@ internal sealed class SimulatedDisk(SimulationRandom random, Func<DateTimeOffset
     {
         var files = _tree.WalkFiles().Where(found => found.File.Length > 0 && filter(found.Path)).ToArray();
         if (files.Length == 0)
+        {
             return null;
+        }
 
         // Most bytes are in the largest file, but the small ones have formats of their own.
         var (path, file) = random.Chance(0.5) ? files.MaxBy(found => found.File.Length) : random.Pick(files);
@@ -104,7 +109,10 @@ internal sealed class SimulatedDisk(SimulationRandom random, Func<DateTimeOffset
     {
         var files = _tree.WalkFiles().Where(found => found.File.Length > 0 && filter(found.Path)).ToArray();
         if (files.Length == 0)
+        {
             return null;
+        }
+
         var (path, file) = files.MaxBy(found => found.File.LastWriteUtc);
         file.Sync();
         file.ZeroCachedEnd((int)random.Between(1, Math.Min(lengthMax, file.Length)));
@@ -129,9 +137,15 @@ internal sealed class SimulatedDisk(SimulationRandom random, Func<DateTimeOffset
     public void Restore(DiskSnapshot snapshot, Func<string, bool> filter)
     {
         foreach (var (path, _) in Files.Where(file => filter(file.Path)))
+        {
             _tree.Unlink(_tree.Locate(path));
+        }
+
         foreach (var directory in snapshot.Directories.Where(filter))
+        {
             _tree.CreateDirectory(directory);
+        }
+
         foreach (var saved in snapshot.Files.Where(saved => filter(saved.Path)))
         {
             var file = new FileInode(saved.Permissions, saved.LastWriteUtc);
@@ -157,7 +171,10 @@ internal sealed class SimulatedDisk(SimulationRandom random, Func<DateTimeOffset
     internal void CountOperation(CrashPoint point = CrashPoint.AfterCall)
     {
         if (!MayCrashAt(point))
+        {
             return;
+        }
+
         _operationsBeforeCrash--;
         CrashIfDue();
     }
@@ -167,7 +184,10 @@ internal sealed class SimulatedDisk(SimulationRandom random, Func<DateTimeOffset
     private void CrashIfDue()
     {
         if (_operationsBeforeCrash > 0 || _crash is not { } crash)
+        {
             return;
+        }
+
         _crash = null;
         crash();
     }

@@ -34,9 +34,15 @@ internal sealed class EventQueue
         }
         _atThisInstant = next.At == NowUs ? _atThisInstant + 1 : 0;
         if (_atThisInstant > EventsPerInstantMax)
+        {
             throw new InvariantViolation("progress", $"{EventsPerInstantMax} events at one instant: somebody asks to be called again and again");
+        }
+
         if (Count == EventsMax)
+        {
             throw new InvariantViolation("progress", $"{EventsMax} events: something is repeated without end");
+        }
+
         NowUs = next.At;
         Count++;
         _events.Dequeue()();

@@ -29,7 +29,10 @@ internal sealed class SimulationRandom(ulong seed)
     {
         var bytes = new byte[count];
         for (var index = 0; index < count; index++)
+        {
             bytes[index] = (byte)Next();
+        }
+
         return bytes;
     }
 }

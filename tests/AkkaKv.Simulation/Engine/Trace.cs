@@ -31,7 +31,10 @@ internal sealed class Trace(EventQueue queue, TraceLevel level)
     public void Note(string who, string text)
     {
         if (!IsOn)
+        {
             return;
+        }
+
         var (seconds, microseconds) = (queue.NowUs / 1_000_000, queue.NowUs % 1_000_000);
         _lines.Add($"{seconds,4}.{microseconds:D6} {who} {text}");
     }
@@ -40,7 +43,9 @@ internal sealed class Trace(EventQueue queue, TraceLevel level)
     public void Note(string who, [InterpolatedStringHandlerArgument("")] ref TraceText text)
     {
         if (IsOn)
+        {
             Note(who, text.ToStringAndClear());
+        }
     }
 }
 
@@ -54,7 +59,9 @@ internal ref struct TraceText
     {
         isWanted = trace.IsOn;
         if (isWanted)
+        {
             _text = new DefaultInterpolatedStringHandler(literalLength, formattedCount);
+        }
     }
 
     public void AppendLiteral(string value) => _text.AppendLiteral(value);

@@ -23,7 +23,10 @@ internal sealed class BulkPublisher(FaultContext scene, ClientLink link)
     private static bool Plan(FaultContext scene)
     {
         if (scene.World.Counts.GetValueOrDefault(Counted) >= MessagesMax)
+        {
             return false;
+        }
+
         scene.Later(scene.Random.Between(0, 4_000), () => Begin(scene));
         return true;
     }
@@ -32,9 +35,15 @@ internal sealed class BulkPublisher(FaultContext scene, ClientLink link)
     {
         var world = scene.World;
         if (scene.Pick(world.DataHosts.Where(node => world.Monitoring.InfoOf(node) is { IsMaster: false })) is not { } replica)
+        {
             return;
+        }
+
         if (scene.Random.Chance(0.8) && scene.Pick(world.DataHosts.Except([replica])) is { } other)
+        {
             scene.Lasting(TroubleMinMs, long.MaxValue, () => scene.Cause(scene.PickFault(Troubles), other));
+        }
+
         world.Trace.Note("fault", $"a client publishes in bulk at {replica}");
         var link = world.Cli.Connect(replica, Topology.DataPort);
         scene.RepairWhenHealed(link.Close);
@@ -44,9 +53,14 @@ internal sealed class BulkPublisher(FaultContext scene, ClientLink link)
     private void Publish() => link.Send(Requests, TimeoutMs, (replies, _) =>
     {
         if (replies is not [{ IsError: false }, { Items: [{ Text: "slave" }, ..] }])
+        {
             return;
+        }
+
         scene.World.Count(Counted);
         if (scene.World.Counts[Counted] < MessagesMax && link.IsOpen)
+        {
             Publish();
+        }
     });
 }

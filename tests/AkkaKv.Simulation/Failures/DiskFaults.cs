@@ -33,7 +33,10 @@ internal static class DiskFaults
     {
         var durationMs = scene.DrawDurationMs();
         if (host.HasRouter || !scene.Budget.TrySpend(host, durationMs))
+        {
             return false;
+        }
+
         damage(host.Disk);
         scene.RepairAfter(durationMs, () =>
         {
@@ -46,7 +49,10 @@ internal static class DiskFaults
     private static bool Wipe(FaultContext scene, Host host)
     {
         if (host.HasRouter || (host.HasSentinel && !scene.Budget.TryLoseSentinel(host)) || !scene.Budget.TrySpend(host))
+        {
             return false;
+        }
+
         Erase(scene, host);
         return true;
     }
@@ -56,7 +62,10 @@ internal static class DiskFaults
     {
         const long AbsenceMinMs = 3_000, DowntimeMaxMs = 500;
         if (!host.HasData || scene.Pick(scene.GroupOf(host).Where(peer => peer != host)) is not { } absent)
+        {
             return false;
+        }
+
         var isWiped = false;
         scene.Lasting(0, DowntimeMaxMs, () => isWiped = Wipe(scene, host));
         scene.Lasting(AbsenceMinMs, long.MaxValue, () => _ = isWiped && scene.Cause("kill", absent));
@@ -66,10 +75,16 @@ internal static class DiskFaults
     private static bool WipeSentinels(FaultContext scene)
     {
         if (!scene.Budget.TryLoseSentinelMajority())
+        {
             return false;
+        }
+
         var survivor = scene.Random.Chance(0.3) ? scene.Pick(scene.World.SentinelHosts) : null;
         foreach (var sentinel in scene.World.SentinelHosts.Where(sentinel => sentinel != survivor))
+        {
             Erase(scene, sentinel);
+        }
+
         return true;
     }
 
@@ -84,7 +99,10 @@ internal static class DiskFaults
     private static bool CrashAt(CrashPoint point, FaultContext scene, Host host)
     {
         if (host.HasRouter || host.Process is null)
+        {
             return false;
+        }
+
         var isArmed = true;
         scene.RepairAfter(scene.DrawDurationMs() + ArmedMinMs, () => isArmed = false);
         host.Disk.CrashAfter(scene.Random.Pick(1, 1, 2, 3), () => _ = isArmed && scene.Cause(scene.Random.Pick("kill", "kill", "power-cut"), host), point);

@@ -61,22 +61,35 @@ internal sealed class FaultChain(FaultContext scene, Host victim, Queue<string> 
         var hasHappened = false;
         var repair = scene.Lasting(durationMs, durationMs + DowntimeMaxMs, () => hasHappened = scene.Cause(name, victim));
         if (isTrouble)
+        {
             _repairDisk = repair;
+        }
+
         if (isTrouble && !hasHappened)
+        {
             End();
+        }
         else if (overlaps || !hasHappened)
+        {
             scene.Later(gapMs, Step);
+        }
         else
+        {
             AwaitWork(scene.World.Queue.NowMs);
+        }
     }
 
     private void AwaitWork(long sinceMs) => scene.Later(LookEveryMs, () =>
     {
         var isAtWork = scene.World.Monitoring.InfoOf(victim) is { IsAtWork: true } info && info.AskedAtMs > sinceMs + EffectMs;
         if (isAtWork || scene.World.Queue.NowMs - sinceMs >= PauseMaxMs - LookEveryMs)
+        {
             Step();
+        }
         else
+        {
             AwaitWork(sinceMs);
+        }
     });
 
     /// <summary>The disk works again before the victim's next start, or only after it.</summary>

@@ -40,7 +40,9 @@ internal sealed class FaultContext(ClusterWorld world, SimulationRandom random, 
         world.Queue.AfterMs(delayMs, () =>
         {
             if (healings == _healings)
+            {
                 action();
+            }
         });
     }
 
@@ -48,13 +50,21 @@ internal sealed class FaultContext(ClusterWorld world, SimulationRandom random, 
     public bool Cause(Fault fault, Host host)
     {
         if (!fault.Fits(world.Options))
+        {
             return false;
+        }
+
         world.Trace.Note("fault", $"{fault.Name} at {host.Name}");
         var hasHappened = fault.Happen(this, host);
         if (hasHappened)
+        {
             world.Count(fault.Name);
+        }
         else
+        {
             world.Trace.Note("fault", "does not apply");
+        }
+
         return hasHappened;
     }
 
@@ -101,6 +111,8 @@ internal sealed class FaultContext(ClusterWorld world, SimulationRandom random, 
     private void Repair(Action repair)
     {
         if (_repairs.Remove(repair))
+        {
             repair();
+        }
     }
 }

@@ -35,7 +35,10 @@ internal sealed class FaultSchedule
         var fitting = Known.Where(kind => kind.Fits(world.Options)).ToList();
         _kinds = [.. fitting.Where(kind => only?.Contains(kind.Name) ?? random.Chance(Math.Max(share, kind.ChanceMin)))];
         if (only is null)
+        {
             _kinds.Add(ProcessFaults.All[0]);
+        }
+
         (_periodMaxMs, _burstMax, _triggerChance) = (random.Pick(1_500, 4_000, 8_000), random.Pick(1, 2, 4), random.Pick(0, 0.02, 0.1));
         Budget = new LossBudget(world, isReckless: random.Chance(0.3));
         _scene = new FaultContext(world, random, Budget, random.Pick(1_500, 5_000, 12_000)) { OwnFaults = [.. _kinds.Select(kind => kind.Name)] };
@@ -57,7 +60,10 @@ internal sealed class FaultSchedule
     {
         _isOn = true;
         foreach (var kind in _kinds.Where(kind => kind.LastsAllRound && kind.Happen(_scene, PickFocus())))
+        {
             _world.Count(kind.Name);
+        }
+
         PlanBurst(++_round);
     }
 
@@ -73,11 +79,15 @@ internal sealed class FaultSchedule
     public void Strike(Host host)
     {
         if (!_isOn || _scene.Pick(_kinds.Where(kind => !kind.LastsAllRound)) is not { } kind)
+        {
             return;
+        }
 
         // Many faults apply to one role only, and a world has too little time to waste a strike.
         for (var tries = 0; tries < TriesMax && !_scene.Cause(kind, host); tries++)
+        {
             host = PickFocus();
+        }
     }
 
     public override string ToString() => $"faults: {string.Join(' ', _kinds.Select(kind => kind.Name).Distinct())}; up to {_burstMax} within {_periodMaxMs} ms, {_triggerChance} of log lines";
@@ -85,7 +95,10 @@ internal sealed class FaultSchedule
     private void PlanBurst(int round) => _world.Queue.AfterMs(_random.Between(1, _periodMaxMs), () =>
     {
         if (!_isOn || round != _round)
+        {
             return;
+        }
+
         _triggersLeft = 2;
         Burst(PickFocus());
         PlanBurst(round);
@@ -96,7 +109,10 @@ internal sealed class FaultSchedule
     {
         List<long> delaysMs = [0];
         for (var more = _random.Between(0, _burstMax - 1); more > 0; more--)
+        {
             delaysMs.Add(delaysMs[^1] + _random.Between(0, _random.Pick(5, 100, 1_500)));
+        }
+
         var overlaps = _random.Chance(0.5);
         foreach (var delayMs in delaysMs)
         {
@@ -117,7 +133,10 @@ internal sealed class FaultSchedule
     private void OnLogged(Host host)
     {
         if (!_isOn || _triggersLeft == 0 || !_random.Chance(_triggerChance))
+        {
             return;
+        }
+
         _triggersLeft--;
         _world.Queue.After(_random.Between(0, _random.Pick(100, 5_000, 100_000)), () => Strike(_random.Chance(0.6) ? host : PickFocus()));
     }

@@ -24,7 +24,10 @@ internal static class FileFaults
     private static bool FlipBit(FaultContext scene, Host host) => Damage(scene, host, () =>
     {
         if (host.Disk.FlipBit(IsDataFile) is not var (path, offset))
+        {
             return null;
+        }
+
         scene.World.Trace.Note(host.Name, $"has a flipped bit in {path} at offset {offset}");
 
         // A flip in an annotation may change no data.
@@ -45,12 +48,18 @@ internal static class FileFaults
     {
         var wasSound = IsSound(scene, host);
         if (!host.HasData || !scene.Budget.TrySpend(host))
+        {
             return false;
+        }
+
         scene.HoldDown(host);
         host.Kill();
         var loaded = wasSound ? ListAppendOnlyFiles(host) : [];
         if (damage() is { } path && loaded.Contains(path))
+        {
             scene.World.OnDamaged(host);
+        }
+
         return true;
     }
 
@@ -68,12 +77,18 @@ internal static class FileFaults
     private static bool GoBackToCopy(FaultContext scene, Host host)
     {
         if (!host.HasData || host.HasSentinel)
+        {
             return false;
+        }
+
         var copy = host.Disk.Snapshot();
         scene.RepairAfter(scene.DrawDurationMs(), () =>
         {
             if (!scene.Budget.TrySpend(host))
+            {
                 return;
+            }
+
             host.Kill();
             scene.World.Trace.Note(host.Name, "goes back to an older copy of its disk");
             host.Disk.Wipe();

@@ -41,7 +41,10 @@ internal static class GroupFaults
         var durationMs = random.Between(5_000, 9_000);
         scene.Lasting(durationMs, durationMs + 500, () => CauseAt(sentinels.Take((int)random.Between(2, sentinels.Count)), scene, "kill"));
         if (host.HasData && random.Chance(0.6))
+        {
             scene.Later(random.Between(0, 500), () => scene.Cause("terminate", host));
+        }
+
         return true;
     }
 

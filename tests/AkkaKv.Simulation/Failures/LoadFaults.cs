@@ -24,7 +24,10 @@ internal static class LoadFaults
     private static bool RunLongCommands(FaultContext scene, Host host)
     {
         if (host is not { HasData: true, HasSentinel: false, IsServing: true, Process: { } process })
+        {
             return false;
+        }
+
         var (downAfterMs, isOver) = (scene.World.Options.DownAfterMs, false);
         scene.RepairAfter(scene.DrawDurationMs(), () => isOver = true);
         Begin();
@@ -46,7 +49,9 @@ internal static class LoadFaults
 
             process.Threads.ReleaseKeyspace();
             if (!isOver)
+            {
                 process.Life.After(scene.Random.Between(5_000, 50_000), Begin);
+            }
         });
     }
 
@@ -54,7 +59,10 @@ internal static class LoadFaults
     private static bool Overload(FaultContext scene, Host host)
     {
         if (host.Process is not { Life: var life })
+        {
             return false;
+        }
+
         var (downAfterMs, endMs) = (scene.World.Options.DownAfterMs, scene.World.Queue.NowMs + scene.DrawDurationMs());
         Starve(0.4 * downAfterMs);
         return true;
@@ -62,7 +70,10 @@ internal static class LoadFaults
         void Starve(double longestMs)
         {
             if (life.IsOver || scene.World.Queue.NowMs >= endMs || longestMs > 1.7 * downAfterMs)
+            {
                 return;
+            }
+
             var pauseMs = Pause(scene, life, longestMs);
             scene.Later(pauseMs + scene.Random.Between(200, 500), () => Starve(longestMs * PauseGrowth));
         }

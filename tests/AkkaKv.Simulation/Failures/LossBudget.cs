@@ -38,9 +38,15 @@ internal sealed class LossBudget
     public bool TrySpend(Host node, long durationMs = 0)
     {
         if (!node.HasData || !_world.Options.HasQuorum)
+        {
             return true;
+        }
+
         if (!_isReckless && HasSuspectPeer(node))
+        {
             return false;
+        }
+
         Suspect(node, durationMs);
         return true;
     }
@@ -52,7 +58,10 @@ internal sealed class LossBudget
     public bool TryLoseSentinelMajority()
     {
         if (MayNeedOperator || _suspectUntilMs.Count > 0 || !_world.Options.HasQuorum)
+        {
             return false;
+        }
+
         _isReckless = false;
         return true;
     }
@@ -99,25 +108,43 @@ internal sealed class LossBudget
     private void OnEnded(Host host)
     {
         if (!host.HasData || !_world.Options.HasQuorum)
+        {
             return;
+        }
 
         // A removed node that is started again has given up its shard assignment.
         if (!host.IsWanted)
+        {
             _members.Remove(host);
+        }
+
         if (_world.Options.AppendFsync is null || new QuorumFile(host.Disk.Mount(), host.Directory).Read() is { KeptBy: DurabilityLevel.Memory, EndedAt: null })
+        {
             Suspect(host, 0);
+        }
     }
 
     private void OnHeard(Host node, NodeInfo info)
     {
         // A node does not know its members before it has loaded its files.
         if (info.Quorum is not { IsLoading: true })
+        {
             _members[node] = info.Quorum is { Epoch: > 0 } quorum ? quorum.Members : [];
+        }
+
         if (info.Quorum?.Members is { } members && IsLending(members))
+        {
             MayNeedOperator |= _suspectUntilMs.Keys.Any(suspect => members.Contains(suspect.Plan.DataAddress));
+        }
+
         if (info.Quorum is { IsWhole: true })
+        {
             _admitted.Add(node);
+        }
+
         if (_suspectUntilMs.TryGetValue(node, out var untilMs) && info.AskedAtMs > untilMs && info is { IsAtWork: true, Quorum: { IsWhole: true, Epoch: > 0 } } && info["quorum_problem"] == "")
+        {
             _suspectUntilMs.Remove(node);
+        }
     }
 }

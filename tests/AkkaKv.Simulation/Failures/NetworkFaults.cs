@@ -75,7 +75,10 @@ internal static class NetworkFaults
     {
         var share = scene.Random.Pick(0.2, 1);
         foreach (var end in scene.World.Fabric.OpenEnds.Where(end => end.Host == host.Address && scene.Random.Chance(share)).ToList())
+        {
             fault(end);
+        }
+
         return true;
     }
 
@@ -86,10 +89,16 @@ internal static class NetworkFaults
     {
         var shard = scene.GroupOf(host);
         if (!host.HasData || scene.World.Monitoring.Masters.Intersect(shard).FirstOrDefault() is not { } master)
+        {
             return false;
+        }
+
         var (addresses, durationUs, stallsStream) = (AddressesOf(shard), 1000 * scene.Random.Between(500, 4_500), scene.Random.Chance(0.5));
         foreach (var end in scene.World.Fabric.OpenEnds.Where(end => end.Host == master.Address && end.Port == Topology.DataPort && addresses.Contains(end.Peer.Host)))
+        {
             (stallsStream ? end : end.Peer).Stall(durationUs);
+        }
+
         return true;
     }
 

@@ -30,7 +30,10 @@ internal static class ProcessFaults
     private static bool Kill(FaultContext scene, Host host)
     {
         if (!MayKill(scene, host))
+        {
             return false;
+        }
+
         scene.HoldDown(host);
         host.Kill();
         return true;
@@ -39,7 +42,10 @@ internal static class ProcessFaults
     private static bool CutPower(FaultContext scene, Host host)
     {
         if (!MayCutPower(scene, host))
+        {
             return false;
+        }
+
         scene.HoldDown(host);
         host.CutPower();
         return true;
@@ -58,13 +64,18 @@ internal static class ProcessFaults
     private static bool Terminate(FaultContext scene, Host host)
     {
         if (host.Process is not { } process || !MayKill(scene, host))
+        {
             return false;
+        }
+
         scene.HoldDown(host);
         host.Terminate();
         scene.RepairAfter(scene.Random.Between(1_000, 30_000), () =>
         {
             if (host.Process == process)
+            {
                 host.Kill();
+            }
         });
         return true;
     }
@@ -72,7 +83,10 @@ internal static class ProcessFaults
     private static bool Pause(FaultContext scene, Host host, bool isSuspend)
     {
         if (host.Process?.Life is not { IsPaused: false } life)
+        {
             return false;
+        }
+
         var startNs = life.NowNs;
         life.Pause();
         scene.RepairAfter(scene.DrawDurationMs(), () =>
@@ -81,7 +95,10 @@ internal static class ProcessFaults
 
             // Sentinels measure their promises on the monotonic clock, so a suspend only makes them wait longer.
             if (isSuspend && !life.IsOver)
+            {
                 host.Hardware.SuspendedNs += life.NowNs - startNs;
+            }
+
             life.Resume(scene.Random);
         });
         return true;

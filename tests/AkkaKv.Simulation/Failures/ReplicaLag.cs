@@ -18,7 +18,10 @@ internal static class ReplicaLag
     {
         var world = scene.World;
         if (world.Monitoring.InfoOf(replica) is not { IsMaster: false } info || world.Monitoring.Masters.FirstOrDefault(host => host.Address == info.MasterHost) is not { } master)
+        {
             return false;
+        }
+
         List<FirewallRule> rules = [new FirewallRule(replica.Address, master.Address, Topology.DataPort, PacketFate.Rejected)];
         world.Fabric.Add(rules);
         scene.RepairAfter(AbsenceMs, () => world.Fabric.Remove(rules));
@@ -32,7 +35,10 @@ internal static class ReplicaLag
 
         // Only the tool may write to the target of a copy or restore.
         if (world == world.Sites[0])
+        {
             WriteBulk(world, master, attempt: 0);
+        }
+
         return true;
     }
 
@@ -40,8 +46,12 @@ internal static class ReplicaLag
     private static void WriteBulk(ClusterWorld world, Host master, int attempt) => world.Cli.Ask(master, Topology.DataPort, ["EXISTS", $"bulk:{attempt}"], reply =>
     {
         if (reply is { IsError: false })
+        {
             world.Cli.Ask(master, Topology.DataPort, ["SET", $"bulk:{attempt}", new string('x', BulkLength), "PX", "50"], _ => { });
+        }
         else if (reply is not null && attempt < KeyTriesMax)
+        {
             WriteBulk(world, master, attempt + 1);
+        }
     });
 }

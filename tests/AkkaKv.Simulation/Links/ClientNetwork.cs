@@ -25,9 +25,13 @@ internal sealed class ClientNetwork(NetworkFabric fabric, string ownHost) : ICli
         public void Send(ReadOnlySpan<byte> bytes)
         {
             if (_end is null)
+            {
                 _unsent.Add(bytes.ToArray());
+            }
             else
+            {
                 _end.Write(bytes);
+            }
         }
 
         public void Close()
@@ -65,7 +69,10 @@ internal sealed class ClientNetwork(NetworkFabric fabric, string ownHost) : ICli
                 received(bytes);
             }
             if (_isClosed || !(end.HasPeerEnded || end.IsReset))
+            {
                 return;
+            }
+
             Close();
             closed(true);
         }

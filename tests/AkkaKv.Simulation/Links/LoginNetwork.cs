@@ -37,9 +37,13 @@ internal sealed class LoginNetwork(IClientNetwork network, Func<string?> getPass
         public void Send(ReadOnlySpan<byte> bytes)
         {
             if (IsLoggedIn)
+            {
                 _socket.Send(bytes);
+            }
             else
+            {
                 _unsent.Write(bytes);
+            }
         }
 
         public void Close() => _socket.Close();
@@ -59,7 +63,10 @@ internal sealed class LoginNetwork(IClientNetwork network, Func<string?> getPass
             else if (_reply.EndsWith('\n'))
             {
                 if (!_reply.StartsWith('-') || !Replies.IsRefusal(_reply[1..]))
+                {
                     throw new InvariantViolation("errors", $"{_address.Host}:{_address.Port} answered the right password with {_reply.TrimEnd()}");
+                }
+
                 _socket.Close();
                 _closed(false);
             }

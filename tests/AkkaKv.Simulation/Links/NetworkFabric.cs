@@ -58,11 +58,16 @@ internal sealed class NetworkFabric(EventQueue queue, SimulationRandom random, N
     public PacketFate Check(string from, string to, int port)
     {
         if (_poweredOff.Count > 0 && _poweredOff.Contains(to))
+        {
             return PacketFate.Dropped;
+        }
+
         foreach (var rule in _rules)
         {
             if (rule.From == from && rule.To == to && (rule.Port ?? port) == port)
+            {
                 return rule.Effect;
+            }
         }
         return PacketFate.Open;
     }
@@ -76,7 +81,10 @@ internal sealed class NetworkFabric(EventQueue queue, SimulationRandom random, N
     public void Remove(IEnumerable<FirewallRule> rules)
     {
         foreach (var rule in rules)
+        {
             _rules.Remove(rule);
+        }
+
         Retransmit();
     }
 
@@ -85,7 +93,9 @@ internal sealed class NetworkFabric(EventQueue queue, SimulationRandom random, N
     public void PowerOn(string host)
     {
         if (_poweredOff.Remove(host))
+        {
             Retransmit();
+        }
     }
 
     /// <summary>Calls back some time after the next change that may have unblocked a link.</summary>
@@ -112,9 +122,13 @@ internal sealed class NetworkFabric(EventQueue queue, SimulationRandom random, N
             var (there, back) = (DrawDelayUs(), DrawDelayUs());
             var leftUs = deadlineUs - queue.NowUs;
             if (there + back >= leftUs)
+            {
                 queue.After(leftUs, () => done(null, false));
+            }
             else
+            {
                 queue.After(there, () => Arrive(back));
+            }
         }
 
         void Arrive(long backUs)
@@ -146,7 +160,10 @@ internal sealed class NetworkFabric(EventQueue queue, SimulationRandom random, N
     private void Retransmit()
     {
         foreach (var retry in _blocked)
+        {
             queue.After(random.Between(0, RetransmissionMaxUs), retry);
+        }
+
         _blocked.Clear();
     }
 }

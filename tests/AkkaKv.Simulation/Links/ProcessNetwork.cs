@@ -22,7 +22,10 @@ internal sealed class ProcessNetwork(NetworkFabric fabric, string host, ProcessL
     public void Connect(ConnectRequest request, Action<ConnectResult> done)
     {
         if (life.IsOver)
+        {
             return;
+        }
+
         fabric.Connect(host, request.Host, request.Port, (long)(request.Timeout ?? Connector.Timeout).TotalMicroseconds, (end, isRefused) =>
         {
             if (life.IsOver)
@@ -42,7 +45,10 @@ internal sealed class ProcessNetwork(NetworkFabric fabric, string host, ProcessL
         var listener = new Listener(fabric, host, port, end => life.After(0, () => accepted(SocketOf(end))));
         _listeners.Add(listener);
         if (life.IsOver)
+        {
             listener.Dispose();
+        }
+
         return listener;
     }
 
@@ -57,7 +63,10 @@ internal sealed class ProcessNetwork(NetworkFabric fabric, string host, ProcessL
     public bool TryAtEndOfRound(Action action)
     {
         if (life.IsInSocketEvent)
+        {
             workers.Run(action);
+        }
+
         return life.IsInSocketEvent;
     }
 
@@ -70,9 +79,13 @@ internal sealed class ProcessNetwork(NetworkFabric fabric, string host, ProcessL
         foreach (var end in fabric.OpenEnds.Where(end => end.Host == host).ToList())
         {
             if (isPowerCut)
+            {
                 end.Vanish();
+            }
             else
+            {
                 end.Close();
+            }
         }
     }
 
@@ -103,7 +116,10 @@ internal sealed class ProcessNetwork(NetworkFabric fabric, string host, ProcessL
         public void Dispose()
         {
             if (_isClosed)
+            {
                 return;
+            }
+
             _isClosed = true;
             _fabric.StopListening(_host, EndPoints[0].Port);
             _backlog?.ForEach(end => end.Close());

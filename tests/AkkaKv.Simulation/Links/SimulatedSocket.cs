@@ -85,7 +85,10 @@ internal sealed class SimulatedSocket(TcpEnd end, ProcessLifetime life, IWorkers
         public override int Send(OutputBuffer output)
         {
             if (_end.IsReset || _end.IsClosed)
+            {
                 return Failed;
+            }
+
             var count = (int)Math.Min(output.Length, _end.Room);
             if (count == 0)
             {
@@ -110,7 +113,9 @@ internal sealed class SimulatedSocket(TcpEnd end, ProcessLifetime life, IWorkers
                 var length = Math.Min(segment.Length, count - filled);
                 segment.Span[..length].CopyTo(bytes.AsSpan(filled));
                 if ((filled += length) == count)
+                {
                     break;
+                }
             }
             return bytes;
         }
@@ -125,7 +130,10 @@ internal sealed class SimulatedSocket(TcpEnd end, ProcessLifetime life, IWorkers
         private void TellOwner()
         {
             if (_end.IsClosed)
+            {
                 return;
+            }
+
             var endsNow = _isStarted && HasPeerEnded && !_isEndTold;
             _isEndTold |= endsNow;
             if (_isWaiting && !IsDrained)
@@ -139,7 +147,10 @@ internal sealed class SimulatedSocket(TcpEnd end, ProcessLifetime life, IWorkers
             }
 
             if (!_isSendPending || _end.IsClosed)
+            {
                 return;
+            }
+
             _isSendPending = false;
             _owner.OnWritable();
         }

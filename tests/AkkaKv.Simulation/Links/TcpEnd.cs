@@ -54,7 +54,10 @@ internal sealed class TcpEnd
     public void Write(ReadOnlySpan<byte> bytes)
     {
         if (IsClosed || IsReset || bytes.IsEmpty)
+        {
             return;
+        }
+
         _fabric.OnSent(this, bytes);
         while (bytes.Length > 1 && _fabric.Random.Chance(_fabric.Weather.SplitChance))
         {
@@ -74,13 +77,19 @@ internal sealed class TcpEnd
             segment.AsSpan(_readOffset, length).CopyTo(target[count..]);
             (count, _readOffset) = (count + length, _readOffset + length);
             if (_readOffset < segment.Length)
+            {
                 break;
+            }
+
             _arrived.Dequeue();
             _readOffset = 0;
         }
         UnreadBytes -= count;
         if (count > 0 && Peer.WaitsForRoom)
+        {
             Peer.NotifySoon();
+        }
+
         return count;
     }
 
@@ -88,9 +97,15 @@ internal sealed class TcpEnd
     public void Close()
     {
         if (IsClosed)
+        {
             return;
+        }
+
         if (!IsReset)
+        {
             Enqueue([]);
+        }
+
         Release();
     }
 
@@ -98,7 +113,9 @@ internal sealed class TcpEnd
     public void ShutDownSending()
     {
         if (!IsClosed && !IsReset)
+        {
             Enqueue([]);
+        }
     }
 
     /// <summary>Only probes for a peer that has vanished are simulated.</summary>
@@ -114,7 +131,10 @@ internal sealed class TcpEnd
         _sent.Clear();
         _sentBytes = 0;
         if (!IsClosed)
+        {
             Release();
+        }
+
         _hasVanished = true;
         Peer.PlanProbe();
     }
@@ -123,7 +143,10 @@ internal sealed class TcpEnd
     public void Reset()
     {
         if (IsReset)
+        {
             return;
+        }
+
         IsReset = true;
         _sent.Clear();
         _sentBytes = 0;
@@ -137,7 +160,9 @@ internal sealed class TcpEnd
     private void PlanProbe()
     {
         if (_keepaliveUs > 0 && Peer._hasVanished && !IsClosed)
+        {
             _fabric.Queue.After(_keepaliveUs, () => _fabric.Queue.After(_fabric.Check(Host, Peer.Host, _servicePort) == PacketFate.Open ? 0 : _keepaliveUs, Reset));
+        }
     }
 
     private void Release()
@@ -148,7 +173,9 @@ internal sealed class TcpEnd
         UnreadBytes = 0;
         _fabric.Forget(this);
         if (Peer.WaitsForRoom)
+        {
             Peer.NotifySoon();
+        }
     }
 
     private void NotifySoon()
@@ -163,14 +190,18 @@ internal sealed class TcpEnd
         _sent.Enqueue((bytes, _lastArrivalUs));
         _sentBytes += bytes.Length;
         if (!_isTransmitting)
+        {
             PlanTransmission();
+        }
     }
 
     private void PlanTransmission()
     {
         _isTransmitting = _sent.TryPeek(out var next);
         if (_isTransmitting)
+        {
             _fabric.Queue.After(Math.Max(next.ArrivesUs, _stalledUntilUs) - _fabric.Queue.NowUs, Transmit);
+        }
     }
 
     private void Transmit()

@@ -30,7 +30,10 @@ internal sealed class ProcessLifetime(EventQueue queue)
     public void Deliver(Action action)
     {
         if (IsOver)
+        {
             return;
+        }
+
         if (_waiting.Count == 0 && CanRun)
         {
             action();
@@ -47,7 +50,10 @@ internal sealed class ProcessLifetime(EventQueue queue)
     public void Resume(SimulationRandom random)
     {
         if (--_pauses > 0)
+        {
             return;
+        }
+
         var waiting = _waiting.OrderBy(_ => random.Next()).ToList();
         _waiting.Clear();
         waiting.ForEach(_waiting.Enqueue);
@@ -65,13 +71,19 @@ internal sealed class ProcessLifetime(EventQueue queue)
     private void PlanWakeUp()
     {
         if (_isWakeUpPlanned || IsPaused || _waiting.Count == 0)
+        {
             return;
+        }
+
         _isWakeUpPlanned = true;
         queue.After((_busyUntilNs / 1000) - queue.NowUs, () =>
         {
             _isWakeUpPlanned = false;
             while (CanRun && _waiting.TryDequeue(out var action))
+            {
                 action();
+            }
+
             PlanWakeUp();
         });
     }

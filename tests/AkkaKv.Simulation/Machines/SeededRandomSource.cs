@@ -9,6 +9,8 @@ internal sealed class SeededRandomSource(SimulationRandom random) : IRandomSourc
     public void Fill(Span<byte> bytes)
     {
         foreach (ref var target in bytes)
+        {
             target = (byte)random.Next();
+        }
     }
 }

@@ -25,7 +25,9 @@ internal sealed class SimulatedWorkers(ProcessLifetime life, Hardware hardware, 
         life.After(clock.TrueUs(delay), () =>
         {
             if (!timer.IsCancelled)
+            {
                 work();
+            }
         });
         return timer;
     }
@@ -36,9 +38,15 @@ internal sealed class SimulatedWorkers(ProcessLifetime life, Hardware hardware, 
         for (var steps = 0; !isDone(); steps++)
         {
             if (steps < StepsPerWaitMax && RunNext())
+            {
                 continue;
+            }
+
             if (timeout == Timeout.InfiniteTimeSpan && !life.IsOver)
+            {
                 throw new InvariantViolation("progress", "a process waits for something that none of its background work brings about");
+            }
+
             life.Spend(Math.Max(0, timeout.Ticks) * TimeSpan.NanosecondsPerTick);
             return false;
         }
@@ -49,7 +57,10 @@ internal sealed class SimulatedWorkers(ProcessLifetime life, Hardware hardware, 
     public bool RunNext()
     {
         if (_pending.First is not { } first)
+        {
             return false;
+        }
+
         _pending.Remove(first);
         first.Value();
         return true;
@@ -61,7 +72,10 @@ internal sealed class SimulatedWorkers(ProcessLifetime life, Hardware hardware, 
         life.After(delayUs, () =>
         {
             if (entry.List is null)
+            {
                 return;
+            }
+
             _pending.Remove(entry);
             work();
         });
@@ -89,7 +103,10 @@ internal sealed class SimulatedWorkers(ProcessLifetime life, Hardware hardware, 
         {
             var next = step();
             if (next.HasEnded)
+            {
                 return;
+            }
+
             if (next.WaitMs == 0 || _isWoken)
             {
                 _isWoken &= next.WaitMs == 0;

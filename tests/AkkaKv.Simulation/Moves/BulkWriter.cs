@@ -36,7 +36,10 @@ internal sealed class BulkWriter(FaultContext scene, WatchedMove move, ClientLin
     private static void Begin(FaultContext scene, WatchedMove move, Host target)
     {
         if (!MayWrite(scene.World))
+        {
             return;
+        }
+
         var key = Enumerable.Range(0, int.MaxValue).Select(number => $"bulk:{number}").First(name => move.Has(KeySlot.Of(Encoding.ASCII.GetBytes(name))));
         scene.World.Trace.Note("fault", $"a client writes {key} in bulk while it moves to {target}");
         var link = scene.World.Cli.Connect(move.Source, Topology.DataPort);
@@ -50,7 +53,9 @@ internal sealed class BulkWriter(FaultContext scene, WatchedMove move, ClientLin
         link.Call(["SET", key, Value], TimeoutMs, reply =>
         {
             if (reply is { IsError: false } && link.IsOpen && move.State == WatchedMove.Following && MayWrite(scene.World))
+            {
                 scene.Later(PauseMs, Write);
+            }
         });
     }
 }

@@ -18,7 +18,9 @@ internal sealed class HandoverChecker
     public static void Watch(ClusterWorld world)
     {
         if (!world.Options.HasQuorum)
+        {
             world.Moves.Reported += new HandoverChecker(world).OnReported;
+        }
     }
 
     private static long OffsetOf(NodeInfo info) => long.Parse(info["master_repl_offset"], CultureInfo.InvariantCulture);
@@ -26,15 +28,24 @@ internal sealed class HandoverChecker
     private void OnReported(WatchedMove move)
     {
         if (!_moves.TryGetValue(move, out var progress))
+        {
             _moves[move] = progress = new HandoverProgress(move.Target, [.. _world.Hosts.Where(host => host.HasData && host.Plan.Shard == move.Target?.Plan.Shard).Select(host => (host, host.Process))]);
+        }
+
         progress.IsExempt |= !move.HasTargetReplica || move.Target != progress.Target;
         if (progress is not { IsExempt: false, Target: { } target })
+        {
             return;
+        }
+
         if (move.State == WatchedMove.Connecting)
         {
             // An offset predates the copy if a later query finds the move still connecting.
             if (progress.LastRead is { } read && read.AtMs < move.AskedAtMs)
+            {
                 progress.OffsetBeforeCopy = read.Offset;
+            }
+
             AskInfo(target, info => progress.LastRead = (OffsetOf(info), _world.Queue.NowMs));
         }
         else if (move is { State: WatchedMove.Succeeded, KeysSent: > 0 } && progress.OffsetBeforeCopy is { } offset)
@@ -51,14 +62,18 @@ internal sealed class HandoverChecker
         {
             behind += OffsetOf(info) <= offsetBeforeCopy && info["master_sync_in_progress"] == "0" ? 1 : 0;
             if (behind == replicas.Count && progress.Shard.TrueForAll(node => node.Host.Process == node.Process))
+            {
                 _world.Fail("moves", $"{move} has ended, but no replica of the target is past offset {offsetBeforeCopy}, which the target had before the copy");
+            }
         }));
     }
 
     private void AskInfo(Host node, Action<NodeInfo> answered) => _world.Cli.Ask(node, Topology.DataPort, ["INFO", "replication"], reply =>
     {
         if (reply is { IsError: false })
+        {
             answered(new NodeInfo(reply.Text, _world.Queue.NowMs));
+        }
     });
 
     private sealed class HandoverProgress(Host? target, List<(Host Host, HostProcess? Process)> shard)

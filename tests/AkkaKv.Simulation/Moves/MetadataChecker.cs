@@ -28,7 +28,10 @@ internal sealed class MetadataChecker
     public static void Start(ClusterWorld world)
     {
         if (world.Options is not { HasShards: true, HasQuorum: true })
+        {
             return;
+        }
+
         var link = world.Cli.Connect(world.Hosts.First(host => host.HasRouter), Topology.RouterPort);
         link.Send([.. Keys.SelectMany(key => new string[][] { ["HSET", key, "field", new string('x', 100)], ["HSET", key, "field", "short"] })], TimeoutMs, (_, _) => link.Close());
         world.Moves.Entered += new MetadataChecker(world).OnEntered;
@@ -46,7 +49,9 @@ internal sealed class MetadataChecker
             {
                 // The source still serves the key, so the target was looked at before the handover.
                 if (atSource.Idle is { IsError: false, IsNull: false } && atTarget.Info.IsMaster)
+                {
                     _before[move] = new StateBeforeMove(key, atSource, target, atTarget.Info["master_replid"]);
+                }
             }));
         }
     }
@@ -55,10 +60,15 @@ internal sealed class MetadataChecker
     {
         // A restart or a failover gives the target another replication id.
         if (after.Idle is not { IsError: false, IsNull: false } || !after.Info.IsMaster || after.Info["master_replid"] != before.TargetHistory)
+        {
             return;
+        }
+
         var atSource = before.AtSource;
         if (after.Idle.Integer < atSource.Idle.Integer - IdleToleranceSeconds || after.Encoding.Text != atSource.Encoding.Text)
+        {
             _world.Fail("metadata", $"{before.Key} was a {atSource.Encoding} and idle for {atSource.Idle} s; after {move} it is a {after.Encoding} and idle for {after.Idle} s");
+        }
     }
 
     private void Look(Host node, string key, Action<KeyObservation> seen)
@@ -68,7 +78,9 @@ internal sealed class MetadataChecker
         {
             link.Close();
             if (replies is [{ } encoding, { } idle, { IsError: false } info])
+            {
                 seen(new KeyObservation(encoding, encoding.IsError ? encoding : idle, new NodeInfo(info.Text, _world.Queue.NowMs)));
+            }
         });
     }
 

@@ -40,7 +40,10 @@ internal sealed class MoveChecker
     {
         var pending = _world.Moves.Active.ToList();
         if (!_world.RunUntil(() => !_world.Moves.Active.Intersect(pending).Any(), EndMaxMs))
+        {
             throw new InvariantViolation("moves", $"{_world.Moves.Active.Intersect(pending).First()} has neither succeeded nor failed {EndMaxMs} ms after the cluster came to rest");
+        }
+
         _repairs.ForEach(repair => repair());
         _repairs.Clear();
     }
@@ -49,12 +52,23 @@ internal sealed class MoveChecker
     {
         bool Says(string text) => move.Message.Contains(text, StringComparison.Ordinal);
         if (!move.IsOver && move.State != WatchedMove.Cancelling && LastingErrors.Any(Says))
+        {
             _world.Fail("moves", $"{move} goes on after an error that does not pass by itself");
+        }
+
         if (Says("flushed or swapped") && !ExpectsFlushes)
+        {
             _world.Fail("moves", $"{move} was interrupted, but no client flushes or swaps a database");
+        }
+
         if (move.State == WatchedMove.Cancelled && !_cancellations.Exists(order => order.Node == move.Source && (order.Slot is not { } slot || move.Has(slot))))
+        {
             _world.Fail("moves", $"nobody has cancelled {move}");
+        }
+
         if (move.State == WatchedMove.Failed && _acceptedUnchecked.Contains(move.Id) && RefusalsAtStart.Any(Says))
+        {
             _world.Fail("moves", $"CLUSTER SETSLOT NODE answered OK before the target had accepted {move}");
+        }
     }
 }

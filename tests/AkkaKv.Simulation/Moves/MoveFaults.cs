@@ -31,7 +31,9 @@ internal static class MoveFaults
         {
             var masters = world.Monitoring.Masters.Where(master => master.Address == client.Host || master.Address == client.Peer.Host).ToList();
             if (client.Peer.Port != Topology.DataPort || masters is not [var one, var other] || world.Monitoring.ShardOf(one).Contains(other))
+            {
                 return;
+            }
 
             // A handover is given up if the target needs 2 s to answer.
             client.ExtraDelayUs = 1000 * scene.Random.Pick(50, 150, 150, 700, 1_000, 1_500);
@@ -49,7 +51,9 @@ internal static class MoveFaults
         void OnEntered(WatchedMove move)
         {
             if (move.Target is { } target && scene.Random.Chance(chanceOf(move.State)))
+            {
                 strike(scene, move, target);
+            }
         }
     }
 

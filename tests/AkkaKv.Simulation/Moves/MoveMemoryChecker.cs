@@ -19,7 +19,10 @@ internal sealed class MoveMemoryChecker(ClusterWorld world)
     public static void Watch(ClusterWorld world)
     {
         if (!world.Options.HasShards)
+        {
             return;
+        }
+
         var checker = new MoveMemoryChecker(world);
         world.Moves.Reported += checker.CheckBuffer;
         world.Fabric.Sent += checker.OnSent;
@@ -37,7 +40,9 @@ internal sealed class MoveMemoryChecker(ClusterWorld world)
         var memoryBytes = world.Options.MaxMemoryBytes > 0 ? world.Options.MaxMemoryBytes : SimulatedProcessFacts.MachineMemoryBytes;
         var bytesMax = Math.Clamp(memoryBytes / 4, 64L << 20, 2L << 30);
         if (move.BytesLeft > bytesMax + ToleranceBytes)
+        {
             world.Fail("bounds", $"{move} keeps {move.BytesLeft} bytes for its target, but may keep {bytesMax}");
+        }
     }
 
     /// <summary>Only keys that have existed all along count: the slots may have been empty, and so have fitted, when the source checked.</summary>

@@ -47,7 +47,9 @@ internal static class MoveObstacles
         scene.Later(scene.Random.Between(0, 5_000), () =>
         {
             foreach (var master in scene.World.Monitoring.Masters.Where(_ => scene.Random.Chance(0.7)).ToList())
+            {
                 mistake(scene, master);
+            }
         });
         return true;
     }
@@ -64,7 +66,9 @@ internal static class MoveObstacles
         scene.Later(RetryMs, () =>
         {
             if (usedBytes + scene.Random.Pick(-60_000, -20_000, 0, 20_000, 200_000) is > 0 and var limit)
+            {
                 Change(scene, master, ["CONFIG", "SET", "maxmemory", $"{limit}"], ["CONFIG", "SET", "maxmemory", $"{scene.World.Options.MaxMemoryBytes}"]);
+            }
         });
     }
 
@@ -83,9 +87,13 @@ internal static class MoveObstacles
         {
             world.Trace.Note("operator", $"gets from {node} for {string.Join(' ', reversal)}: {reply?.ToString() ?? "no answer"}");
             if (reply is { IsError: false } || node.Process is null)
+            {
                 link.Close();
+            }
             else
+            {
                 world.Queue.AfterMs(RetryMs, Reverse);
+            }
         });
     }
 
@@ -94,7 +102,10 @@ internal static class MoveObstacles
     {
         var world = scene.World;
         if (scene.Random.Chance(0.5))
+        {
             return false;
+        }
+
         scene.Later(scene.Random.Between(0, 8_000), () =>
         {
             var nodes = world.Hosts.Where(host => host.HasData).ToList();

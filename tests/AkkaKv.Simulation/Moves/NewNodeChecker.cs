@@ -29,7 +29,10 @@ internal sealed class NewNodeChecker
     public static void Start(ClusterWorld world)
     {
         if (!world.Options.HasShards)
+        {
             return;
+        }
+
         var checker = new NewNodeChecker(world);
         world.Ended += host => checker._ends += host.HasData ? 1 : 0;
         world.Logged += (host, _) => checker.OnLogged(host);
@@ -39,14 +42,22 @@ internal sealed class NewNodeChecker
     private void Deploy()
     {
         if (_unstarted.Count == 0)
+        {
             return;
+        }
+
         _world.Queue.AfterMs(DeployPeriodMs, Deploy);
         if (IsEverywhere)
+        {
             return;
+        }
+
         _world.Cli.Ask(_world.Hosts.First(host => host.HasRouter), Topology.RouterPort, ["ACL", "SETUSER", User, "on", ">secret", "~*", "+@read"], reply =>
         {
             if (reply is { IsError: false })
+            {
                 _world.Queue.AfterMs(ProbePeriodMs, AskAll);
+            }
         });
     }
 
@@ -57,24 +68,35 @@ internal sealed class NewNodeChecker
         nodes.ForEach(node => _world.Cli.Ask(node, Topology.DataPort, ["ACL", "GETUSER", User], reply =>
         {
             if (reply is { Items.Count: > 0 } && --missing == 0)
+            {
                 _endsWhenEverywhere = ends;
+            }
         }));
     }
 
     private void OnLogged(Host host)
     {
         if (_unstarted.Remove(host) && IsEverywhere)
+        {
             _world.Queue.After(0, () => Probe(host, _world.Cli.Connect(host, Topology.DataPort), _ends, ProbesMax));
+        }
     }
 
     /// <summary>PUBLISH is a command that a node without slots can serve. A replica is exempt: after a while it assumes that its master's stream has brought all settings.</summary>
     private void Probe(Host node, ClientLink link, int ends, int probesLeft) => link.Send([["ROLE"], ["PUBLISH", "news", "hello"], ["ACL", "GETUSER", User]], TimeoutMs, (replies, _) =>
     {
         if (replies is [{ Items: [{ Text: "master" }, ..] }, { IsError: false }, { IsNull: true }] && _ends == ends)
+        {
             _world.Fail("users", $"the new node {node} has served PUBLISH, but does not have the user '{User}', which all other data nodes had before it started");
+        }
+
         if (replies[^1] is not { Items.Count: > 0 } && probesLeft > 0)
+        {
             _world.Queue.AfterMs(ProbePeriodMs, () => Probe(node, link, ends, probesLeft - 1));
+        }
         else
+        {
             link.Close();
+        }
     });
 }

@@ -44,9 +44,15 @@ internal sealed class SlotMoveMonitor
     private void OnLogged(Host host, string line)
     {
         if (!line.EndsWith(" begin to move", StringComparison.Ordinal))
+        {
             return;
+        }
+
         if (!_changedAtMs.ContainsKey(host))
+        {
             _world.Queue.After(0, () => Poll(host, _world.Cli.Connect(host, Topology.DataPort)));
+        }
+
         _changedAtMs[host] = _world.Queue.NowMs;
     }
 
@@ -57,7 +63,10 @@ internal sealed class SlotMoveMonitor
         link.Send(needsNodes ? [AskForNodes, AskForMoves] : [AskForMoves], TimeoutMs, (replies, _) =>
         {
             if (replies[^1] is { } reports && source.Process == process)
+            {
                 Take(source, reports.Items, ListedNode.Read(needsNodes ? replies[0] : null), askedAtMs);
+            }
+
             var isSettled = replies[^1] is not null && _changedAtMs[source] < askedAtMs && !_active.Exists(move => move.Source == source);
             if (isSettled || source.Process is null)
             {
@@ -76,7 +85,9 @@ internal sealed class SlotMoveMonitor
         foreach (var node in nodes)
         {
             if (_world.Hosts.FirstOrDefault(host => host.Plan.DataAddress == node.Address) is { } host)
+            {
                 _hostsById[node.Id] = host;
+            }
         }
 
         var byId = reports.Reverse().Select(report => (Id: Field(report, "name").Text, Report: report)).ToList();
@@ -87,9 +98,14 @@ internal sealed class SlotMoveMonitor
         foreach (var (id, report) in byId.TakeWhile(_ => source.Process == process))
         {
             if (_seen.Add(id))
+            {
                 _active.Add(new WatchedMove(id, source, ListedNode.ReadRanges(Field(report, "slot_ranges").Text.Split(' '))));
+            }
+
             if (_active.Find(move => move.Id == id) is { } move)
+            {
                 Update(move, report, nodes, askedAtMs);
+            }
         }
     }
 
@@ -100,14 +116,23 @@ internal sealed class SlotMoveMonitor
         move.BytesLeft = Field(report, "remaining_repl_size").Integer;
         (move.Target, move.HasTargetReplica, move.AskedAtMs) = (_hostsById.GetValueOrDefault(targetId), nodes.Exists(node => node.MasterId == targetId && !node.IsDown), askedAtMs);
         if (move.IsOver)
+        {
             _active.Remove(move);
+        }
+
         Reported?.Invoke(move);
         if (move.State == before)
+        {
             return;
+        }
+
         _changedAtMs[move.Source] = _world.Queue.NowMs;
         _world.Trace.Note("operator", $"sees {move}");
         if (move.IsOver)
+        {
             _world.Count($"moves that ended as '{move.State}'");
+        }
+
         Entered?.Invoke(move);
     }
 }

@@ -20,7 +20,10 @@ internal static class SlotMoveOperations
     {
         var monitoring = scene.World.Monitoring;
         if ((monitoring.InfoOf(host) is { IsMaster: true } ? host : scene.Pick(monitoring.Masters)) is not { } source)
+        {
             return false;
+        }
+
         Move(scene, source);
         return true;
     }
@@ -36,11 +39,18 @@ internal static class SlotMoveOperations
         {
             var troubled = world.DataHosts.Where(node => world.Monitoring.InfoOf(node) is { IsMaster: true, IsAtWork: false } && world.Moves.Active.All(move => move.Source != node));
             if (scene.Pick(troubled) is { } source)
+            {
                 Move(scene, source);
+            }
             else if (world.Moves.Active.Count == 0)
+            {
                 MoveOnce(scene, scene.Pick(world.Monitoring.Masters) ?? host);
+            }
             else if (scene.Random.Chance(0.1))
+            {
                 KeepSlot(scene, scene.Pick(world.Moves.Active)!.Source);
+            }
+
             Next();
         });
     }
@@ -49,7 +59,10 @@ internal static class SlotMoveOperations
     {
         var masters = ListedNode.Read(reply).FindAll(node => node.IsMaster);
         if (masters.Find(node => node.IsMyself)?.Slots is not { Count: > 0 } owned || scene.Pick(masters.Where(node => !node.IsMyself)) is not { } target)
+        {
             return;
+        }
+
         var random = scene.Random;
         var chosen = owned[(int)random.Between(0, owned.Count - 1)];
         if (random.Chance(0.15))
@@ -89,7 +102,10 @@ internal static class SlotMoveOperations
     private static bool Cancel(FaultContext scene, Host host)
     {
         if (!host.HasData)
+        {
             return false;
+        }
+
         scene.World.MoveChecker.NoteCancellation(host, slot: null);
         scene.World.Cli.Order(host, ["CLUSTER", "CANCELSLOTMIGRATIONS"]);
         return true;

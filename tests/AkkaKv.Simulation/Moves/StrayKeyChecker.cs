@@ -22,10 +22,15 @@ internal static partial class StrayKeyChecker
         var stray = ForeignOf(world, shard, strayBefore);
         world.Logged -= OnLogged;
         if (stray.Count == 0)
+        {
             return;
+        }
+
         world.Count("restores with stray keys");
         if (!isLogged)
+        {
             throw new InvariantViolation("stray keys", $"the backup has {stray.Count} keys of other shards' slots, such as {stray[0]}, but no node that loaded it has logged that");
+        }
 
         void OnLogged(Host host, string line) => isLogged |= shard.Contains(host) && line.Contains("keys of slots that", StringComparison.Ordinal);
     }
@@ -34,7 +39,10 @@ internal static partial class StrayKeyChecker
     private static List<string> ForeignOf(ClusterWorld world, List<Host> shard, List<string> keys)
     {
         if (keys.Count == 0 || !world.Options.HasShards || world.Monitoring.Masters.Intersect(shard).FirstOrDefault() is not { } master)
+        {
             return [];
+        }
+
         List<ListedNode>? nodes = null;
         world.Cli.Ask(master, Topology.DataPort, ["CLUSTER", "NODES"], reply => nodes = ListedNode.Read(reply));
         world.RunUntil(() => nodes is not null, AnswerMaxMs);

@@ -17,7 +17,10 @@ internal static partial class AofIncrementRepair
     public static bool TryRun(ClusterWorld world)
     {
         if (world.Options is { HasQuorum: true } or { AppendFsync: "always" })
+        {
             return false;
+        }
+
         return world.DataHosts.Count(node => node is { IsServing: false, FailedStarts: > 2 } && TryTruncate(world, node)) > 0;
     }
 
@@ -25,12 +28,18 @@ internal static partial class AofIncrementRepair
     public static bool TryTruncate(ClusterWorld world, Host node)
     {
         if (Damage().Match(node.StartError) is not { Success: true, Groups: var damage })
+        {
             return false;
+        }
+
         var (path, offset) = (damage["path"].Value, long.Parse(damage["offset"].Value, CultureInfo.InvariantCulture));
         node.Kill();
         var disk = node.Disk.Mount();
         if (!disk.FileExists(path) || !IsLastWithCommands(disk, path))
+        {
             return false;
+        }
+
         world.Count("truncate-increment");
         world.Trace.Note(node.Name, $"has {path} truncated at {offset}");
         new StateFile(disk, Path.GetDirectoryName(Path.GetDirectoryName(path))!, "quorum.json").Delete();

@@ -40,17 +40,24 @@ internal sealed class BackupRestore
     {
         const int StopTriesMax = 30;
         if (!node.HasData || !node.IsServing)
+        {
             return false;
+        }
+
         byte[]? backup = null;
         scene.World.Cli.Order(node, ["SAVE"], reply =>
         {
             if (reply is { IsError: false } && node.Disk.Mount() is var disk && disk.FileExists(PathOf(node, "dump.rdb")))
+            {
                 backup = disk.ReadAllBytes(PathOf(node, "dump.rdb"));
+            }
         });
         scene.Later(scene.Random.Between(500, 2_000), () =>
         {
             if (backup is not null && scene.Cause(scene.Random.Pick("terminate", "terminate", "terminate", "kill"), node))
+            {
                 ReplaceWhenStopped(scene, node, backup, StopTriesMax);
+            }
         });
         return true;
     }
@@ -63,7 +70,9 @@ internal sealed class BackupRestore
         world.Ended += host =>
         {
             if (stale.Remove(host))
+            {
                 DeleteRecordWhenAsked(world, host);
+            }
         };
     }
 
@@ -95,7 +104,10 @@ internal sealed class BackupRestore
         }
 
         if (!scene.Budget.TrySpend(node))
+        {
             return;
+        }
+
         node.Kill();
         ReplaceDataFiles(scene.World, node, backup);
         DeleteRecordWhenAsked(scene.World, node);

@@ -25,10 +25,15 @@ internal sealed partial class CarelessRollback(ClusterWorld world, Host master, 
     {
         var world = scene.World;
         if (scene.Pick(world.Monitoring.Masters) is not { } master || world.Monitoring.InfoOf(master)!.Quorum is not { } quorum)
+        {
             return;
+        }
+
         var members = world.DataHosts.Where(node => quorum.Members.Contains(node.Plan.DataAddress)).ToList();
         if (members.Count == quorum.Members.Count && scene.Pick(members.Where(node => node != master && !node.HasSentinel)) is { } replica && scene.Budget.TrySpend(replica))
+        {
             new CarelessRollback(world, master, replica).Run(scene.Random.Between(500, 3_000));
+        }
     }
 
     private void Run(long ageMs)
@@ -37,10 +42,15 @@ internal sealed partial class CarelessRollback(ClusterWorld world, Host master, 
         replica.Kill();
         var copy = replica.Disk.Snapshot();
         if (!AwaitReturn())
+        {
             return;
+        }
+
         world.Run(ageMs);
         if (world.Monitoring.InfoOf(master) is not { } before || TermOf(before) != term || ConfirmedOffsetIn(before) is not { } confirmed)
+        {
             return;
+        }
 
         replica.HoldDown();
         replica.Kill();
@@ -56,7 +66,9 @@ internal sealed partial class CarelessRollback(ClusterWorld world, Host master, 
 
         // A master remembers what was confirmed only within its term.
         if (hasReturned && TermOf(world.Monitoring.InfoOf(master)) == term && _vouchedOffset < confirmed && !_isWarned)
+        {
             throw new InvariantViolation("advice", $"{replica} had confirmed offset {confirmed} and has returned with {_vouchedOffset}, but {master} has logged no warning");
+        }
     }
 
     private static string? TermOf(NodeInfo? info) => info is { IsMaster: true, Quorum: { } quorum } ? $"{quorum.Epoch} {string.Join(' ', quorum.Members)}" : null;
@@ -70,7 +82,10 @@ internal sealed partial class CarelessRollback(ClusterWorld world, Host master, 
     private bool AwaitReturn()
     {
         if (!world.RunUntil(() => world.Monitoring.InfoOf(replica) is { IsAtWork: true } info && info.MasterHost == master.Address, ReturnMaxMs))
+        {
             return false;
+        }
+
         var sinceMs = world.Queue.NowMs;
         return world.RunUntil(() => world.Monitoring.InfoOf(master)?.AskedAtMs > sinceMs, ReturnMaxMs);
     }
@@ -79,7 +94,9 @@ internal sealed partial class CarelessRollback(ClusterWorld world, Host master, 
     {
         _isWarned |= host == master && line.StartsWith($"{replica.Plan.DataAddress} had confirmed offset", StringComparison.Ordinal);
         if (host == replica && Vouching().Match(line) is { Success: true } vouching)
+        {
             _vouchedOffset = long.Parse(vouching.Groups[1].Value, CultureInfo.InvariantCulture);
+        }
     }
 
     [GeneratedRegex(@"^This node has every write that it ever confirmed \(epoch \d+, offset (\d+)")]

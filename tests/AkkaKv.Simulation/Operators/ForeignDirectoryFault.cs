@@ -28,7 +28,10 @@ internal sealed class ForeignDirectoryFault
     public static bool ChangeId(Host host, string from, string to)
     {
         if (ReadRecord(host) is not { } record || record.ClusterId != from)
+        {
             return false;
+        }
+
         var file = new DiskSnapshot.SavedFile(PathOf(host), (record with { ClusterId = to }).Encode(), UnixFileMode.UserRead | UnixFileMode.UserWrite, host.Disk.UtcNow);
         host.Disk.Restore(new DiskSnapshot([], [file]), path => path == file.Path);
         return true;
@@ -59,7 +62,10 @@ internal sealed class ForeignDirectoryFault
     private void End()
     {
         if (_isOver)
+        {
             return;
+        }
+
         _isOver = true;
         _node.Kill();
     }
@@ -69,23 +75,34 @@ internal sealed class ForeignDirectoryFault
     {
         var (from, to) = _isOver ? (_foreignId, _ownId) : (_ownId, _foreignId);
         if (host == _node && ChangeId(host, from, to))
+        {
             _world.Trace.Note(host.Name, $"gets the directory of cluster {to}");
+        }
     }
 
     /// <summary>Sentinels that return with empty disks adopt the cluster id of the data nodes that they hear, so this node must not be the only one.</summary>
     private void OnEnded(Host host)
     {
         if (host.HasSentinel)
+        {
             _world.Queue.After(0, End);
+        }
         else if (host == _node)
+        {
             _firstMaster = null;
+        }
     }
 
     private void OnHeard(Host host, NodeInfo info)
     {
         if (info["cluster_id"] != _foreignId)
+        {
             return;
+        }
+
         if (info.IsAtWork || info.MasterHost != (_firstMaster ??= info.MasterHost))
+        {
             _world.Fail("cluster id", $"{host.Name} belongs to another cluster, and has taken an order, a lease or data from this one: {info}");
+        }
     }
 }

@@ -28,7 +28,9 @@ internal sealed class LossRecovery(ClusterWorld world, ConvergenceChecker conver
             foreach (var node in world.DataHosts.Where(node => node is { IsServing: false, FailedStarts: > 2 }))
             {
                 if (!AofIncrementRepair.TryTruncate(world, node))
+                {
                     Empty(node);
+                }
             }
             StartNewNodes();
             ReplaceMissingMembers();
@@ -39,7 +41,10 @@ internal sealed class LossRecovery(ClusterWorld world, ConvergenceChecker conver
 
         world.Workload.EndLoss();
         if (missing is null)
+        {
             accepted.Check();
+        }
+
         return missing;
     }
 
@@ -66,9 +71,14 @@ internal sealed class LossRecovery(ClusterWorld world, ConvergenceChecker conver
             foreach (var master in masters?.Items ?? [])
             {
                 if (!world.Hosts.Any(host => host.Address == master[3].Text && world.Monitoring.InfoOf(host) is { IsMaster: true, IsAtWork: true }))
+                {
                     world.Cli.Order(sentinel, Topology.SentinelPort, ["SENTINEL", "ACCEPT-DATA-LOSS", master[1].Text]);
+                }
+
                 if (world.Options.Layout == Layout.FoundShards && HasNoShard(master[3].Text))
+                {
                     RemoveIfEmpty(sentinel, master[1].Text);
+                }
             }
         });
     }
@@ -77,7 +87,10 @@ internal sealed class LossRecovery(ClusterWorld world, ConvergenceChecker conver
     private void StartNewNodes()
     {
         if (!_hasRemovedShard || !world.Monitoring.UnservedShards.Any() || world.DataHosts.Count(world.Monitoring.IsSpare) >= world.Options.NodesPerShard)
+        {
             return;
+        }
+
         world.Hosts.Where(IsRemoved).ToList().ForEach(StartEmpty);
     }
 
@@ -88,7 +101,9 @@ internal sealed class LossRecovery(ClusterWorld world, ConvergenceChecker conver
         {
             var removed = world.Hosts.Where(host => IsRemoved(host) && quorum.Members.Contains(host.Plan.DataAddress)).ToList();
             if (world.Options.Layout == Layout.FoundShards && quorum.Members.Count - removed.Count < quorum.Majority && !world.Monitoring.Masters.Any(master => ServesWith(master, quorum.Name)))
+            {
                 removed.ForEach(StartEmpty);
+            }
         }
     }
 
@@ -109,9 +124,14 @@ internal sealed class LossRecovery(ClusterWorld world, ConvergenceChecker conver
     private void RemoveIfEmpty(Host sentinel, string shard) => world.Cli.Ask(sentinel, Topology.SentinelPort, ["SENTINEL", "REPLICAS", shard], replicas =>
     {
         if (replicas is not { IsError: false } || !replicas.Items.All(replica => HasNoShard(replica[3].Text)))
+        {
             return;
+        }
+
         _hasRemovedShard = true;
         foreach (var each in world.SentinelHosts)
+        {
             world.Cli.Order(each, Topology.SentinelPort, ["SENTINEL", "REMOVE", shard]);
+        }
     });
 }

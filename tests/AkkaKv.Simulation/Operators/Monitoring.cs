@@ -63,7 +63,10 @@ internal sealed class Monitoring(ClusterWorld world)
     public List<Host> ShardOf(Host node)
     {
         if (world.Options.Layout != Layout.FoundShards)
+        {
             return [.. world.DataHosts.Where(host => host.Plan.Shard == node.Plan.Shard).Append(node).Distinct()];
+        }
+
         var members = InfoOf(node)?.Quorum?.Members ?? [];
         return [.. world.DataHosts.Where(host => members.Contains(host.Plan.DataAddress)).Append(node).Distinct()];
     }
@@ -73,15 +76,21 @@ internal sealed class Monitoring(ClusterWorld world)
         world.Ended += host => _infos.Remove(host);
         world.Membership.Sent += OnSent;
         foreach (var host in world.Hosts.Where(host => host.HasData))
+        {
             Poll(host, world.Cli.Connect(host, Topology.DataPort));
+        }
     }
 
     private void OnSent(SimulatedMember sender, object message)
     {
         if (message is NodeAnnouncement announcement)
+        {
             _shardNames[sender.Host] = announcement.MasterName;
+        }
         else if (message is ShardsUpdate { Map: { } map })
+        {
             _map = map;
+        }
     }
 
     private void Poll(Host host, Workloads.ClientLink link)

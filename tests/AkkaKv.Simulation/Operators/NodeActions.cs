@@ -24,7 +24,10 @@ internal static class NodeActions
     private static bool AtNode(FaultContext scene, Host host, params string[] command)
     {
         if (host.HasData)
+        {
             scene.World.Cli.Order(host, command);
+        }
+
         return host.HasData;
     }
 
@@ -34,7 +37,9 @@ internal static class NodeActions
         AskMasterNames(scene.World, sentinel, names =>
         {
             if (scene.Pick(names) is { } name)
+            {
                 scene.World.Cli.Order(sentinel, Topology.SentinelPort, ["SENTINEL", subcommand, name, .. options]);
+            }
         });
         return true;
     }

@@ -30,26 +30,38 @@ internal sealed class NodeRemoval
     {
         _isNeeded |= line.StartsWith($"{_node.Plan.DataAddress} may stop, but", StringComparison.Ordinal);
         if (host != _node)
+        {
             return;
+        }
+
         _isNeeded |= line.StartsWith("This node stops", StringComparison.Ordinal);
         _hasStopped |= line == $"{host.Name} has stopped";
         if (line.StartsWith($"{host.Name} goes on serving", StringComparison.Ordinal))
+        {
             End(isWanted: true);
+        }
     }
 
     /// <summary>Fewer shards may have too little memory for all keys. The failed move says so, and the operator lifts the limit.</summary>
     private void OnMoveChanged(WatchedMove move)
     {
         if (_world.Options.MaxMemoryBytes == 0 || !move.Message.Contains("move fewer slots", StringComparison.Ordinal) || !_world.Monitoring.ShardOf(move.Source).Contains(_node))
+        {
             return;
+        }
+
         foreach (var node in _world.DataHosts)
+        {
             _world.Cli.Order(node, ["CONFIG", "SET", "maxmemory", "0"]);
+        }
     }
 
     private void OnEnded(Host host)
     {
         if (host == _node)
+        {
             End(isWanted: _isNeeded || !_hasStopped);
+        }
     }
 
     private void End(bool isWanted)

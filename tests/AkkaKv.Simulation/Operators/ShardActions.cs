@@ -21,14 +21,20 @@ internal static class ShardActions
     private static bool Send(FaultContext scene, Host host, params string[] command)
     {
         if (host.HasData)
+        {
             scene.World.Cli.Order(host, command);
+        }
+
         return host.HasData;
     }
 
     private static bool Drain(FaultContext scene, Host host)
     {
         if (!Send(scene, host, "CLUSTER", "LEAVE", "ON"))
+        {
             return false;
+        }
+
         scene.RepairAfter(scene.DrawDurationMs(), () => Send(scene, host, "CLUSTER", "LEAVE", "OFF"));
         return true;
     }
@@ -38,7 +44,10 @@ internal static class ShardActions
         var world = scene.World;
         var added = world.Hosts.Where(host => host is { HasData: true, IsWanted: false, Process: null }).ToList();
         if (added.Count == 0)
+        {
             return false;
+        }
+
         world.Topology.DeclaredShards = world.Options.Shards + 1;
         foreach (var host in added)
         {
@@ -56,7 +65,10 @@ internal static class ShardActions
         var candidates = world.DataHosts.Where(node => node is { HasSentinel: false, IsServing: true }).ToList();
         var leaving = (scene.Random.Chance(0.5) ? scene.GroupOf(host).Intersect(candidates) : candidates.OrderBy(_ => scene.Random.Next())).Take(perShard).ToList();
         if (leaving.Count == 0 || world.DataHosts.Count() - leaving.Count < perShard)
+        {
             return false;
+        }
+
         leaving.ForEach(node => NodeRemoval.Begin(world, node));
         scene.Budget.NoteRemoval();
         return true;

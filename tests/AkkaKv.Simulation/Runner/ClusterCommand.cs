@@ -66,7 +66,10 @@ internal static class ClusterCommand
     {
         var outcome = ClusterRun.Run(seed, shown == TraceLevel.None ? TraceLevel.Events : shown, faults);
         if (shown != TraceLevel.None)
+        {
             Console.WriteLine(string.Join('\n', outcome.Trace));
+        }
+
         Console.WriteLine(string.Join(", ", outcome.Counts.Select(count => $"{count.Key} {count.Value}")));
         Console.WriteLine($"trace: {outcome.Trace.Count} lines, hash {outcome.TraceHash}");
         Console.WriteLine(outcome.Violation is null ? $"seed {seed} passed" : outcome.Describe());

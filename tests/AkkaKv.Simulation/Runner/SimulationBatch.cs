@@ -67,7 +67,10 @@ internal sealed class SimulationBatch(SimulationBatchPlan plan, TextWriter outpu
         lock (_gate)
         {
             if (_watch.Elapsed >= plan.Duration || (plan.EndsAtFailure && _failed > 0) || _taken == plan.Count || plan.Filter.Next(_next) is not { } seed)
+            {
                 return null;
+            }
+
             (_next, _taken) = (seed + 1, _taken + 1);
             return seed;
         }
@@ -79,9 +82,15 @@ internal sealed class SimulationBatch(SimulationBatchPlan plan, TextWriter outpu
         {
             _done++;
             foreach (var (what, count) in outcome.Counts)
+            {
                 _counts[what] = _counts.GetValueOrDefault(what) + count;
+            }
+
             if (problem is null)
+            {
                 return;
+            }
+
             _failed++;
             output.WriteLine(problem);
         }

@@ -17,7 +17,10 @@ internal sealed class WorldFilter(string text)
     {
         var words = new SortedSet<string>(StringComparer.OrdinalIgnoreCase);
         for (var seed = 0UL; seed < SampleSize; seed++)
+        {
             words.UnionWith(ClusterRun.FeaturesOf(seed));
+        }
+
         return words;
     }
 
@@ -26,7 +29,10 @@ internal sealed class WorldFilter(string text)
     {
         var unseen = _terms.SelectMany(term => term).ToList();
         for (var seed = 0UL; seed < SampleSize && unseen.Count > 0; seed++)
+        {
             unseen.RemoveAll(ClusterRun.FeaturesOf(seed).Contains);
+        }
+
         return unseen.FirstOrDefault();
     }
 
@@ -36,7 +42,9 @@ internal sealed class WorldFilter(string text)
         for (var seed = from; seed - from < SkippedMax; seed++)
         {
             if (_terms.Length == 0 || (ClusterRun.FeaturesOf(seed) is var features && _terms.All(term => term.Any(features.Contains))))
+            {
                 return seed;
+            }
         }
         return null;
     }

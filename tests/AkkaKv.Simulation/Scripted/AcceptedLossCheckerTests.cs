@@ -78,7 +78,10 @@ public sealed class AcceptedLossCheckerTests(ITestOutputHelper output) : Scripte
         Array.ForEach(others, node => node.CutPower());
         Restart(former);
         foreach (var node in others)
+        {
             AwaitLog(node, "the machine has restarted");
+        }
+
         Await("all three in the plan", () => Call(Sentinel, "SENTINEL", "ACCEPT-DATA-LOSS", "mymaster", "DRYRUN").Items.Count(line => line.Text.Contains(": epoch", StringComparison.Ordinal)) == 3);
         Assert.Equal("OK", Ask(Sentinel, "SENTINEL", "ACCEPT-DATA-LOSS", "mymaster"));
         AwaitReply("after the failover", Router, "GET", "key");

@@ -37,7 +37,10 @@ public sealed class CoordinatedFailoverTests(ITestOutputHelper output) : Scripte
             var old = Master;
             Assert.Equal("OK", Ask(Sentinel, "SENTINEL", "FAILOVER", "mymaster"));
             for (var endMs = World.Queue.NowMs + 300; World.Queue.NowMs < endMs;)
+            {
                 replies.Add(Ask(link, "INCR", "counter"));
+            }
+
             AwaitOrder();
             Assert.NotEqual(old, Master);
         }
@@ -66,7 +69,9 @@ public sealed class CoordinatedFailoverTests(ITestOutputHelper output) : Scripte
         void PauseWhenSelected(Host host, string line)
         {
             if (host == Sentinel && line.Contains("+selected-slave", StringComparison.Ordinal))
+            {
                 Pause(replicas);
+            }
         }
     }
 

@@ -67,7 +67,9 @@ public sealed class FencingTests(ITestOutputHelper output) : ScriptedTest(output
 
         Restart(old);
         while (Ask(old, "SET", "split", "brain") is var reply && !reply.StartsWith("READONLY", StringComparison.Ordinal))
+        {
             Assert.True(reply != "OK" && World.Queue.NowMs < 60_000, reply);
+        }
     }
 
     [Fact]

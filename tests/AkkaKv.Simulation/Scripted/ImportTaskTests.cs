@@ -82,7 +82,10 @@ public sealed class ImportTaskTests(ITestOutputHelper output) : ScriptedTest(out
 
         var found = new List<string>();
         for (var reply = passed; reply[0].Text != "0"; found.AddRange(reply[1].Items.Select(key => key.Text)))
+        {
             reply = Call(Router, "CLUSTERSCAN", reply[0].Text);
+        }
+
         Assert.Equal(["foo"], found);
     }
 

@@ -36,7 +36,9 @@ public sealed class IndexDefinitionTests(ITestOutputHelper output) : ScriptedTes
         Do(node, "SAVE");
         Kill(node);
         foreach (var path in node.Disk.Files.Select(file => file.Path).Where(path => path.Contains("appendonly", StringComparison.Ordinal)).ToList())
+        {
             node.Disk.Mount().Delete(path);
+        }
 
         for (var start = 0; start < 2; start++)
         {
@@ -102,7 +104,10 @@ public sealed class IndexDefinitionTests(ITestOutputHelper output) : ScriptedTes
         // The definitions change while the keys are on their way.
         BeginMove(source, target);
         for (var endMs = World.Queue.NowMs + PatienceMs; Names(target) != "early";)
+        {
             Assert.True(World.Queue.NowMs < endMs);
+        }
+
         Pause(target);
         Do(source, "FT.DROPINDEX early");
         Define(source);

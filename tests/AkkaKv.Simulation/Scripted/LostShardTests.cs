@@ -18,12 +18,17 @@ public sealed class LostShardTests(ITestOutputHelper output) : ScriptedTest(outp
         Host[] all = [.. World.DataHosts, .. World.SentinelHosts];
         Kill(all);
         foreach (var node in World.DataHosts)
+        {
             node.Wipe();
+        }
+
         Restart(all);
         World.Run(15_000);
 
         foreach (var sentinel in World.SentinelHosts)
+        {
             Assert.Equal(("OK", "OK"), (Ask(sentinel, "SENTINEL", "REMOVE", "shard1"), Ask(sentinel, "SENTINEL", "REMOVE", "shard2")));
+        }
 
         AwaitReply("OK", Router, "SET", "hello", "in the first shard");
         AwaitReply("OK", Router, "SET", "key", "in the second shard");
@@ -97,7 +102,10 @@ public sealed class LostShardTests(ITestOutputHelper output) : ScriptedTest(outp
         AwaitReply("OK", Router, "SET", "key", "newer");
         World.Run(3_000);
         foreach (var node in World.DataHosts)
+        {
             node.CutPower();
+        }
+
         AwaitLog(master, "ACCEPT-DATA-LOSS shard1 to continue");
 
         // The sentinels want the spare to replace the absent member, but a master that does not serve cannot change its members.

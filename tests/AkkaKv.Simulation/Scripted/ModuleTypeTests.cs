@@ -50,6 +50,8 @@ public sealed class ModuleTypeTests(ITestOutputHelper output) : ScriptedTest(out
         var before = World.Workload.ModuleWrites.ToDictionary();
         World.Run(WorkMs);
         foreach (var kind in Enum.GetValues<ModuleKind>())
+        {
             Await($"writes of {kind}", () => World.Workload.ModuleWrites[kind] >= before[kind] + WritesMin);
+        }
     }
 }

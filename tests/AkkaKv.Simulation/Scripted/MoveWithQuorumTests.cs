@@ -43,7 +43,9 @@ public sealed class MoveWithQuorumTests(ITestOutputHelper output) : ScriptedTest
         Await("the end of the copy", () => Field(Call(source, "CLUSTER", "GETSLOTMIGRATIONS")[0], "state") == "replicating");
 
         for (var megabytes = 0; megabytes < 72; megabytes++)
+        {
             Assert.Equal("OK", Ask(source, "SET", "hello", value));
+        }
 
         Assert.Contains("more was written", Field(Call(source, "CLUSTER", "GETSLOTMIGRATIONS")[0], "message"));
     }
@@ -76,7 +78,9 @@ public sealed class MoveWithQuorumTests(ITestOutputHelper output) : ScriptedTest
         var eventsBefore = EventsOfOneSecond();
 
         for (var count = 2; count < 100; count++)
+        {
             Assert.Equal($"{count}", Ask(source, "INCR", "hello"));
+        }
 
         Assert.InRange(EventsOfOneSecond(), 0, 2 * eventsBefore);
         Assert.Equal("replicating", Field(Call(source, "CLUSTER", "GETSLOTMIGRATIONS")[0], "state"));

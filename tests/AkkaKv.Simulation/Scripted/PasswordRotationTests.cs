@@ -103,7 +103,10 @@ public sealed class PasswordRotationTests(ITestOutputHelper output) : PasswordTe
 
         Order(Router, $"ACL SETUSER default >{New}", $"CONFIG SET masterauth {New}");
         foreach (var sentinel in World.SentinelHosts)
+        {
             Order(sentinel, $"SENTINEL SET shard1 auth-pass {New}", $"SENTINEL SET shard2 auth-pass {New}", $"ACL SETUSER default >{New}");
+        }
+
         World.ClientPassword = New;
         Order(Router, $"CONFIG SET requirepass {New}", "CONFIG REWRITE");
         AwaitOrder();

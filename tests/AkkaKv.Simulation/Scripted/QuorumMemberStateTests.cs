@@ -87,7 +87,10 @@ public sealed class QuorumMemberStateTests(ITestOutputHelper output) : ScriptedT
     {
         var disk = node.Disk.Mount();
         if (disk.DirectoryExists(PathOf(node, "appendonlydir")))
+        {
             disk.DeleteDirectory(PathOf(node, "appendonlydir"), recursive: true);
+        }
+
         WriteFile(node, PathOf(node, "dump.rdb"), backup);
     }
 

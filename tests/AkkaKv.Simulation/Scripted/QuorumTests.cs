@@ -118,7 +118,10 @@ public sealed class QuorumTests(ITestOutputHelper output) : ScriptedTest(output)
         Assert.Equal("OK", Ask(master, "CONFIG", "SET", "quorum-nodes", members));
         Await("four members", () => Info(master, "replication", "quorum_nodes_present") == "3/4");
         for (var write = 0; write < 20; write++)
+        {
             Assert.Equal("OK", Ask(master, "SET", "key", new string('x', 20_000)));
+        }
+
         var fullSyncs = Info(master, "stats", "sync_full");
 
         Restart(absent);

@@ -35,6 +35,8 @@ public sealed class RestartedShardTests(ITestOutputHelper output) : ScriptedTest
 
         // The router assigns clients their home shards in turn.
         for (var client = 0; client < 4; client++)
+        {
             Assert.NotEqual("protected", Ask(Router, "GET", "key"));
+        }
     }
 }

@@ -22,7 +22,10 @@ public sealed class RouterStopTests(ITestOutputHelper output) : ScriptedTest(out
         StartTwoRouters(shards);
         Dictionary<string, long> answered = [];
         for (var client = 0; client < 12; client++)
+        {
             IncrementUntilClosed(Connect(Router), $"counter{client}", depth: 1 + (client % 4 * 5), answered);
+        }
+
         World.Run(50);
 
         // So that every client has writes in flight when the signal comes.
@@ -95,9 +98,14 @@ public sealed class RouterStopTests(ITestOutputHelper output) : ScriptedTest(out
         link.Send([.. Enumerable.Repeat<string[]>(["INCR", key], depth)], TimeoutMs, (replies, _) =>
         {
             foreach (var reply in replies.OfType<RespValue>())
+            {
                 Assert.Equal((answered[key] = answered.GetValueOrDefault(key) + 1).ToString(CultureInfo.InvariantCulture), reply.Text);
+            }
+
             if (link.IsOpen)
+            {
                 IncrementUntilClosed(link, key, depth, answered);
+            }
         });
 
     private void StartTwoRouters(int shards) => Start(new() { Layout = shards == 1 ? Layout.OneMaster : Layout.DeclaredShards, Shards = shards, Routers = 2, DownAfterMs = 10_000 });

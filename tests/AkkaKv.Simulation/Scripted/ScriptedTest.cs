@@ -99,7 +99,9 @@ public abstract class ScriptedTest(ITestOutputHelper output) : IDisposable
     private protected void Await(string what, Func<bool> isDone, long timeoutMs = PatienceMs)
     {
         for (var endMs = World.Queue.NowMs + timeoutMs; !isDone(); World.Run(LookEveryMs))
+        {
             Assert.True(World.Queue.NowMs < endMs, $"{what}: not within {timeoutMs} ms");
+        }
     }
 
     /// <summary>Repeats a command until its reply contains the text.</summary>
@@ -179,7 +181,10 @@ public abstract class ScriptedTest(ITestOutputHelper output) : IDisposable
         var (isDone, answer) = (false, (RespValue?)null);
         link.Call(command, ReplyMaxMs, reply => (isDone, answer) = (true, reply));
         while (!isDone)
+        {
             World.Run(1);
+        }
+
         return answer;
     }
 }

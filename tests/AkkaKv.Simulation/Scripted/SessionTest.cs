@@ -51,7 +51,9 @@ public abstract class SessionTest(ITestOutputHelper output) : ScriptedTest(outpu
             var (difference, played, sent) = Play(single, options, draw(seed, options));
             (sessions, requests, cutShort) = (sessions + 1, requests + sent, cutShort + (difference is null ? 0 : 1));
             if (difference is not { IsDocumented: false } || failures.ContainsKey(difference.Kind))
+            {
                 continue;
+            }
 
             // A difference that depends on the timing of a disturbance does not recur, so its session is not shortened.
             var trace = string.Join('\n', World.Trace.Lines.Skip(linesBefore).TakeWhile(line => !line.EndsWith(SessionEnd, StringComparison.Ordinal)).TakeLast(TraceLinesShown));
@@ -72,12 +74,18 @@ public abstract class SessionTest(ITestOutputHelper output) : ScriptedTest(outpu
         var run = new SessionRun(new SimulatedServer(single, single.DataHosts.Single(), Topology.DataPort), new SimulatedServer(World, Router, Topology.RouterPort), options);
         SessionDifference? difference;
         using (run)
+        {
             difference = run.Play(steps);
+        }
+
         World.Trace.Note("test", SessionEnd);
 
         // Requests of a session that was cut short may still be on their way, and would show in the next.
         if (difference is not null)
+        {
             World.Run(options.Disturbance == Disturbance.Crashes ? 3_000 : 150);
+        }
+
         return (difference, run.Played, run.Requests);
     }
 }

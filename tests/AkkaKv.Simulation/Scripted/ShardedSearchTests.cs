@@ -101,7 +101,9 @@ public sealed class ShardedSearchTests(ITestOutputHelper output) : ScriptedTest(
     {
         AwaitReply("OK", Router, Create);
         for (var number = 0; number < DocumentCount; number++)
+        {
             Assert.Equal("1", Ask(Router, "HSET", $"doc{number}", "position", $"{number}"));
+        }
     }
 
     private void Move(Host source, Host target, string firstSlot, string lastSlot)

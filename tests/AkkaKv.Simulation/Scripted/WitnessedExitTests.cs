@@ -12,7 +12,10 @@ public sealed class WitnessedExitTests(ITestOutputHelper output) : ScriptedTest(
     {
         Launch(new() { DownAfterMs = 5_000 });
         foreach (var host in World.Hosts)
+        {
             host.Hardware.Kernel = host.HasData || (isShared && host == Sentinel) ? 0 : 1;
+        }
+
         AwaitOrder();
         AwaitClusterId();
         AwaitReply("1", Router, "INCR", "counter");

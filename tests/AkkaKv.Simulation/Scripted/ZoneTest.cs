@@ -26,7 +26,9 @@ public abstract class ZoneTest(ITestOutputHelper output) : ScriptedTest(output)
         World.Logged += (_, line) =>
         {
             if (line.StartsWith(ZoneSpreadCheck.RepairLine, StringComparison.Ordinal))
+            {
                 Repairs.Add(line);
+            }
         };
     }
 

@@ -29,7 +29,9 @@ internal sealed class ClusterDisturbances(ClusterWorld world)
             {
                 var masters = ListedNode.Read(reply).FindAll(node => node.IsMaster);
                 if (masters.Count > 1 && masters.Exists(node => node.IsMyself && node.Slots.Any(range => range.First <= slot && slot <= range.Last)))
+                {
                     world.Cli.Order(source, ["CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", $"{slot}", $"{slot}", "NODE", world.Random.Pick([.. masters.Where(node => !node.IsMyself)]).Id]);
+                }
             });
         }
     }
@@ -63,7 +65,10 @@ internal sealed class ClusterDisturbances(ClusterWorld world)
     public void KillMaster() => WithMaster(master =>
     {
         if (!world.DataHosts.All(node => node.IsServing && world.Monitoring.InfoOf(node) is { IsAtWork: true }))
+        {
             return;
+        }
+
         master.HoldDown();
         master.Kill();
         world.Queue.AfterMs(DownMs, master.Release);
@@ -72,6 +77,8 @@ internal sealed class ClusterDisturbances(ClusterWorld world)
     private void WithMaster(Action<Host> act)
     {
         if (world.Monitoring.Masters.ToArray() is { Length: > 0 } masters)
+        {
             act(world.Random.Pick(masters));
+        }
     }
 }

@@ -26,7 +26,10 @@ internal sealed class SimulatedServer(ClusterWorld world, Host host, int port) :
         for (var endUs = world.Queue.NowUs + PatienceUs; !isDone();)
         {
             if (world.Queue.NowUs >= endUs)
+            {
                 return false;
+            }
+
             _hasNews = false;
             RunUntilNews(Math.Min(endUs, world.Queue.NowUs + (10 * PauseUs)));
         }
@@ -36,7 +39,9 @@ internal sealed class SimulatedServer(ClusterWorld world, Host host, int port) :
     public void Pause()
     {
         for (var endUs = world.Queue.NowUs + PauseUs; world.Queue.NowUs < endUs; _hasNews = false)
+        {
             RunUntilNews(endUs);
+        }
     }
 
     private void RunUntilNews(long endUs)

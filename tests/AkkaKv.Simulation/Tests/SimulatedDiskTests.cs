@@ -68,7 +68,9 @@ public sealed class SimulatedDiskTests
             var file = view.Open("/d/a", FileMode.Open, FileAccess.Write);
             file.SetLength(2);
             if (isSynced)
+            {
                 file.Sync();
+            }
         },
         view => view.ReadAllText("/d/a")));
 
@@ -191,7 +193,9 @@ public sealed class SimulatedDiskTests
         DurableFiles.Write(view, "/d/b", "1"u8);
         var backup = _disk.Snapshot();
         foreach (var path in new[] { "/d/a", "/d/b", "/d/c" })
+        {
             DurableFiles.Write(view, path, "22"u8);
+        }
 
         _disk.Restore(backup, path => path != "/d/b");
         _disk.PowerCut();

@@ -19,7 +19,9 @@ public sealed class ToolWorldTests
         Assert.True(outcome.Violation is null, outcome.Describe());
         Assert.Contains(job, outcome.Counts);
         if (isRepeated)
+        {
             Assert.Equal(outcome.Trace, ClusterRun.Run(seed).Trace);
+        }
     }
 
     [Fact]

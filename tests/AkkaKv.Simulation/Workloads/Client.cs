@@ -73,11 +73,18 @@ internal sealed class Client
         link.Send(greeting, Math.Min(_timeoutMs, 1000), (replies, _) =>
         {
             if (replies[^1] is not { IsError: false } || (asksForRole && replies[0] is not { Items: [{ Text: "master" }, ..] }))
+            {
                 Disconnect();
+            }
+
             if (IsConnected || attempts > 1)
+            {
                 Connect(attempts - 1, then);
+            }
             else
+            {
                 then(null);
+            }
         });
     }
 
@@ -90,15 +97,22 @@ internal sealed class Client
             return;
         }
         if (_context.Trace.IsDetailed)
+        {
             _context.Trace.Note(_name, $"sends to {link}: {string.Join(" | ", requests)}");
+        }
+
         link.Send([.. requests.SelectMany(request => request.Commands)], _timeoutMs + ExtraTimeoutMs, (replies, wasSent) =>
         {
             var answers = Judge(requests, replies, wasSent, link.ToString(), sentMs);
             var isMoved = _isDirect && FollowErrors(replies);
             if (isMoved && redirects > 0 && answers.All(answer => answer is { Outcome: Outcome.Refused, Request.FollowsWatch: false }))
+            {
                 Connect(MasterSearchMax, next => Send(next, requests, redirects - 1, done));
+            }
             else
+            {
                 done(answers);
+            }
         });
     }
 
@@ -112,7 +126,9 @@ internal sealed class Client
             answers[index] = new RequestResult(requests[index], outcome, own[^1], server, sentMs, _context.Queue.NowMs);
             _context.Count(answers[index]);
             if (_context.Trace.IsDetailed)
+            {
                 _context.Trace.Note(_name, answers[index].ToString());
+            }
         }
         return answers;
     }
@@ -129,7 +145,10 @@ internal sealed class Client
             return true;
         }
         if (replies.Any(reply => ReasonsToLeave.Any(reason => Replies.IsError(reply, reason))))
+        {
             Disconnect();
+        }
+
         return false;
     }
 }

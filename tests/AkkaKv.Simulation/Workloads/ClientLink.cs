@@ -30,7 +30,10 @@ internal sealed class ClientLink(IClientNetwork network, EventQueue queue, strin
     {
         var bytes = new ArrayBufferWriter<byte>();
         foreach (var command in commands)
+        {
             RequestWriter.Write(bytes, command);
+        }
+
         var pipeline = new Pipeline(new RespValue?[commands.Count], done);
         _waiting.Enqueue(pipeline);
         _socket ??= network.Connect(host, port, Receive, OnClosed);
@@ -38,7 +41,9 @@ internal sealed class ClientLink(IClientNetwork network, EventQueue queue, strin
         queue.AfterMs(timeoutMs, () =>
         {
             if (_waiting.Contains(pipeline))
+            {
                 Close();
+            }
         });
     }
 
@@ -63,7 +68,9 @@ internal sealed class ClientLink(IClientNetwork network, EventQueue queue, strin
         (_socket, _unread) = (null, []);
         _reader.Reset();
         while (_waiting.TryDequeue(out var pipeline))
+        {
             Finish(pipeline, wasConnected);
+        }
     }
 
     private void Finish(Pipeline pipeline, bool wasSent) => queue.After(0, () => pipeline.Done(pipeline.Replies, wasSent));
@@ -74,9 +81,15 @@ internal sealed class ClientLink(IClientNetwork network, EventQueue queue, strin
         var position = 0;
         ParseStatus status;
         while ((status = _reader.Read(bytes, ref position, out var reply)) == ParseStatus.Ok)
+        {
             Deliver(reply);
+        }
+
         if (status == ParseStatus.Error)
+        {
             throw new InvariantViolation("replies", $"{this} sent bytes that are not RESP: {_reader.ErrorMessage}");
+        }
+
         _unread = bytes[position..];
     }
 
@@ -86,7 +99,9 @@ internal sealed class ClientLink(IClientNetwork network, EventQueue queue, strin
         {
             pipeline.Replies[pipeline.Answered++] = reply;
             if (pipeline.Answered == pipeline.Replies.Length)
+            {
                 Finish(_waiting.Dequeue(), wasSent: true);
+            }
         }
         else if (Pushed is { } pushed)
         {

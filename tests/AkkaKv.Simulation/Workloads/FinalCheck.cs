@@ -20,17 +20,25 @@ internal sealed class FinalCheck(WorkloadContext context, SimulationRandom rando
     public void Start()
     {
         if (!context.IsIdle || context.Queue.NowMs <= context.ExpiriesEndMs)
+        {
             context.Queue.AfterMs(RetryMs, Start);
+        }
         else
+        {
             AwaitSteadySize(previous: -1, size => CountKeys(size, attempt: 1));
+        }
     }
 
     private void AwaitSteadySize(long previous, Action<long> then) => Ask(["DBSIZE"], answer =>
     {
         if (answer.Result.Integer == previous)
+        {
             then(previous);
+        }
         else
+        {
             context.Queue.AfterMs(SettleMs, () => AwaitSteadySize(answer.Result.Integer, then));
+        }
     });
 
     /// <summary>Comes before the reads, which would remove the expired keys that a node has failed to remove by itself.</summary>
@@ -45,7 +53,10 @@ internal sealed class FinalCheck(WorkloadContext context, SimulationRandom rando
         // Eviction and late writes change the number, too, and while slots move the shards are not counted at one moment.
         var hasRemovedKeys = after.Result.Integer == listed.Count && size > listed.Count && context.Target.Eviction == EvictionPolicy.NoEviction;
         if (attempt == CountAttemptsMax || (hasRemovedKeys && context.Target.KeepsAcknowledgedWrites))
+        {
             throw new InvariantViolation("scan", $"DBSIZE was {size} for {SettleMs} ms, but then SCAN listed {listed.Count} keys, and DBSIZE was {after.Result.Integer}");
+        }
+
         AwaitSteadySize(previous: -1, steady => CountKeys(steady, attempt + 1));
     }));
 
@@ -62,9 +73,13 @@ internal sealed class FinalCheck(WorkloadContext context, SimulationRandom rando
             foreach (var (entry, answer) in batch.Zip(answers))
             {
                 if (answer.Outcome == Outcome.Executed)
+                {
                     entry.Keys.CheckFinal(answer);
+                }
                 else
+                {
                     reads.Enqueue(entry);
+                }
             }
             context.Queue.AfterMs(answers.All(answer => answer.Outcome == Outcome.Executed) ? 0 : RetryMs, () => ReadBack(reads));
         });
@@ -78,11 +93,16 @@ internal sealed class FinalCheck(WorkloadContext context, SimulationRandom rando
             {
                 var isListed = listed.Remove(key);
                 if (!keys.AllowsScan(key, isListed))
+                {
                     throw new InvariantViolation("scan", isListed ? $"{key}: SCAN lists it, but it cannot exist" : $"{key}: SCAN does not list it, but it must exist");
+                }
             }
         }
         if (listed.FirstOrDefault(key => key.StartsWith(WorkloadContext.KeyPrefix, StringComparison.Ordinal)) is { } stray)
+        {
             throw new InvariantViolation("scan", $"{stray}: SCAN lists it, but no client wrote it");
+        }
+
         _client.Disconnect();
         done();
     }
@@ -91,16 +111,24 @@ internal sealed class FinalCheck(WorkloadContext context, SimulationRandom rando
     {
         listed.UnionWith(answer.Result[1].Items.Select(key => key.Text));
         if (answer.Result[0].Text == "0")
+        {
             then(listed);
+        }
         else
+        {
             Scan(answer.Result[0].Text, listed, then);
+        }
     });
 
     private void Ask(string[] command, Action<RequestResult> then) => _client.Send(Request.Read(command), answer =>
     {
         if (answer.Outcome == Outcome.Executed)
+        {
             then(answer);
+        }
         else
+        {
             context.Queue.AfterMs(RetryMs, () => Ask(command, then));
+        }
     });
 }

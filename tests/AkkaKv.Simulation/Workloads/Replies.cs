@@ -18,14 +18,26 @@ internal static class Replies
     {
         var last = replies[^1];
         if (request.Name != "EXEC")
+        {
             return Judge(last, isDirect);
+        }
+
         var queued = replies[(Array.FindIndex(request.Commands, command => command[0] == "MULTI") + 1)..^1];
         if (queued.FirstOrDefault(reply => reply is { IsError: false, Text: not "QUEUED" }) is { } result)
+        {
             throw new InvariantViolation("transactions", $"{request}: a command was executed outside of its transaction and answered {Show(result)}");
+        }
+
         if (last is { IsNull: true } && (request.FollowsWatch || request.Commands[0][0] == "WATCH"))
+        {
             return Outcome.Refused;
+        }
+
         if (IsError(last, "ERR EXEC without MULTI") && replies[..^1].All(reply => Judge(reply, isDirect) == Outcome.Refused))
+        {
             return Outcome.Refused;
+        }
+
         return Judge(last, isDirect);
     }
 
@@ -53,13 +65,20 @@ internal static class Replies
     private static Outcome Judge(RespValue? reply, bool isDirect)
     {
         if (reply is null || IsError(reply, "UNKNOWNOUTCOME ") || IsError(reply, "MISCONF The command was executed"))
+        {
             return Outcome.Unknown;
+        }
 
         // Each script of the workloads uses one slot, so it is its first command that fails.
         if (IsError(reply, "ERR Script attempted to access a non local key") || IsError(reply, "ERR Script attempted to access an undeclared key"))
+        {
             return Outcome.Refused;
+        }
+
         if (!reply.IsError || !(IsRefusal(reply.Text) || (isDirect && IsError(reply, "MOVED "))))
+        {
             return Outcome.Executed;
+        }
 
         // A script keeps what it wrote before one of its commands was refused.
         return reply.Text.Contains(" script: ", StringComparison.Ordinal) ? Outcome.Unknown : Outcome.Refused;
@@ -68,11 +87,16 @@ internal static class Replies
     private static bool AreEqual(RespValue left, RespValue right)
     {
         if (left.Kind != right.Kind || left.Integer != right.Integer || left.Items.Count != right.Items.Count || !left.Bytes.AsSpan().SequenceEqual(right.Bytes))
+        {
             return false;
+        }
+
         for (var index = 0; index < left.Items.Count; index++)
         {
             if (!AreEqual(left[index], right[index]))
+            {
                 return false;
+            }
         }
         return true;
     }

@@ -39,9 +39,15 @@ internal sealed class Workload(WorkloadOptions options, WorkloadTarget target, I
     public void Start()
     {
         foreach (var kind in options.Kinds)
+        {
             Start(kind, random.Fork(), Math.Max(1, 1000L * options.Kinds.Count / options.RequestsPerSecond));
+        }
+
         if (options.HasNewerCommands)
+        {
             new IdempotentProducer(_context, random.Fork()).Start(ProducerPauseMs);
+        }
+
         foreach (var kind in options.ModuleKinds)
         {
             var client = new SequentialClient(_context, _reference, random.Fork(), kind.ToString().ToLowerInvariant(), ModuleShapes.Of(kind)) { GroupLengthMax = 80 };
@@ -49,7 +55,9 @@ internal sealed class Workload(WorkloadOptions options, WorkloadTarget target, I
             client.Start(ModulePauseMs);
         }
         if (options.HasSearch)
+        {
             StartSearch(random.Fork());
+        }
     }
 
     /// <summary>Whether a key is written once, and then neither deleted nor due to expire.</summary>
@@ -106,11 +114,17 @@ internal sealed class Workload(WorkloadOptions options, WorkloadTarget target, I
             case WorkloadKind.KeyExpiry or WorkloadKind.FieldExpiry:
                 // Several sessions at a time, so that a slot move is likely to meet one. The last client's keys all expire.
                 for (var index = 0; index < 4; index++)
+                {
                     new SessionClient(_context, chance, isField: kind == WorkloadKind.FieldExpiry) { Renews = index < 3 }.Start(chance.Pick(150, 300, 500));
+                }
+
                 break;
             case WorkloadKind.RetriedTransactions:
                 for (var index = 0; index < 2; index++)
+                {
                     new RetryingClient(_context, _reference, chance).Start(2 * pauseMs);
+                }
+
                 break;
             case WorkloadKind.Queue:
                 new JobQueue(_context, chance).Start(pauseMs);
@@ -123,9 +137,15 @@ internal sealed class Workload(WorkloadOptions options, WorkloadTarget target, I
                 break;
             default:
                 if (kind == WorkloadKind.Scripts)
+                {
                     ScriptLibrary.Start(_context, _reference, chance);
+                }
+
                 for (var index = 0; index < 2; index++)
+                {
                     new SequentialClient(_context, _reference, chance, kind.ToString().ToLowerInvariant(), ShapesOf(kind)).Start((long)(2 * pauseMs * (1 + options.PipelineShare)));
+                }
+
                 break;
         }
     }
@@ -143,7 +163,10 @@ internal sealed class Workload(WorkloadOptions options, WorkloadTarget target, I
         writer.Writing += write => _coldKeys.Add(write.Commands[0][1]);
         writer.Start(400);
         if (!hasSubscriber)
+        {
             return;
+        }
+
         var subscriber = new EventSubscriber(_context, chance);
         writer.Writing += subscriber.Expect;
         subscriber.Start();

@@ -67,16 +67,23 @@ internal sealed class WorkloadContext(WorkloadOptions options, WorkloadTarget ta
     public void Count(RequestResult answer)
     {
         if (answer is { Request.IsWrite: true, Outcome: Outcome.Executed })
+        {
             (Acknowledged, LastAcknowledgedMs) = (Acknowledged + 1, answer.EndedMs);
+        }
         else if (answer is { Request.IsWrite: true, Outcome: Outcome.Unknown })
+        {
             Unknown++;
+        }
     }
 
     /// <summary>Runs one turn after the other until the workload stops. A turn calls its argument when it is over.</summary>
     public void Repeat(Func<long> pauseMs, Action<Action> turn) => Queue.AfterMs(pauseMs(), () =>
     {
         if (IsStopped)
+        {
             return;
+        }
+
         _turnsRunning++;
         turn(() =>
         {

@@ -64,7 +64,9 @@ public sealed class AuthorityRotationTests
         }
 
         for (var round = 0; round < 2; round++)
+        {
             Assert.True(await CanTalkAsync(process.Tls, process.Tls, isClusterLink, alwaysResumes: true).WaitAsync(Deadline), $"an application of the same issuer, round {round}");
+        }
     }
 
     private static async Task<bool> CanTalkAsync(TlsContext client, TlsContext server, bool isClusterLink, bool alwaysResumes = false)
@@ -79,7 +81,10 @@ public sealed class AuthorityRotationTests
         async Task<Stream> ConnectAsync(Stream plain)
         {
             if (isClusterLink)
+            {
                 return await NodeTls.ConnectAsync(plain, client, default);
+            }
+
             var stream = new TlsStream(plain);
             var options = client.ClientOptions("localhost");
             options.AllowTlsResume |= alwaysResumes;
@@ -90,7 +95,10 @@ public sealed class AuthorityRotationTests
         async Task<Stream> AcceptAsync(Stream plain)
         {
             if (isClusterLink)
+            {
                 return await NodeTls.AcceptAsync(plain, server, default) is (var accepted, null) ? accepted : throw new AuthenticationException();
+            }
+
             var stream = new TlsStream(plain);
             await stream.AuthenticateAsServerAsync(server.ServerOptions());
             return stream;

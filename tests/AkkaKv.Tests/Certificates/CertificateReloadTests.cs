@@ -141,7 +141,10 @@ public sealed class CertificateReloadTests : IDisposable
         Assert.Empty(_process.Lines);
 
         for (var hour = -hoursLeft; hour < 12; hour++)
+        {
             expiry.Warn(end.AddHours(hour));
+        }
+
         Assert.Equal(warnings, _process.Lines.Count(line => line.Contains("'CN=short' expires at")));
         Assert.Single(_process.Lines, line => line.Contains("expired at"));
     }

@@ -55,7 +55,9 @@ internal sealed class WatchedCertificates : ILog, IDisposable
     {
         _machine.MonotonicMs += (long)after.TotalMilliseconds;
         for (var second = 0; second < 6; second++, _machine.MonotonicMs += 1000)
+        {
             _machine.Step("file watcher");
+        }
     }
 
     public void Debug(string format, params object?[] arguments) => Info(format, arguments);

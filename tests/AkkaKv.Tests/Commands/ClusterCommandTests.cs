@@ -59,9 +59,14 @@ public sealed class ClusterCommandTests : IDisposable
         Assert.Empty(_node.Client.DoMany("SET", "hello", "2"));
 
         if (isNamed)
+        {
             _node.Engine.Slots.Learn(_node.Engine.Cluster!.View.With(new Shard("a", 1, Other, [Self])), 0, _node.NowMs);
+        }
         else
+        {
             _node.Advance(2_000);
+        }
+
         Assert.Equal(["(error) MOVED 866 10.0.0.1:7004"], _node.Client.ReceivedText());
         Assert.Null(_node.Client.CloseReason);
 
@@ -138,7 +143,10 @@ public sealed class ClusterCommandTests : IDisposable
         Assert.True(_node.Engine.Slots.TryBeginSurvey());
         Assert.Null(_node.Engine.Slots.Choose(0.4, new LoadWeights(0, 1, 0)));
         foreach (string key in (string[])["bar", "bar", "hello", "hello", "hello"])
+        {
             _node.Do("STRLEN", key);
+        }
+
         _node.Advance(100);
 
         Assert.Equal([new SlotRange(3300, 5460)], _node.Engine.Slots.Choose(0.4, new LoadWeights(0, 1, 0)));

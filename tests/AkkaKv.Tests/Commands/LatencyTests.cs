@@ -14,7 +14,10 @@ public sealed class LatencyTests : IDisposable
     {
         var histogram = new LatencyHistogram();
         for (var microseconds = 1; microseconds <= 1000; microseconds++)
+        {
             histogram.Record(microseconds * 1000);
+        }
+
         Assert.Equal(1000, histogram.Count);
         Assert.InRange(histogram.PercentileMicroseconds(50), 500, 532);
         Assert.InRange(histogram.PercentileMicroseconds(99), 990, 1053);
@@ -27,7 +30,10 @@ public sealed class LatencyTests : IDisposable
     {
         var histogram = new LatencyHistogram();
         foreach (var nanoseconds in new long[] { 1, 900, 1_500, 30_000, 500_000, 5_000_000_000 })
+        {
             histogram.Record(nanoseconds);
+        }
+
         Assert.Equal([(1, 2), (2, 3), (33, 4), (528, 5), (1082130, 6)], histogram.Cumulative());
     }
 

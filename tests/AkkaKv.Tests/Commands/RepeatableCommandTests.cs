@@ -15,7 +15,10 @@ public sealed class RepeatableCommandTests
         CommandSample sample = ServedCommandSamples.All.Single(sample => sample.Row == name);
         using var node = new TestNode();
         foreach (string line in sample.Preparation)
+        {
             node.Line(line);
+        }
+
         node.Line(sample.Request);
         string after = node.Line("DEBUG DIGEST");
         node.Line(sample.Request);
@@ -57,7 +60,10 @@ public sealed class RepeatableCommandTests
         using var node = new TestNode();
         TestClient client = node.Connect();
         foreach (string request in requests.Split(';'))
+        {
             client.DoMany(request.Split(' '));
+        }
+
         Assert.Equal(isRepeatable, client.Session.Effects != RequestEffects.Unrepeatable);
     }
 

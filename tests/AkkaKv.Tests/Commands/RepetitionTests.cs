@@ -13,7 +13,10 @@ public sealed class RepetitionTests
         using var node = new TestNode();
         node.Line(fill);
         foreach (var count in new[] { "-16777217", "-4611686018427387904", "-9223372036854775807" })
+        {
             Assert.Equal("(error) ERR value is out of range, value must between -16777216 and 9223372036854775807", node.Line($"{draw} {count}"));
+        }
+
         Assert.Equal(3, node.Do([.. draw.Split(' '), "-3"]).Items!.Count);
     }
 }

@@ -66,7 +66,10 @@ public sealed class SharedScriptsTests : IDisposable
     public void A_program_that_makes_a_new_script_for_each_call_does_not_fill_the_stream()
     {
         for (var i = 0; i < 1_500; i++)
+        {
             _routed.DoMany("EVAL", $"return {i}", "0");
+        }
+
         Assert.Equal(1_000, _node.Replication.TakePropagated().Count());
 
         // The script is replicated once it is called by its digest.

@@ -71,9 +71,13 @@ public sealed class LateDiskTests : IMailbox
     void IMailbox.Post(object message)
     {
         if (message is LeaseGrant grant)
+        {
             _grants.Add(grant);
+        }
         else if (message is PersistState write)
+        {
             _writes.Enqueue(write);
+        }
     }
 
     private void Ask(LeaseRequest request) => _driver.OnLeaseMessage(new LeaseMessageForwarded(request, this));
@@ -81,7 +85,9 @@ public sealed class LateDiskTests : IMailbox
     private void FinishWrites()
     {
         while (_writes.TryDequeue(out var write))
+        {
             _driver.OnPersisted(new StatePersisted(write.Ticket));
+        }
     }
 
     /// <summary>A network that never connects, and timers that never fire.</summary>

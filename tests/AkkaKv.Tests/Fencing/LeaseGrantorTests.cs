@@ -194,7 +194,10 @@ public class LeaseGrantorTests
         Assert.Empty(Grants(probe));
 
         while (probe.Now < 5_000)
+        {
             probe.Pass(500).Pong();
+        }
+
         Lead(probe, "s2", epoch: 1, successor: Replica);
         Ask(probe, "b", Replica);
         Assert.Equal("b", Assert.Single(Grants(probe)).RunId);
@@ -236,7 +239,10 @@ public class LeaseGrantorTests
         Assert.Empty(Grants(again));
 
         while (again.Now < 6_000)
+        {
             again.Pass(500).Pong();
+        }
+
         Ask(again, "b", Replica);
         Assert.Equal("b", Assert.Single(Grants(again)).RunId);
         Assert.False(again.Effects.OfType<Persist>().Last().State.HasPromisedElsewhere);

@@ -38,7 +38,9 @@ public sealed class LeaseMessageSerializerTests : IDisposable
     {
         var bytes = _serializer.ToBinary(message);
         for (var length = 0; length < bytes.Length; length++)
+        {
             Assert.ThrowsAny<IOException>(() => _serializer.FromBinary(bytes[..length], _serializer.Manifest(message)));
+        }
     }
 
     [Theory]

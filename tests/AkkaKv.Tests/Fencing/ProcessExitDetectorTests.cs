@@ -77,7 +77,9 @@ public sealed class ProcessExitDetectorTests : IBeacons
     public void Renewals_cost_no_probe()
     {
         for (var renewal = 0; renewal < 5; renewal++)
+        {
             _probe.Feed(new LeaseMessageArrived(Request)).Pass(100).Pong();
+        }
 
         Assert.Equal(1, _probes);
     }

@@ -53,7 +53,10 @@ public class WriteLeaseTests
     public void With_shards_a_majority_promises_itself_once_more_before_the_first_write()
     {
         foreach (var sentinel in (string[])["s1", "s2"])
+        {
             _lease.OnGrant(new LeaseGrant("mymaster", "run", 1, 0, sentinel, 1_000, 2) { SlotMap = 4 }, 5);
+        }
+
         Assert.True(_lease.HeldUntil < 5);
 
         // The master asks again at once, and so learns of a slot map that was made meanwhile.

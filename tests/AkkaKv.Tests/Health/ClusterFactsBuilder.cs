@@ -16,7 +16,10 @@ internal sealed class ClusterFactsBuilder
     public ClusterFactsBuilder()
     {
         foreach (var i in Three)
+        {
             Info(i, $"availability_zone:z{i}|loading:0|used_memory:1000|maxmemory:0|maxmemory_policy:noeviction|db0:keys=7,expires=0|role:slave|master_link_status:up").Standing(i, "whole=1");
+        }
+
         Info(0, "role:master|write_lease:held|quorum_serving:1|quorum_nodes_present:3/3");
     }
 

@@ -14,7 +14,9 @@ public sealed class CompactionTests(ITestOutputHelper output)
         for (var pass = 0; pass < passes; pass++)
         {
             for (var budget = 100; !store[0].Compact(ref budget); budget = 100)
+            {
                 Assert.InRange(budget, -200, 0);
+            }
         }
     }
 
@@ -27,12 +29,17 @@ public sealed class CompactionTests(ITestOutputHelper output)
         using var store = new Store(1, hashSeed: 0x5EED);
         var random = new Random(5);
         for (var i = 0; i < 200_000; i++)
+        {
             store[0].SetString(Numbered(i), new byte[random.Next(20, 200)], i % 4 == 0 ? i + 1 : Database.NoExpiry);
+        }
+
         var full = store.DescribeMemory().Active;
         for (var i = 0; i < 200_000; i++)
         {
             if (random.Next(oneStaysOf) != 0)
+            {
                 store[0].Remove(Numbered(i));
+            }
         }
 
         var (sparse, before) = (store.DescribeMemory().Active, Fragmentation(store));
@@ -52,12 +59,17 @@ public sealed class CompactionTests(ITestOutputHelper output)
         using var store = new Store(1, 7, guarded: true);
         var random = new Random(6);
         for (var i = 0; i < 5000; i++)
+        {
             store[0].SetString(Numbered(i), Bytes(i, random.Next(100, 107)), i % 3 == 0 ? 100_000 + i : Database.NoExpiry).AccessClock = (uint)i;
+        }
+
         var lengths = Enumerable.Range(0, 5000).Select(i => store[0].Find(Numbered(i)).StringValue.Length).ToArray();
         for (var i = 0; i < 5000; i++)
         {
             if (i % 10 != 3)
+            {
                 store[0].Remove(Numbered(i));
+            }
         }
 
         Compact(store, 3);
@@ -74,7 +86,10 @@ public sealed class CompactionTests(ITestOutputHelper output)
         store[0].ExpireSome(200_000, int.MaxValue, ref expired, static (ref int count, Entry entry) => count++);
         Assert.Equal(store[0].ExpiringCount, expired);
         for (var i = 3; i < 5000; i += 10)
+        {
             Assert.True(store[0].Remove(Numbered(i)));
+        }
+
         Assert.Equal(0, store.UsedMemory);
     }
 
@@ -83,7 +98,10 @@ public sealed class CompactionTests(ITestOutputHelper output)
     {
         using var store = new Store(1, hashSeed: 0x5EED);
         for (var i = 0; i < 20_000; i++)
+        {
             store[0].SetString(Numbered(i), new byte[50], Database.NoExpiry);
+        }
+
         Compact(store, 2);
         Assert.InRange(store[0].CompactionMoves, 0, 700);
     }
@@ -93,7 +111,10 @@ public sealed class CompactionTests(ITestOutputHelper output)
     {
         using var store = new Store(1, 7, guarded: true);
         for (var i = 0; i < 5000; i++)
+        {
             store[0].SetString(Numbered(i), new byte[50], Database.NoExpiry);
+        }
+
         var budget = 100;
         Assert.False(store[0].Compact(ref budget));
         store.Clear();

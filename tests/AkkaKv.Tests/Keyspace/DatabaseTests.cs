@@ -179,7 +179,10 @@ public sealed class DatabaseTests : IDisposable
         {
             ReadOnlySpan<byte> value = _database.ResizeString("key"u8, length);
             if (!value.Overlaps(last))
+            {
                 moves++;
+            }
+
             last = value;
         }
 

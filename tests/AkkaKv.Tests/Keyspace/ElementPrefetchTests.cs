@@ -29,7 +29,10 @@ public sealed class ElementPrefetchTests : IDisposable
         set.Add("a"u8);
         Assert.False(ElementPrefetch.IsWorthwhile(_database.Find("set"u8)));
         for (var i = 0; i < Elements; i++)
+        {
             set.Add(Name(i));
+        }
+
         Assert.True(ElementPrefetch.IsWorthwhile(_database.Find("set"u8)));
     }
 
@@ -57,7 +60,10 @@ public sealed class ElementPrefetchTests : IDisposable
         {
             var entry = _database.Find("set"u8);
             if (_database.ReadSet(entry).IsCompact)
+            {
                 return;
+            }
+
             Assert.True(prefetch.TryAdd(_database, entry, Name(i)));
             Assert.True(prefetch.TryAdd(_database, entry, Name(-i - 1)));
             prefetch.Load(_database, entry);
@@ -72,7 +78,10 @@ public sealed class ElementPrefetchTests : IDisposable
     {
         var sorted = _database.CreateSortedSet("zset"u8);
         for (var i = 0; i < Elements; i++)
+        {
             sorted.Add(Name(i), i / 7);
+        }
+
         for (var left = Elements; left > 1; left--)
         {
             var entry = _database.Find("zset"u8);
@@ -88,11 +97,17 @@ public sealed class ElementPrefetchTests : IDisposable
     {
         var set = _database.CreateSet("set"u8);
         for (var i = 0; i < Elements; i++)
+        {
             set.Add(Name(i));
+        }
+
         var entry = _database.Find("set"u8);
         var prefetch = new ElementPrefetch();
         for (var i = 0; i < ElementPrefetch.ElementsMax; i++)
+        {
             Assert.True(prefetch.TryAdd(_database, entry, Name(i)));
+        }
+
         Assert.False(prefetch.TryAdd(_database, entry, Name(0)));
         prefetch.Load(_database, entry);
         Assert.True(prefetch.TryAdd(_database, entry, Name(0)));

@@ -32,7 +32,9 @@ public sealed unsafe class EntryLayoutTests
         foreach (var keyLength in (int[])[0, 1, 16, 235, 236, 237, 247, 248, 249, 255, 256, 257, SizeClasses.MaxSize - 30, 9000])
         {
             foreach (var valueLength in Enumerable.Range(0, 280).Concat(Enumerable.Range(SizeClasses.MaxSize - 50, 55)))
+            {
                 FillAndCheck(heap, Bytes.AsSpan(7, keyLength), valueLength, expires);
+            }
         }
 
         Assert.Equal(0, heap.UsedBytes);
@@ -89,7 +91,9 @@ public sealed unsafe class EntryLayoutTests
         entry.AccessClock = uint.MaxValue;
         entry.SnapshotMarks = byte.MaxValue;
         if (expires)
+        {
             (entry.ExpireAtMs, entry.ExpiryPosition) = (long.MaxValue, uint.MaxValue);
+        }
 
         Assert.True(entry.Key.SequenceEqual(key) && entry.Value.SequenceEqual(Bytes.AsSpan(0, capacity)));
         Assert.True(entry is { Type: DataType.String, AccessClock: 0xFFFFFF, SnapshotMarks: byte.MaxValue });

@@ -19,7 +19,9 @@ public sealed class ExpiryTests : IDisposable
     public void Exactly_the_expired_keys_are_found_among_many_that_are_not()
     {
         for (var i = 0; i < 20_000; i++)
+        {
             _database.SetString(Numbered(i), "v"u8, i % 2 == 0 ? Database.NoExpiry : 1000 + (i * 7919 % 20_000));
+        }
 
         var expected = Enumerable.Range(0, 20_000).Where(i => i % 2 == 1 && 1000 + (i * 7919 % 20_000) < 5000).Select(i => Text(Numbered(i)));
         Assert.Equal(expected.Order(), Expired(5000, int.MaxValue).Order());
@@ -30,11 +32,16 @@ public sealed class ExpiryTests : IDisposable
     public void A_bounded_search_finds_all_in_several_calls_when_the_visitor_removes_them()
     {
         for (var i = 0; i < 5000; i++)
+        {
             _database.SetString(Numbered(i), "v"u8, 100 + i);
+        }
 
         var calls = 0;
         while (RemoveExpired(4000, 64) > 0)
+        {
             calls++;
+        }
+
         Assert.Equal((3900 + 63) / 64, calls);
         Assert.Equal(1100, _database.Count);
         Assert.Equal(1100, _database.ExpiringCount);
@@ -45,7 +52,10 @@ public sealed class ExpiryTests : IDisposable
     public void Keys_that_the_visitor_leaves_are_visited_again()
     {
         for (var i = 0; i < 100; i++)
+        {
             _database.SetString(Numbered(i), "v"u8, 5);
+        }
+
         Assert.Equal(10, Expired(6, 10).Distinct().Count());
         Assert.Equal(100, Expired(6, 1000).Distinct().Count());
         Assert.Empty(Expired(5, 1000));
@@ -63,13 +73,23 @@ public sealed class ExpiryTests : IDisposable
             var number = random.Next(6000);
             long expireAtMs = random.Next(3) == 0 ? Database.NoExpiry : random.Next(1_000_000);
             if (random.Next(2) == 0)
+            {
                 _database.SetString(Numbered(number), "v"u8, expireAtMs);
+            }
             else if (!_database.SetExpiry(Numbered(number), expireAtMs))
+            {
                 continue;
+            }
+
             if (expireAtMs == Database.NoExpiry)
+            {
                 model.Remove(number);
+            }
             else
+            {
                 model[number] = expireAtMs;
+            }
+
             Assert.Equal(model.Count, _database.ExpiringCount);
         }
 
@@ -77,9 +97,13 @@ public sealed class ExpiryTests : IDisposable
         {
             Assert.Equal(expireAtMs, _database.NextExpireAtMs);
             if (number % 2 == 0)
+            {
                 Assert.True(_database.Remove(Numbered(number)));
+            }
             else
+            {
                 Assert.True(_database.SetExpiry(Numbered(number), Database.NoExpiry));
+            }
         }
 
         Assert.Equal(0, _database.ExpiringCount);
@@ -98,7 +122,10 @@ public sealed class ExpiryTests : IDisposable
     public void A_random_expiring_key_is_each_equally_likely()
     {
         for (var i = 0; i < 100; i++)
+        {
             _database.SetString(Numbered(i), "v"u8, i % 4 == 0 ? i + 1 : Database.NoExpiry);
+        }
+
         var random = new Random(5);
         var counts = new Dictionary<string, int>();
         for (var i = 0; i < 25_000; i++)

@@ -81,7 +81,10 @@ public sealed unsafe class GradualGrowthTests : IDisposable
         do
         {
             if (steps % 512 == 0)
+            {
                 SetCount(steps % 1024 == 0 ? random.Next(Buckets * 7, Buckets * 9) : random.Next(staying, Buckets * 5));
+            }
+
             steps++;
             cursor = _database.Scan(cursor, ref seen, static (ref int[] counts, Entry entry) => counts[BitConverter.ToInt32(entry.Key)]++);
         }
@@ -126,7 +129,10 @@ public sealed unsafe class GradualGrowthTests : IDisposable
         _memory.Limit = long.MaxValue;
         Assert.True(Root.Main.Find(Root.MovedBuckets - 1) != null, "The merge failed before it had copied anything.");
         while (removed > 0)
+        {
             _database.SetString(BitConverter.GetBytes(--removed * 10), [], Database.NoExpiry);
+        }
+
         AssertHasAll();
 
         SetCount(Buckets * 4);
@@ -137,22 +143,32 @@ public sealed unsafe class GradualGrowthTests : IDisposable
     private void UseUpMemory()
     {
         while (true)
+        {
             _database.Contents.Heap.Allocate(Bucket.Size, out _);
+        }
     }
 
     private void SetCount(int count)
     {
         while (_database.Count < count)
+        {
             _database.SetString(BitConverter.GetBytes((int)_database.Count), [], Database.NoExpiry);
+        }
+
         while (_database.Count > count)
+        {
             Assert.True(_database.Remove(BitConverter.GetBytes((int)_database.Count - 1)));
+        }
     }
 
     private void AssertHasAll()
     {
         var walked = 0;
         for (var entries = _database.Contents.Entries; entries.MoveNext(); walked++)
+        {
             Assert.True(_database.Find(BitConverter.GetBytes(walked)).Exists);
+        }
+
         Assert.Equal(_database.Count, walked);
     }
 }

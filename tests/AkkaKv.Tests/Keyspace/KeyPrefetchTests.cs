@@ -24,7 +24,9 @@ public sealed class KeyPrefetchTests
 
         Assert.Equal(keys, database.Count);
         for (var i = 0; i < keys; i++)
+        {
             Assert.True(database.Find(Key(i)).StringValue.SequenceEqual(Key(i)));
+        }
     }
 
     [Fact]
@@ -33,7 +35,10 @@ public sealed class KeyPrefetchTests
         using var store = new Store(1, hashSeed: 0x5EED);
         var prefetch = new KeyPrefetch();
         for (var i = 0; i < KeyPrefetch.KeysMax; i++)
+        {
             Assert.True(prefetch.TryAdd(store[0], Key(i)));
+        }
+
         Assert.False(prefetch.TryAdd(store[0], Key(0)));
         prefetch.Load(store[0]);
         Assert.True(prefetch.TryAdd(store[0], Key(0)));

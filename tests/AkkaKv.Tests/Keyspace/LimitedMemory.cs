@@ -45,7 +45,10 @@ internal sealed unsafe class LimitedMemory : MemorySource
     {
         var old = _blocks[(nint)block];
         if (size > old)
+        {
             Check(size - old);
+        }
+
         GiveBack(block);
         return Take((byte*)NativeMemory.Realloc(block, size), size, zeroed: false);
     }
@@ -63,7 +66,10 @@ internal sealed unsafe class LimitedMemory : MemorySource
     private nuint Check(nuint size)
     {
         if (Taken + (long)size <= Limit)
+        {
             return size;
+        }
+
         Refusals++;
         throw new OutOfMemoryException("The test allows no more.");
     }
@@ -71,7 +77,10 @@ internal sealed unsafe class LimitedMemory : MemorySource
     private byte* Take(byte* block, nuint size, bool zeroed)
     {
         if (zeroed)
+        {
             NativeMemory.Clear(block, size);
+        }
+
         lock (_blocks)
         {
             _blocks.Add((nint)block, size);

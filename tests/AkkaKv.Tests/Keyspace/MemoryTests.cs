@@ -13,11 +13,17 @@ public sealed unsafe class MemoryTests
         for (var round = 0; round < 3; round++)
         {
             for (var i = 0; i < 100_000; i++)
+            {
                 store[0].SetString(Numbered(i), new byte[i % 1000 == 0 ? 30_000 : i % 200], i % 3 == 0 ? i : Database.NoExpiry);
+            }
+
             Assert.InRange(store.UsedMemory, 100_000 * 100, 100_000 * 300);
             Assert.InRange(store.ReservedMemory, store.UsedMemory, store.UsedMemory * 13 / 10);
             for (var i = 0; i < 100_000; i++)
+            {
                 Assert.True(store[0].Remove(Numbered((i * 7919) % 100_000)));
+            }
+
             Assert.Equal(0, store.UsedMemory);
             Assert.InRange(store.ReservedMemory, 0, 2 * 1024 * 1024);
         }
@@ -31,9 +37,15 @@ public sealed unsafe class MemoryTests
         using (var store = new Store(1, hashSeed: 1, guarded: false, source, freesElsewhere: free.Add))
         {
             for (var i = 0; i < 100_000; i++)
+            {
                 store[0].SetString(Numbered(i), new byte[100], Database.NoExpiry);
+            }
+
             for (var i = 0; i < 100_000; i++)
+            {
                 store[0].Remove(Numbered(i));
+            }
+
             Assert.InRange(free.Sum(memory => memory.Bytes), 10_000_000, source.Taken);
             Assert.InRange(store.ReservedMemory, 0, 2 * 1024 * 1024);
         }
@@ -55,7 +67,9 @@ public sealed unsafe class MemoryTests
         {
             store[0].SetString(Numbered(i), value, Database.NoExpiry);
             if (i > 20_000)
+            {
                 worst = Math.Max(worst, store.UsedMemory / (i + 1.0));
+            }
         }
 
         Assert.InRange(worst, 88, 110);
@@ -67,7 +81,10 @@ public sealed unsafe class MemoryTests
         using var store = new Store(1, hashSeed: 0x5EED);
         var sum = 0L;
         for (var i = 0; i < 20_000; i++)
+        {
             sum += store[0].SetString(Numbered(i), new byte[i % 500 == 0 ? 50_000 : i % 300], i).MemoryUsage;
+        }
+
         Assert.InRange(store.UsedMemory, sum, sum + (sum / 20));
     }
 
@@ -134,7 +151,9 @@ public sealed unsafe class MemoryTests
     {
         using var heap = new NativeHeap();
         for (var i = 0; i < 3000; i++)
+        {
             Assert.Equal(0, (nint)heap.Allocate(64, out _) % 64);
+        }
     }
 
     [Fact]
@@ -184,7 +203,10 @@ public sealed unsafe class MemoryTests
 
         Assert.Equal(16 * 2 * 1024 * 1024, pages.ReservedBytes);
         foreach (var page in taken)
+        {
             pages.Return((byte*)page);
+        }
+
         Assert.Equal(2 * 1024 * 1024, pages.ReservedBytes);
     }
 }

@@ -32,26 +32,35 @@ internal sealed class ModelledStore(int seed, int keyCount) : IDisposable
         {
             Step(_random.Next(3));
             if (i % (operations / 20) == 0)
+            {
                 CheckAll();
+            }
         }
 
         CheckAll();
         foreach (var (index, model) in Models.Index())
         {
             foreach (var key in model.Keys)
+            {
                 Assert.True(Store[index].Remove(Bytes(key)));
+            }
         }
 
         Assert.Equal(0, Store.UsedMemory);
         foreach (var model in Models)
+        {
             model.Clear();
+        }
     }
 
     /// <summary>Adds many keys and removes most of them.</summary>
     public void FillAndDrain()
     {
         for (var i = 0; i < keyCount; i++)
+        {
             Set(0, RandomKey(), RandomValue(40), RandomExpiry());
+        }
+
         CheckAll();
         foreach (var key in Models[0].Keys.ToArray())
         {
@@ -67,7 +76,9 @@ internal sealed class ModelledStore(int seed, int keyCount) : IDisposable
     public void CheckAll()
     {
         for (var index = 0; index < Models.Length; index++)
+        {
             Check(Store[index], Models[index]);
+        }
     }
 
     /// <summary>One random operation on a database.</summary>
@@ -90,7 +101,10 @@ internal sealed class ModelledStore(int seed, int keyCount) : IDisposable
                 var expireAtMs = RandomExpiry();
                 Assert.Equal(model.ContainsKey(key), database.SetExpiry(Bytes(key), expireAtMs));
                 if (model.TryGetValue(key, out var found))
+                {
                     model[key] = found with { ExpireAtMs = expireAtMs };
+                }
+
                 break;
             case 13:
                 Rename(database, model, key, RandomKey());
@@ -142,7 +156,9 @@ internal sealed class ModelledStore(int seed, int keyCount) : IDisposable
     {
         Assert.Equal(model.ContainsKey(from), database.Rename(Bytes(from), Bytes(to)));
         if (model.Remove(from, out var value))
+        {
             model[to] = value;
+        }
     }
 
     private void Move(int index, string key, int target)
@@ -150,7 +166,9 @@ internal sealed class ModelledStore(int seed, int keyCount) : IDisposable
         var possible = Models[index].ContainsKey(key) && !Models[target].ContainsKey(key);
         Assert.Equal(possible, Store[index].MoveTo(Bytes(key), Store[target]));
         if (possible && Models[index].Remove(key, out var value))
+        {
             Models[target][key] = value;
+        }
     }
 
     private void Expire(Database database, Dictionary<string, ModelledValue> model)
@@ -174,7 +192,9 @@ internal sealed class ModelledStore(int seed, int keyCount) : IDisposable
         var earliest = model.Values.Where(value => value.ExpireAtMs != Database.NoExpiry).Select(value => value.ExpireAtMs);
         Assert.Equal(earliest.DefaultIfEmpty(Database.NoExpiry).Min(), database.NextExpireAtMs);
         foreach (var key in model.Keys)
+        {
             CheckOne(database, model, key);
+        }
 
         var seen = new HashSet<string>();
         var cursor = 0UL;
@@ -191,7 +211,10 @@ internal sealed class ModelledStore(int seed, int keyCount) : IDisposable
         var entry = database.Find(Bytes(key));
         Assert.Equal(model.TryGetValue(key, out var value), entry.Exists);
         if (!entry.Exists)
+        {
             return;
+        }
+
         Assert.Equal(key, Text(entry.Key));
         Assert.Equal(value.Text, Text(entry.StringValue));
         Assert.Equal(value.ExpireAtMs, entry.ExpireAtMs);

@@ -52,7 +52,10 @@ public sealed class ScanTests : IDisposable
         var count = atLeast;
         Add(0, count);
         for (; !_database.IsResizing && count < atLeast * 3; count++)
+        {
             Add(count, count + 1);
+        }
+
         ScanAll(() => { });
         Assert.Equal(count, _seen.Count);
         Assert.Equal(count, _visits);
@@ -69,7 +72,9 @@ public sealed class ScanTests : IDisposable
         ScanAll(() =>
         {
             if (next < added)
+            {
                 Add(next, next += 37);
+            }
         });
         AssertSeen(0, count);
     }
@@ -85,7 +90,9 @@ public sealed class ScanTests : IDisposable
         ScanAll(() =>
         {
             for (var i = 0; i < 61 && next > kept; i++)
+            {
                 Assert.True(_database.Remove(Numbered(--next)));
+            }
         });
         AssertSeen(0, kept);
     }
@@ -109,13 +116,20 @@ public sealed class ScanTests : IDisposable
         {
             // Waves of other keys make the table grow and shrink several times during one scan; values of keys that stay change too.
             if (random.Next(40) == 0)
+            {
                 growing = !growing;
+            }
+
             for (var i = random.Next(200); i > 0; i--)
             {
                 if (growing && last - first < 30_000)
+                {
                     Add(last, ++last);
+                }
                 else if (first < last)
+                {
                     Assert.True(_database.Remove(Numbered(first++)));
+                }
             }
 
             _database.SetString(Numbered(random.Next(staying)), new byte[random.Next(300)], random.Next(2) == 0 ? 5 : Database.NoExpiry);
@@ -130,13 +144,17 @@ public sealed class ScanTests : IDisposable
         Add(0, 5000);
         var random = new Random(9);
         for (var i = 0; i < 1000; i++)
+        {
             ScanOnce((ulong)random.NextInt64() * 2654435761);
+        }
     }
 
     private void Add(int from, int to)
     {
         for (var i = from; i < to; i++)
+        {
             _database.SetString(Numbered(i), "value"u8, Database.NoExpiry);
+        }
     }
 
     private int ScanAll(Action betweenSteps)
@@ -166,6 +184,8 @@ public sealed class ScanTests : IDisposable
     private void AssertSeen(int from, int to)
     {
         for (var i = from; i < to; i++)
+        {
             Assert.Contains(Text(Numbered(i)), _seen);
+        }
     }
 }

@@ -22,20 +22,35 @@ public sealed class SnapshotTests
         {
             model.Step(random.Next(3));
             if (walking.Count < 3 && random.Next(keyCount) == 0)
+            {
                 walking.Add(new ExpectedSnapshot(model.Store, model.Models));
+            }
+
             if (walking.Count == 0 || random.Next(4) != 0)
+            {
                 continue;
+            }
+
             var snapshot = walking[random.Next(walking.Count)];
             if (random.Next(2_000) == 0)
+            {
                 snapshot.Abandon();
+            }
+
             if (!snapshot.Continue(random.Next(1, 4)))
+            {
                 continue;
+            }
+
             walking.Remove(snapshot);
             finished++;
         }
 
         foreach (var snapshot in walking)
+        {
             snapshot.Finish();
+        }
+
         Assert.True(finished + walking.Count > 2);
         Assert.Equal(0, model.Store.SnapshotMemory);
         model.CheckAll();
@@ -52,7 +67,9 @@ public sealed class SnapshotTests
         {
             store[0].SetString(Numbered(i), "new"u8, Database.NoExpiry);
             if (i % 60 == 0)
+            {
                 early.Continue(steps);
+            }
         }
 
         var late = new ExpectedSnapshot(store);
@@ -60,7 +77,9 @@ public sealed class SnapshotTests
         {
             store[0].Remove(Numbered(i));
             if (i % 30 == 0)
+            {
                 late.Continue(steps);
+            }
         }
 
         early.Finish();
@@ -123,7 +142,9 @@ public sealed class SnapshotTests
             }
 
             if (i % 20 == 0)
+            {
                 snapshot.Continue(1);
+            }
         }
 
         snapshot.Finish();
@@ -156,7 +177,10 @@ public sealed class SnapshotTests
         all[0].Dispose();
         var next = new ExpectedSnapshot(store);
         foreach (var snapshot in all)
+        {
             snapshot.Dispose();
+        }
+
         next.Finish();
         Assert.Equal(0, store.SnapshotMemory);
     }
@@ -199,7 +223,10 @@ public sealed class SnapshotTests
     {
         var store = new Store(3, 1, guarded);
         for (var i = 0; i < keyCount; i++)
+        {
             store[0].SetString(Numbered(i), Of($"value {i}"), i % 3 == 0 ? 1_000_000 + i : Database.NoExpiry);
+        }
+
         return store;
     }
 
@@ -236,7 +263,10 @@ public sealed class SnapshotTests
         {
             var self = this;
             if (!_snapshot.Continue(steps, ref self, static (ref ExpectedSnapshot it, int database, Entry entry) => it.Strike(database, entry)))
+            {
                 return false;
+            }
+
             Assert.True(_isAbandoned || _left.All(left => left.Count == 0));
             _snapshot.Dispose();
             return true;
@@ -264,7 +294,9 @@ public sealed class SnapshotTests
             {
                 all[index] = [];
                 for (var cursor = store[index].Scan(0, ref all[index], Add); cursor != 0;)
+                {
                     cursor = store[index].Scan(cursor, ref all[index], Add);
+                }
             }
 
             return all;

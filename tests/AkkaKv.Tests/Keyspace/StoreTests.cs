@@ -29,7 +29,10 @@ public sealed class StoreTests
         using var store = new Store(1, hashSeed: 1);
         var set = loaded[0].CreateSet("set"u8);
         for (var i = 0; i < 1000; i++)
+        {
             set.Add(Numbered(i));
+        }
+
         loaded[0].Remove("set"u8);
         store.Adopt(loaded);
         Assert.Equal((0L, 1L), (loaded.ReclaimCount, store.ReclaimCount));
@@ -114,7 +117,10 @@ public sealed class StoreTests
     {
         using var store = new Store(2, hashSeed: 0x5EED);
         for (var i = 0; i < 50_000; i++)
+        {
             store[1].SetString(Numbered(i), new byte[i % 100 == 0 ? 20_000 : 20], i);
+        }
+
         var used = store.UsedMemory;
 
         var detached = store[1].ClearDetached();
@@ -143,7 +149,10 @@ public sealed class StoreTests
     {
         var store = new Store(2, hashSeed: 0x5EED);
         for (var i = 0; i < 10_000; i++)
+        {
             store[0].SetString(Numbered(i), new byte[i % 10_000], i);
+        }
+
         store.Dispose();
         Assert.Equal(0, store.UsedMemory);
         Assert.Equal(0, store.ReservedMemory);

@@ -27,23 +27,41 @@ public sealed class StructureSnapshotTests
         var random = new Random(seed);
         var model = new Model(store, random);
         for (var i = 0; i < Names; i++)
+        {
             model.Create(random.Next(Databases), $"key{i}");
+        }
+
         List<CollectedSnapshot> walking = [];
         var finished = 0;
         for (var i = 0; i < 12_000; i++)
         {
             model.Step();
             if (walking.Count < 3 && random.Next(100) == 0)
+            {
                 walking.Add(new CollectedSnapshot(store, model));
+            }
+
             if (i % 3 == 0)
+            {
                 store.ReclaimSome(20);
+            }
+
             if (walking.Count == 0 || random.Next(3) != 0)
+            {
                 continue;
+            }
+
             var snapshot = walking[random.Next(walking.Count)];
             if (random.Next(3_000) == 0)
+            {
                 snapshot.Abandon();
+            }
+
             if (!snapshot.Continue(random.Next(1, 80)))
+            {
                 continue;
+            }
+
             walking.Remove(snapshot);
             finished++;
         }
@@ -51,7 +69,9 @@ public sealed class StructureSnapshotTests
         foreach (var snapshot in walking)
         {
             while (!snapshot.Continue(100))
+            {
                 model.Step();
+            }
         }
 
         Assert.True(finished > 1, $"{finished} snapshots came to their end.");
@@ -59,7 +79,10 @@ public sealed class StructureSnapshotTests
         Assert.True(model.PartsSeen > 10_000);
         store.Clear();
         while (store.ReclaimSome(1000))
+        {
             Assert.True(store.ReclaimCount > 0);
+        }
+
         Assert.Equal(0, store.UsedMemory);
     }
 
@@ -69,7 +92,10 @@ public sealed class StructureSnapshotTests
         using var store = new Store(1, hashSeed: 5, guarded: true);
         var hash = store[0].CreateHash("large"u8);
         for (var i = 0; i < 20_000; i++)
+        {
             hash.Set(Encoding.ASCII.GetBytes($"field{i}"), "value"u8);
+        }
+
         using var snapshot = store.TryBeginSnapshot(inParts: true)!;
         store[0].EditHash(store[0].Find("large"u8)).Set("field5"u8, "changed"u8);
         Assert.InRange(store.SnapshotMemory, 1, 300_000);
@@ -77,10 +103,16 @@ public sealed class StructureSnapshotTests
         Assert.Equal(0, store[0].Count);
         var seen = 0;
         while (!snapshot.Continue(1, ref seen, Whole, Part))
+        {
             Assert.False(snapshot.IsFinished);
+        }
+
         Assert.Equal(20_000, seen);
         while (store.ReclaimSome(10_000))
+        {
             Assert.True(store.ReclaimCount > 0);
+        }
+
         Assert.InRange(store.UsedMemory, 0, 1_000);
 
         static void Whole(ref int seen, int database, Entry entry) => Assert.Fail("A large hash in one piece.");
@@ -90,7 +122,10 @@ public sealed class StructureSnapshotTests
             Assert.Equal("large"u8, part.Key.Key);
             Assert.Equal(20_000, part.Count);
             if (part.Kind != SnapshotPartKind.Element)
+            {
                 return;
+            }
+
             seen++;
             Assert.Equal("value"u8, part.Element.StringValue);
         }
@@ -141,9 +176,14 @@ public sealed class StructureSnapshotTests
             }
 
             for (var i = 0; i < count; i++)
+            {
                 Change(database, key, content);
+            }
+
             for (var i = 0; kind == DataType.List && i < 6 * count; i++)
+            {
                 ChangeList(data: store[database], store[database].Find(Bytes(key)), content.Items, grows: true);
+            }
         }
 
         public void Step()
@@ -153,7 +193,10 @@ public sealed class StructureSnapshotTests
             if (!_keys.TryGetValue((database, key), out var content))
             {
                 if (random.Next(40) == 0)
+                {
                     Create(database, key);
+                }
+
                 return;
             }
 
@@ -188,7 +231,10 @@ public sealed class StructureSnapshotTests
                 case 5:
                     var copied = $"key{random.Next(Names)}";
                     if (data.CopyTo(Bytes(key), store[(database + 1) % Databases], Bytes(copied)))
+                    {
                         _keys[((database + 1) % Databases, copied)] = content.Copy();
+                    }
+
                     break;
                 default:
                     Change(database, key, content);
@@ -241,7 +287,10 @@ public sealed class StructureSnapshotTests
                     break;
                 default:
                     if (items.All(other => other == items[index]))
+                    {
                         break;
+                    }
+
                     item = items[index];
                     Assert.Equal(items.Count(other => other == item), list.RemoveEqual(Bytes(item), long.MaxValue, fromEnd: random.Next(2) == 0));
                     items.RemoveAll(other => other == item);
@@ -260,9 +309,13 @@ public sealed class StructureSnapshotTests
             {
                 var hash = data.EditHash(entry);
                 if (removes)
+                {
                     Assert.Equal(content.Elements.Remove(field), hash.Remove(Bytes(field)));
+                }
                 else
+                {
                     hash.Set(Bytes(field), Bytes(content.Elements[field] = new string('v', number % 50) + number));
+                }
             }
             else if (content.Type == DataType.List)
             {
@@ -272,17 +325,25 @@ public sealed class StructureSnapshotTests
             {
                 var set = data.EditSet(entry);
                 if (removes)
+                {
                     Assert.Equal(content.Elements.Remove(field), set.Remove(Bytes(field)));
+                }
                 else
+                {
                     Assert.Equal(content.Elements.TryAdd(field, ""), set.Add(Bytes(field)));
+                }
             }
             else if (content.Type == DataType.ZSet)
             {
                 var set = data.EditSortedSet(entry);
                 if (removes)
+                {
                     Assert.Equal(content.Elements.Remove(field), set.Remove(Bytes(field)));
+                }
                 else
+                {
                     set.Set(Bytes(field), int.Parse(content.Elements[field] = $"{number}"));
+                }
             }
         }
     }
@@ -334,7 +395,10 @@ public sealed class StructureSnapshotTests
 
             _snapshot.Dispose();
             if (_isAbandoned)
+            {
                 return true;
+            }
+
             Assert.Null(_inside);
             Assert.Equal(_expected.Keys.Order(), _found.Keys.Order());
             foreach (var (key, content) in _expected)
@@ -372,19 +436,31 @@ public sealed class StructureSnapshotTests
                     break;
                 case DataType.Hash:
                     foreach (var field in _store[0].ReadHash(entry))
+                    {
                         content.Elements.Add(Text(field.Name.AsBytes(new byte[24])), Text(field.Value.AsBytes(new byte[24])));
+                    }
+
                     break;
                 case DataType.Set:
                     foreach (var member in _store[0].ReadSet(entry))
+                    {
                         content.Elements.Add(Text(member.AsBytes(new byte[24])), "");
+                    }
+
                     break;
                 case DataType.List:
                     foreach (var item in _store[0].ReadList(entry))
+                    {
                         content.Items.Add(Text(item.AsBytes(new byte[24])));
+                    }
+
                     break;
                 default:
                     foreach (var element in _store[0].ReadSortedSet(entry))
+                    {
                         content.Elements.Add(Text(element.Member.AsBytes(new byte[24])), $"{element.Score}");
+                    }
+
                     break;
             }
         }

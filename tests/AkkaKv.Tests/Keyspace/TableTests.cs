@@ -27,14 +27,24 @@ public sealed class TableTests : IDisposable
         {
             // Up to 200,000 keys, then down to none.
             if (i < 200_000)
+            {
                 _database.SetString(Numbered(i), "v"u8, Database.NoExpiry);
+            }
             else
+            {
                 _database.Remove(Numbered(i - 200_000));
+            }
+
             var moved = MovedBuckets(table);
             if (moved < movedBefore)
+            {
                 resizes++;
+            }
             else
+            {
                 Assert.InRange(moved - movedBefore, 0UL, 34UL);
+            }
+
             movedBefore = moved;
         }
 
@@ -46,9 +56,15 @@ public sealed class TableTests : IDisposable
     public void A_shrinking_table_gives_its_memory_back()
     {
         for (var i = 0; i < 200_000; i++)
+        {
             _database.SetString(Numbered(i), "v"u8, Database.NoExpiry);
+        }
+
         for (var i = 0; i < 199_000; i++)
+        {
             _database.Remove(Numbered(i));
+        }
+
         _database.ContinueResize(int.MaxValue);
         Assert.False(_database.IsResizing);
         Assert.InRange(BucketCount(_database.Contents.Table), 128, 1024);
@@ -93,9 +109,15 @@ public sealed class TableTests : IDisposable
     public void A_random_key_is_each_about_equally_likely(int added, int removed)
     {
         for (var i = 0; i < added; i++)
+        {
             _database.SetString(Numbered(i), "v"u8, Database.NoExpiry);
+        }
+
         for (var i = 0; i < removed; i++)
+        {
             _database.Remove(Numbered(i));
+        }
+
         var keys = added - removed;
         var random = new Random(added);
         var counts = new Dictionary<string, int>();

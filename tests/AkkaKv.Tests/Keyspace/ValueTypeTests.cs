@@ -96,7 +96,10 @@ public sealed class ValueTypeTests : IDisposable
         Assert.Equal(ParseStatus.Ok, new RequestParser().Parse(stream, 0, stream.Length, commands, out _));
         Assert.Equal(type <= DataType.Json ? "COPY" : "RESTORE", Encoding.ASCII.GetString(commands[commands.Count - 1][0]));
         for (var index = 0; index < commands.Count; index++)
+        {
             replica.Engine.Execute(replica.Client.Session, commands[index], replica.NowMs);
+        }
+
         Assert.Equal(DataDigest.Of(_node.Store), DataDigest.Of(replica.Store));
     }
 
@@ -126,7 +129,9 @@ public sealed class ValueTypeTests : IDisposable
         for (var number = 0; number < Large; number++)
         {
             foreach (var key in (string[])["gone1", "gone2", "hello", "gone3"])
+            {
                 Add(type, number, key);
+            }
         }
 
         Run("DEL gone1 gone2 gone3");
@@ -164,7 +169,9 @@ public sealed class ValueTypeTests : IDisposable
             using var snapshot = _node.Store.TryBeginSnapshot(inParts)!;
             var dump = new StoreDump(snapshot, file, new RdbPreamble(RdbPreamble.CompatibleVersion, 1_700_000_000, 12345, Replication: null));
             do
+            {
                 Add(type, size++);
+            }
             while (!dump.Continue(1000));
 
             using var loaded = new Store(16, hashSeed: 0x5EED);
@@ -188,7 +195,10 @@ public sealed class ValueTypeTests : IDisposable
             using var snapshot = _node.Store.TryBeginSnapshot(inParts)!;
             var dump = new SlotDump(snapshot, _ => true, _node.NowMs, SystemClock.Instance, SystemWorkers.Instance);
             while (!dump.IsComplete)
+            {
                 target.Send(connection, dump.WritePiece());
+            }
+
             Assert.Equal("OK", connection.Line("CLUSTER IMPORTSLOTS END m1"));
             target.Learn(Completed);
 
@@ -201,12 +211,18 @@ public sealed class ValueTypeTests : IDisposable
     private string Fill(DataType type, int size)
     {
         for (var number = 0; number < size; number++)
+        {
             Add(type, number);
+        }
+
         Assert.Equal(type, Value.Type);
 
         // Otherwise the operations on parts would go untested.
         if (size == Large && ValueTypes.HasParts(type))
+        {
             Assert.True(Value.Block.IsStructured && ValueTypes.PartsOf(type).IsWorthWalking(Value.Block));
+        }
+
         return DataDigest.OfValue(Value);
     }
 

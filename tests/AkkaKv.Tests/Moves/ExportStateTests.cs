@@ -54,7 +54,10 @@ public sealed class ExportStateTests
     {
         var state = new ExportState(startedAt: 0);
         foreach (var next in ShortestPath.TakeWhile(next => next <= stage))
+        {
             state.Enter(next, now: 0);
+        }
+
         return state;
     }
 }

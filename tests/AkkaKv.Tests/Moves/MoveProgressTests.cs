@@ -19,7 +19,10 @@ public sealed class MoveProgressTests
             _progress.Reached(Connecting, 0, now);
             _progress.Reached(Copying, 500, now);
             if (_progress.Failed(now) is not { } delay)
+            {
                 break;
+            }
+
             delays.Add(delay);
             now += delay;
         }

@@ -47,7 +47,10 @@ public sealed class MoveTargetTests
         var size = new SlotMoveSizer(node.Store, new SlotMove("m1", "a", "b", [new SlotRange(866, 866)]));
         long? bytes = null;
         while (bytes is null)
+        {
             bytes = size.Continue();
+        }
+
         Assert.InRange(bytes.Value, 10_000, 50_000);
     }
 

@@ -35,7 +35,10 @@ public sealed class ConnectorTests
     {
         int port;
         using (var listener = new TcpAcceptor(new IPEndPoint(IPAddress.Loopback, 0), 10, accepted => accepted.Dispose()))
+        {
             port = listener.LocalEndPoint.Port;
+        }
+
         var refused = await Assert.ThrowsAsync<ConnectException>(() => Connector.ConnectAsync("localhost", port).WaitAsync(Patience));
         Assert.Equal(SocketError.ConnectionRefused, refused.SocketErrorCode);
         Assert.StartsWith($"Connection refused: localhost:{port} (", refused.Message);
@@ -53,7 +56,9 @@ public sealed class ConnectorTests
         finally
         {
             foreach (var acceptor in acceptors)
+            {
                 acceptor.Dispose();
+            }
         }
     }
 

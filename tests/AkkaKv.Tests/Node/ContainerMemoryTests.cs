@@ -33,7 +33,10 @@ public sealed class ContainerMemoryTests
         Write("/proc/self/mountinfo", mounts);
         Write("/proc/self/cgroup", groups);
         foreach (var file in files.Split(' ').Select(file => file.Split('=')))
+        {
             Write($"/cg/{file[0]}", file[1]);
+        }
+
         return ContainerMemory.ReadLimitBytes(disk);
 
         void Write(string path, string text)

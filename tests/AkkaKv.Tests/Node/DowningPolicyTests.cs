@@ -57,7 +57,9 @@ public sealed class DowningPolicyTests
         for (long now = 0; now < 600_000; now += 500)
         {
             if (policy.SelectMembersToDown(members, 500) is { Count: > 0 } removed)
+            {
                 return (now, string.Join(' ', removed.Order(StringComparer.Ordinal)));
+            }
         }
 
         return null;

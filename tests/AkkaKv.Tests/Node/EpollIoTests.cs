@@ -12,7 +12,10 @@ public sealed class EpollIoTests
     public async Task A_peer_that_sends_no_more_and_does_not_read_is_not_offered_the_same_bytes_again_and_again()
     {
         if (!OperatingSystem.IsLinux())
+        {
             return;
+        }
+
         using var listener = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         listener.Bind(new IPEndPoint(IPAddress.Loopback, 0));
         listener.Listen();
@@ -36,7 +39,10 @@ public sealed class EpollIoTests
 
         var buffer = new byte[1_000_000];
         for (var read = 0; read < 20_000_000;)
+        {
             read += await peer.ReceiveAsync(buffer).WaitAsync(TimeSpan.FromSeconds(30));
+        }
+
         io.Stop();
     }
 

@@ -20,7 +20,9 @@ public sealed class ForgottenFailoverDetectorTests
         for (_clock.MonotonicMs = 0; _clock.MonotonicMs < 60_000 && believedAtMs is null; _clock.MonotonicMs += everyMs)
         {
             if (Enumerable.Range(1, behind).Any(port => forgotten.OnOlderEpoch(new HostPort("sentinel", port))))
+            {
                 believedAtMs = _clock.MonotonicMs;
+            }
         }
 
         Assert.Equal(isBelieved ? 10_000 : null, believedAtMs);

@@ -42,7 +42,10 @@ public sealed class InlineDispatcherTests()
         {
             teller = Environment.CurrentManagedThreadId;
             if (spared)
+            {
                 InlineDispatcher.ExcludeThisThread();
+            }
+
             actor.Tell(ran);
 
             // Keeps the thread alive until the message has run, so that its id is not reused.
@@ -77,9 +80,13 @@ public sealed class InlineDispatcherTests()
         protected override void OnReceive(object message)
         {
             if (message is TaskCompletionSource<int> ran)
+            {
                 ran.SetResult(Environment.CurrentManagedThreadId);
+            }
             else
+            {
                 Sender.Tell(Environment.CurrentManagedThreadId);
+            }
         }
     }
 }

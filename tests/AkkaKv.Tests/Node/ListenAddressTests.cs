@@ -37,7 +37,10 @@ public sealed class ListenAddressTests
     public void Each_address_is_listened_on_at_the_same_port(string given)
     {
         if (!OperatingSystem.IsLinux())
+        {
             return; // Other systems have only one loopback address.
+        }
+
         var acceptors = TcpAcceptors.Open(ListenAddress.ParseAll(given), 0, 10, accepted => accepted.Dispose());
         try
         {
@@ -47,7 +50,9 @@ public sealed class ListenAddressTests
         finally
         {
             foreach (var acceptor in acceptors)
+            {
                 acceptor.Dispose();
+            }
         }
     }
 

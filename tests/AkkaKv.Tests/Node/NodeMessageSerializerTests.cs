@@ -130,7 +130,9 @@ public sealed class NodeMessageSerializerTests : IDisposable
         var bytes = _serializer.ToBinary(message);
 
         for (var length = 0; length < bytes.Length; length++)
+        {
             Assert.Throws<EndOfStreamException>(() => _serializer.FromBinary(bytes[..length], _serializer.Manifest(message)));
+        }
     }
 
     [Fact]

@@ -166,7 +166,10 @@ public sealed class RequestRoundTests : ITurnRunner, IDisposable
         _inTurn = turn =>
         {
             if (turn != 2)
+            {
                 return;
+            }
+
             ((ClientConnection)_node.Engine.Sessions.All[^2].Host).AnswerWhileBusy(_turn);
             Assert.Equal([":1", ""], Replies);
         };
@@ -223,9 +226,13 @@ public sealed class RequestRoundTests : ITurnRunner, IDisposable
         for (; _outside.Messages.TryDequeue(out var message); count++)
         {
             if (message is RequestRound round)
+            {
                 round.Execute(_turn, this);
+            }
             else
+            {
                 ((ITurnRunner)this).Receive(message);
+            }
         }
 
         return count;

@@ -34,7 +34,10 @@ public sealed class RespCallTests : IDisposable
         peer.Write("+OK\r\n"u8);
         await ExpectAsync(peer, "*1\r\n$5\r\nMULTI\r\n*1\r\n$4\r\nEXEC\r\n");
         foreach (byte next in "+OK\r\n*2\r\n$2\r\nab\r\n:1\r\n"u8.ToArray())
+        {
             peer.WriteByte(next);
+        }
+
         RespOutcome outcome = await Outcome;
         Assert.Equal(CallStage.Answered, outcome.Stage);
         Assert.Equal(["+OK\r\n", "*2\r\n$2\r\nab\r\n:1\r\n"], outcome.Replies.Select(Encoding.ASCII.GetString));
@@ -69,7 +72,10 @@ public sealed class RespCallTests : IDisposable
     {
         Start(RespRequest.Of(Target, Long, ["PING"]));
         using (NetworkStream peer = await AcceptAsync())
+        {
             await ExpectAsync(peer, "*1\r\n$4\r\nPING\r\n");
+        }
+
         RespOutcome outcome = await Outcome;
         Assert.True(outcome.WasSent);
         Assert.Null(outcome.Answer);

@@ -37,7 +37,9 @@ public sealed class SentinelDispatcherTests() : TestKit(ActorSystemConfiguration
         {
             test.Tell(IsTelling.Value);
             if (message is LeaseMessage)
+            {
                 Self.Tell("may wait");
+            }
         }
     }
 }

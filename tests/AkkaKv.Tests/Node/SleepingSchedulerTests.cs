@@ -17,7 +17,10 @@ public sealed class SleepingSchedulerTests() : TestKit(ConfigurationFactory.Pars
         Sys.Scheduler.ScheduleTellOnce(TimeSpan.Zero, TestActor, "first", TestActor);
 
         foreach (var message in new[] { "first", "second", "third" })
+        {
             await ExpectMsgAsync(message, TimeSpan.FromSeconds(20));
+        }
+
         Assert.True(Stopwatch.GetElapsedTime(started).TotalMilliseconds >= 60);
     }
 
@@ -27,7 +30,9 @@ public sealed class SleepingSchedulerTests() : TestKit(ConfigurationFactory.Pars
         Sys.Scheduler.Advanced.ScheduleOnce(TimeSpan.Zero, () => throw new InvalidOperationException("on purpose"));
         var repeated = Sys.Scheduler.ScheduleTellRepeatedlyCancelable(TimeSpan.Zero, TimeSpan.FromMilliseconds(5), TestActor, "tick", TestActor);
         for (var i = 0; i < 3; i++)
+        {
             await ExpectMsgAsync("tick", TimeSpan.FromSeconds(20));
+        }
 
         repeated.Cancel();
         Sys.Scheduler.ScheduleTellOnce(TimeSpan.FromMilliseconds(50), TestActor, "end", TestActor);
@@ -50,7 +55,10 @@ public sealed class SleepingSchedulerTests() : TestKit(ConfigurationFactory.Pars
         {
             var before = Stopwatch.GetTimestamp();
             await ExpectMsgAsync<string>(TimeSpan.FromSeconds(20));
-            if (Stopwatch.GetElapsedTime(before) is var waited && waited < shortest) shortest = waited;
+            if (Stopwatch.GetElapsedTime(before) is var waited && waited < shortest)
+            {
+                shortest = waited;
+            }
         }
 
         Assert.True(shortest < interval / 5, $"The two never came closer than {shortest.TotalMilliseconds} ms.");

@@ -89,7 +89,10 @@ public sealed class TcpConnectionTests
             await pair.Peer.WriteAsync("first"u8.ToArray());
             await pair.Connection.Paused.WaitAsync(Deadline);
             if (round % 2 == 0)
+            {
                 await pair.Peer.WriteAsync("second"u8.ToArray());
+            }
+
             pair.Connection.GoOn();
             if (round % 2 == 0)
             {
@@ -127,7 +130,10 @@ public sealed class TcpConnectionTests
     public async Task An_owner_that_is_busy_hears_that_its_peer_has_hung_up(TransportKind way)
     {
         if (!OperatingSystem.IsLinux())
+        {
             return;
+        }
+
         using var pair = await ConnectionPair.ConnectAsync(way);
         pair.Connection.PausesAfterInput = true;
         await pair.Peer.WriteAsync("first"u8.ToArray());
@@ -157,7 +163,9 @@ public sealed class TcpConnectionTests
                 try
                 {
                     while (true)
+                    {
                         await pair.Peer.WriteAsync(new byte[10_000]);
+                    }
                 }
                 catch (IOException)
                 {
@@ -248,9 +256,13 @@ public sealed class TcpConnectionTests
         // As when another thread closes the connection after this one has found it open.
         session.Dispose();
         if (sends)
+        {
             connection.SendMuch(1);
+        }
         else
+        {
             connection.StartReceiving();
+        }
 
         Assert.True(connection.IsClosed);
     }
@@ -304,7 +316,10 @@ public sealed class TcpConnectionTests
         public static async Task<ConnectionPair> ConnectAsync(TransportKind way)
         {
             if (way is TransportKind.AcceptedUnix or TransportKind.OutgoingUnix)
+            {
                 return await ConnectUnixAsync(way);
+            }
+
             using var listener = Listen();
             var traffic = new TrafficCounters();
             var port = ((IPEndPoint)listener.LocalEndPoint!).Port;
@@ -346,7 +361,10 @@ public sealed class TcpConnectionTests
         public async Task HangUpAsync()
         {
             if (Peer is SslStream secured)
+            {
                 await secured.ShutdownAsync();
+            }
+
             _socket.Shutdown(SocketShutdown.Send);
         }
 
@@ -443,12 +461,18 @@ public sealed class TcpConnectionTests
         protected override bool OnInput()
         {
             if (InputEnd - InputStart < RequestLength)
+            {
                 return true;
+            }
+
             _output.Write(Buffer.AsSpan(InputStart, InputEnd - InputStart));
             InputStart = InputEnd;
             Send(_output);
             if (!PausesAfterInput)
+            {
                 return true;
+            }
+
             Paused.Release();
             return false;
         }

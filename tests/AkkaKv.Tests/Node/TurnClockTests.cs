@@ -34,6 +34,8 @@ public sealed class TurnClockTests
         clock.End();
         Assert.True(engine.Statistics.LongestTurn >= longest);
         if (OperatingSystem.IsLinux())
+        {
             Assert.Equal(thresholdMs > 0, engine.Statistics.LongestTurnProcessorTime > TimeSpan.Zero);
+        }
     }
 }

@@ -152,7 +152,9 @@ public sealed class UnconfirmedReplyTests : IDisposable
     private void RunPosted()
     {
         while (_keyspace.Messages.TryDequeue(out var message))
+        {
             InTurn(() => (message as IKeyspaceWork)?.Execute(_turn));
+        }
     }
 
     private void InTurn(Action work)

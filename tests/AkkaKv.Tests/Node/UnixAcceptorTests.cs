@@ -35,7 +35,10 @@ public sealed class UnixAcceptorTests : IDisposable
     public void The_file_has_the_permissions_that_are_asked_for()
     {
         if (OperatingSystem.IsWindows())
+        {
             return;
+        }
+
         const UnixFileMode mode = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupWrite;
         using var acceptor = new UnixAcceptor(SocketPath, mode, "", 10, _ => { });
         Assert.Equal(mode, File.GetUnixFileMode(SocketPath));

@@ -57,7 +57,10 @@ public sealed class UpstreamClientTests : IDisposable
         _outside.Socket.Arrive("*1\r\n$4\r\nPING\r\n");
 
         while (_outside.ToLink.Peek() is not UpstreamMessage.Received)
+        {
             _outside.Link.Handle((UpstreamMessage)_outside.ToLink.Dequeue());
+        }
+
         Assert.DoesNotContain(_outside.ToKeyspace, message => message is MasterCommandBatch);
 
         RunLink();
@@ -83,13 +86,17 @@ public sealed class UpstreamClientTests : IDisposable
     private void RunLink()
     {
         while (_outside.ToLink.TryDequeue(out var message))
+        {
             _outside.Link.Handle((UpstreamMessage)message);
+        }
     }
 
     private void RunKeyspace()
     {
         while (_outside.ToKeyspace.TryDequeue(out var message))
+        {
             ((IKeyspaceWork)message).Execute(_turn);
+        }
     }
 
     private sealed class Inbox : Queue<object>, IMailbox

@@ -53,9 +53,13 @@ public sealed class BackgroundSaveTests
             {
                 _errors.Add(error);
                 if (_errors.Count == Saves)
+                {
                     ended.TrySetResult(_errors);
+                }
                 else
+                {
                     Self.Tell("begin");
+                }
             }
 
             Receive<string>(_ => Begin());

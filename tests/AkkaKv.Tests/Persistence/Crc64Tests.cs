@@ -14,7 +14,9 @@ public sealed class Crc64Tests
         var data = new byte[1_000];
         new Random(2).NextBytes(data);
         for (var length = 0; length <= data.Length; length++)
+        {
             Assert.Equal(Crc64.AppendByTable(77, data.AsSpan(0, length)), Crc64.Append(77, data.AsSpan(0, length)));
+        }
     }
 
     [Fact]
@@ -24,6 +26,8 @@ public sealed class Crc64Tests
         new Random(1).NextBytes(data);
         var whole = Crc64.Append(0, data);
         for (var split = 0; split <= data.Length; split++)
+        {
             Assert.Equal(whole, Crc64.Append(Crc64.Append(0, data.AsSpan(0, split)), data.AsSpan(split)));
+        }
     }
 }

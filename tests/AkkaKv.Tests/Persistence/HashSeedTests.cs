@@ -16,16 +16,24 @@ public sealed class HashSeedTests
     {
         using var store = new Store(2, hashSeed: 5);
         for (var i = 0; i < 5_000; i++)
+        {
             store[0].SetString(Encoding.ASCII.GetBytes($"key:{i}"), "v"u8, Database.NoExpiry);
+        }
+
         using var other = Load(Dump(store));
         var seen = new HashSet<string>();
 
         var cursor = 0ul;
         for (var i = 0; i < 200; i++)
+        {
             cursor = Scan(store, cursor, seen);
+        }
+
         Assert.InRange(seen.Count, 1, 4_999);
         while (cursor != 0)
+        {
             cursor = Scan(other, cursor, seen);
+        }
 
         Assert.Equal(5_000, seen.Count);
     }

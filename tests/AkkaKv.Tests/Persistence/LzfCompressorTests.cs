@@ -16,7 +16,10 @@ public sealed class LzfCompressorTests
             var source = new byte[random.Next(1, round % 100 == 0 ? 40_000 : 600)];
             var letters = random.Next(1, 257);
             for (var at = 0; at < source.Length; at++)
+            {
                 source[at] = at > 40 && random.Next(10) > 1 ? source[at - random.Next(1, 40)] : (byte)random.Next(letters);
+            }
+
             var compressed = new byte[source.Length * 2];
             var length = compressor.Compress(source, compressed);
             var output = new byte[source.Length];

@@ -56,7 +56,9 @@ public sealed class ModuleTypeTests : IDisposable
         {
             var cursor = new RdbCursor(bytes.AsSpan(start..end));
             if (start == 0 ? reader.TryBegin(RdbValueType.Module, "key"u8, facts, ref cursor) : reader.TryContinue(ref cursor))
+            {
                 start += cursor.Position;
+            }
         }
 
         Assert.False(reader.IsInside);

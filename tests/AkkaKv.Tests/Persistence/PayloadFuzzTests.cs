@@ -36,7 +36,10 @@ public sealed class PayloadFuzzTests
         }
 
         while (store.ReclaimCount > 0)
+        {
             store.ReclaimSome(1_000_000);
+        }
+
         Assert.InRange(taken, 100, 25_000);
         Assert.InRange(store.UsedMemory, 0, empty + (1 << 20));
     }
@@ -73,7 +76,9 @@ public sealed class PayloadFuzzTests
                     {
                         var payload = DumpPayload.Create(entry, compress);
                         if (payload.Length < 2000)
+                        {
                             all.Add(payload.ToArray());
+                        }
                     }
                 });
             }

@@ -35,7 +35,9 @@ internal static class RandomStore
             AddSortedSet(database, $"zset:{number}", size, random);
             AddStream(database, $"stream:{number}", size, random);
             if (fieldsExpire)
+            {
                 AddExpiringHash(database, $"expiring:{number}", size, random);
+            }
         }
 
         return store;
@@ -48,7 +50,10 @@ internal static class RandomStore
     {
         var list = database.CreateList(Bytes(key));
         for (var element = 0; element < size; element++)
+        {
             list.PushLast(Text(random));
+        }
+
         Expire(database, key, random);
     }
 
@@ -56,7 +61,10 @@ internal static class RandomStore
     {
         var set = database.CreateSet(Bytes(key));
         for (var member = 0; member < size; member++)
+        {
             set.Add(Text(random));
+        }
+
         Expire(database, key, random);
     }
 
@@ -65,7 +73,10 @@ internal static class RandomStore
         var set = database.CreateSet(Bytes(key));
         var bits = random.Next(8, 63);
         for (var member = 0; member < size; member++)
+        {
             set.Add(Bytes($"{random.NextInt64(-1L << bits, 1L << bits)}"));
+        }
+
         Expire(database, key, random);
     }
 
@@ -73,7 +84,10 @@ internal static class RandomStore
     {
         var hash = database.CreateHash(Bytes(key));
         for (var field = 0; field < size; field++)
+        {
             hash.Set(Text(random), Text(random));
+        }
+
         Expire(database, key, random);
     }
 
@@ -117,13 +131,19 @@ internal static class RandomStore
         {
             var id = new StreamId((ulong)(1000 + (entry / 3 * random.Next(1, 50))), 0);
             if (id <= stream.View.LastId)
+            {
                 stream.View.LastId.TryNext(out id);
+            }
+
             stream.Add(id, new Fields(random));
             ids.Add(id);
         }
 
         for (var deleted = random.Next(size); deleted > 0; deleted--)
+        {
             stream.Delete(ids[random.Next(ids.Count)]);
+        }
+
         for (var number = 0; number < random.Next(3); number++)
         {
             stream.Groups.TryCreate(Bytes($"group:{number}"), ids[random.Next(ids.Count)], random.Next(-1, 5), out var group);
@@ -131,7 +151,9 @@ internal static class RandomStore
             {
                 var consumer = stream.Groups.CreateConsumer(group, Bytes($"consumer:{consumers}"), FarAway);
                 for (var pending = random.Next(5); pending > 0; pending--)
+                {
                     stream.Groups.SetPending(group, consumer, ids[random.Next(ids.Count)], FarAway, random.Next(1, 9));
+                }
             }
         }
 
@@ -141,7 +163,9 @@ internal static class RandomStore
     private static void Expire(Database database, string key, Random random)
     {
         if (random.Next(3) == 0)
+        {
             database.SetExpiry(Bytes(key), FarAway + random.Next());
+        }
     }
 
     private static byte[] Text(Random random)

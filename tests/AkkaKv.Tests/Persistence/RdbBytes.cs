@@ -37,7 +37,10 @@ internal static class RdbBytes
         Pack.Initialize(buffer);
         var length = Pack.EmptySize;
         foreach (var entry in entries)
+        {
             length = Pack.Append(buffer, Encoding.Latin1.GetBytes(entry));
+        }
+
         return buffer[..length];
     }
 
@@ -68,10 +71,15 @@ internal static class RdbBytes
             var text = Encoding.Latin1.GetBytes(entries[index]);
             bytes.AddRange(text.Length < 254 ? [(byte)text.Length] : Prefixed(0xFE, text.Length));
             if (index % 2 == 1)
+            {
                 bytes.Add((byte)unused);
+            }
+
             bytes.AddRange(text);
             if (index % 2 == 1)
+            {
                 bytes.AddRange(new byte[unused]);
+            }
         }
 
         bytes.Add(0xFF);
@@ -84,7 +92,10 @@ internal static class RdbBytes
         bytes.AddRange(UInt32(width));
         bytes.AddRange(UInt32(integers.Length));
         foreach (var integer in integers)
+        {
             bytes.AddRange(Int64(integer)[..width]);
+        }
+
         return [.. bytes];
     }
 

@@ -15,7 +15,9 @@ public sealed class RdbCollectionFuzzTests
         var random = new Random(seed);
         var before = GC.GetAllocatedBytesForCurrentThread();
         for (var round = 0; round < 60_000; round++)
+        {
             Read(Mutated(Samples[round % Samples.Length], random));
+        }
 
         // Declared lengths cause no allocation: the bound only covers the test's own copies, about the size of the input for each round.
         Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 60_000L * 128 * 1024);

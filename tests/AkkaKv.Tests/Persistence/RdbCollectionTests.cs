@@ -10,7 +10,10 @@ public sealed class RdbCollectionTests
     {
         var sink = RdbSamples.Read(RdbCollections.Everything());
         foreach (var (_, key, expected) in RdbCollections.KnownToRedis70.Concat(RdbCollections.NewerThanRedis70))
+        {
             Assert.Equal($"{key} {expected}", $"{key} {sink.Collections[key]}");
+        }
+
         Assert.Equal(RdbCollections.KnownToRedis70.Count + RdbCollections.NewerThanRedis70.Count, sink.Collections.Count);
     }
 
@@ -50,7 +53,10 @@ public sealed class RdbCollectionTests
         var sink = new RecordingSink();
         var reader = new RdbReader(sink);
         foreach (var value in bytes)
+        {
             reader.Feed([value]);
+        }
+
         Assert.True(reader.IsFinished);
         Assert.Equal(RdbSamples.Read(bytes).Records, sink.Records);
     }
@@ -110,7 +116,10 @@ public sealed class RdbCollectionTests
         {
             var before = GC.GetAllocatedBytesForCurrentThread();
             for (var count = 0; count < 100_000; count++)
+            {
                 reader.Feed(element);
+            }
+
             return GC.GetAllocatedBytesForCurrentThread() - before;
         }
     }

@@ -50,7 +50,10 @@ public sealed class RdbFormatTests
         var sink = new RecordingSink();
         var reader = new RdbReader(sink);
         foreach (var value in Sample)
+        {
             Assert.Equal(1, reader.Feed([value]));
+        }
+
         Assert.True(reader.IsFinished);
         Assert.Equal(RdbSamples.Read(Sample).Records, sink.Records);
     }

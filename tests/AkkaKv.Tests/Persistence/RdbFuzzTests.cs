@@ -40,7 +40,10 @@ public sealed class RdbFuzzTests
         {
             var damaged = Sample.AsSpan(0, 200).ToArray();
             for (var change = random.Next(1, 6); change > 0; change--)
+            {
                 damaged[random.Next(9, damaged.Length)] = (byte)random.Next(256);
+            }
+
             IsRefused(damaged);
         }
     }

@@ -15,7 +15,9 @@ public sealed class RdbRedisEncodingTests
         foreach (var (_, key, expected) in RdbCollections.KnownToRedis70)
         {
             if (expected.StartsWith("list", StringComparison.Ordinal))
+            {
                 Assert.Equal(expected, $"list: {string.Join(", ", redis.Cli("LRANGE", key, "0", "-1").Split('\n'))}");
+            }
         }
 
         Assert.Equal("one\ntwo", string.Join('\n', redis.Cli("SMEMBERS", "set").Split('\n').Order()));

@@ -163,7 +163,10 @@ internal sealed class RecordingSink : IRdbSink
         var entries = new List<string>();
         Span<byte> scratch = stackalloc byte[Element.ScratchSize];
         for (var at = Listpack.First(listpack); at >= 0; at = Listpack.Next(listpack, at))
+        {
             entries.Add(Latin(Listpack.Get(listpack, at).AsBytes(scratch)));
+        }
+
         return [.. entries];
     }
 

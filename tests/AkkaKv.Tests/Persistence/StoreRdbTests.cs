@@ -29,7 +29,9 @@ public sealed class StoreRdbTests
         using var store = Filled(500);
         var whole = Dump(store, long.MaxValue);
         foreach (var slice in new[] { 1, 100, 4096 })
+        {
             Assert.Equal(whole, Dump(store, slice));
+        }
     }
 
     [Fact]
@@ -37,7 +39,10 @@ public sealed class StoreRdbTests
     {
         using var store = new Store(1, hashSeed: 0x5EED);
         for (var i = 0; i < 1000; i++)
+        {
             store[0].SetString(Encoding.ASCII.GetBytes($"key:{i}"), new byte[i % 100], i % 3 == 0 ? 4_000_000_000_000 : Database.NoExpiry);
+        }
+
         var sink = RdbSamples.Read(Dump(store, long.MaxValue));
         Assert.Equal(1000, sink.Strings.Count);
         Assert.Equal(sink.Strings.Keys.Select(key => key.Key), sink.KeysAhead);
@@ -191,7 +196,9 @@ public sealed class StoreRdbTests
             var other = actual[index];
             var cursor = 0UL;
             do
+            {
                 cursor = expected[index].Scan(cursor, ref other, Compare);
+            }
             while (cursor != 0);
         }
     }

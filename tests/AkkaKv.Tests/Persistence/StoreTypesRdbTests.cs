@@ -34,7 +34,10 @@ public sealed class StoreTypesRdbTests
         using var store = new Store(16, hashSeed: 0x5EED);
         var list = store[0].CreateList("list"u8);
         for (var i = 0; i < 50_000; i++)
+        {
             list.PushLast(System.Text.Encoding.ASCII.GetBytes($"element {i}"));
+        }
+
         var expected = DataDigest.Of(store);
         var output = new OutputBuffer();
         var dump = new StoreDump(store.TryBeginSnapshot(inParts: true)!, output, Preamble, RdbFormat.Stream);
@@ -201,13 +204,18 @@ public sealed class StoreTypesRdbTests
     private static void Same(Store expected, Store actual)
     {
         if (DataDigest.Of(expected) == DataDigest.Of(actual))
+        {
             return;
+        }
+
         for (var index = 0; index < expected.DatabaseCount; index++)
         {
             var names = new List<byte[]>();
             var cursor = 0UL;
             do
+            {
                 cursor = expected[index].Scan(cursor, ref names, static (ref List<byte[]> all, Entry entry) => all.Add(entry.Key.ToArray()));
+            }
             while (cursor != 0);
             foreach (var name in names)
             {

@@ -23,9 +23,15 @@ public sealed class StreamSnapshotTests
         var random = new Random(seed);
         var stream = store[0].CreateStream("stream"u8);
         for (var i = 0; i < Entries; i++)
+        {
             Add(stream);
+        }
+
         for (var i = 0; i < 300; i++)
+        {
             ChangeGroups(stream, random);
+        }
+
         var expected = Payload(store, "stream"u8);
         var output = new OutputBuffer();
         using (var snapshot = store.TryBeginSnapshot(inParts: true)!)
@@ -36,11 +42,20 @@ public sealed class StreamSnapshotTests
             for (; !dump.Continue(1); steps++)
             {
                 for (var i = random.Next(20); i > 0; i--)
+                {
                     Change(store[0].EditStream(store[0].Find(key)), random);
+                }
+
                 if (steps == 5 && seed == 2)
+                {
                     store[0].Rename(key, key = "renamed"u8);
+                }
+
                 if (steps == 10 && seed == 3)
+                {
                     Assert.True(store[0].MoveTo(key, store[1]) && store[1].MoveTo(key, store[0]));
+                }
+
                 if (steps == 10 && seed == 4)
                 {
                     store[0].Remove(key);
@@ -59,7 +74,10 @@ public sealed class StreamSnapshotTests
         Assert.Equal(expected, Payload(loaded, "stream"u8));
         store.Clear();
         while (store.ReclaimSome(1000))
+        {
             Assert.True(store.ReclaimCount > 0);
+        }
+
         Assert.Equal(0, store.UsedMemory);
     }
 
@@ -69,7 +87,10 @@ public sealed class StreamSnapshotTests
         using var store = new Store(1, hashSeed: 0x5EED);
         var stream = store[0].CreateStream("stream"u8);
         for (var i = 0; i < 20 * Entries; i++)
+        {
             Add(stream);
+        }
+
         using var snapshot = store.TryBeginSnapshot(inParts: true)!;
         Add(store[0].EditStream(store[0].Find("stream"u8)));
         Assert.InRange(store.SnapshotMemory, 1, 300_000);
@@ -83,7 +104,10 @@ public sealed class StreamSnapshotTests
         Assert.True(groups.TryCreate("group"u8, StreamId.Min, 0, out var group));
         var consumer = groups.CreateConsumer(group, "consumer"u8, 5);
         for (var i = 1ul; i <= 20 * Entries; i++)
+        {
             groups.SetPending(group, consumer, new StreamId(i, 0), 5, 1);
+        }
+
         using var snapshot = store.TryBeginSnapshot(inParts: true)!;
         Assert.True(store[0].EditStream(store[0].Find("stream"u8)).Groups.RemovePending(group, new StreamId(Entries, 0)));
         Assert.InRange(store.SnapshotMemory, 1, 300_000);
@@ -118,10 +142,16 @@ public sealed class StreamSnapshotTests
         var name = new[] { (byte)('a' + random.Next(3)) };
         var group = stream.View.FindGroup(name);
         if (!group.Exists)
+        {
             Assert.True(stream.Groups.TryCreate(name, StreamId.Min, 0, out group));
+        }
+
         var consumer = group.FindConsumer(name);
         if (!consumer.Exists)
+        {
             consumer = stream.Groups.CreateConsumer(group, name, 5);
+        }
+
         var id = new StreamId((ulong)random.Next(Entries), 0);
         switch (random.Next(40))
         {

@@ -46,7 +46,10 @@ public sealed class LargeArraysTests
         AssertReuses(() =>
         {
             while (output.Length < 18 * Length)
+            {
                 output.Write(piece);
+            }
+
             output.Clear();
         });
     }

@@ -48,7 +48,9 @@ public sealed unsafe class ReceivedElsewhereTests : IDisposable
             end += piece;
             Parse();
             if (!parser.MayReceiveElsewhere || random.Next(2) == 0)
+            {
                 continue;
+            }
 
             int from = start + parser.AwaitedOffset;
             int length = parser.AwaitedLength + 2;

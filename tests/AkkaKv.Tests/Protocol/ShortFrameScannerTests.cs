@@ -17,7 +17,10 @@ public sealed class ShortFrameScannerTests
             var words = random.Next(4);
             var bytes = Damage(random, $"*{words}\r\n{string.Concat(Enumerable.Range(0, words).Select(_ => Bulk(random)))}");
             if (ShortFrameScanner.FindRequestEnd(bytes, 0, out var name, out var count) is not (var end and not ShortFrameScanner.Unknown))
+            {
                 continue;
+            }
+
             var batch = new RequestBatch();
             Assert.Equal(ParseStatus.Ok, new RequestParser().Parse(bytes, 0, end, batch, out _));
             Assert.Equal((1, end, count), (batch.Count, batch[0].Raw.Length, batch[0].Count));
@@ -36,7 +39,10 @@ public sealed class ShortFrameScannerTests
         {
             var (bytes, position) = (Damage(random, random.Next(4) == 0 ? "+OK\r\n" : Bulk(random)), 0);
             if (ShortFrameScanner.FindReplyEnd(bytes, 0) is not (var end and not ShortFrameScanner.Unknown))
+            {
                 continue;
+            }
+
             Assert.Equal((ParseStatus.Ok, end), (new ReplyScanner().Scan(bytes, ref position), position));
             known++;
         }

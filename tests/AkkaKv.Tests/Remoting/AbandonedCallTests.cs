@@ -28,7 +28,9 @@ public sealed class AbandonedCallTests
 
         using var abandoned = await CallAsync(node, inTheNameOf: peer);
         if (isClosed)
+        {
             abandoned.Close();
+        }
 
         await peer.AwaitAssertAsync(() => peer.At(node, "echo").Ask<string>("again", TimeSpan.FromSeconds(1)), Deadline);
     }
@@ -83,7 +85,9 @@ public sealed class AbandonedCallTests
         using var deadline = new CancellationTokenSource(Deadline);
         byte[] acknowledgement;
         do
+        {
             acknowledgement = await Frames.ReadAsync(second, lengthMax: 1000, deadline.Token);
+        }
         while (acknowledgement[0] != 0x0A);
 
         using var received = new MemoryStream();

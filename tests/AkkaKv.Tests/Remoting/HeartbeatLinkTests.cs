@@ -43,7 +43,9 @@ public sealed class HeartbeatLinkTests
         messages.ForEach(message => target.Tell(message, source));
 
         foreach (var message in messages)
+        {
             await b.ExpectMsgAsync(message, Deadline);
+        }
     }
 
     [Fact]
@@ -56,7 +58,10 @@ public sealed class HeartbeatLinkTests
         var whole = frames.Encode("target", actor.Path.Uid, Beat(1), actor)!;
 
         for (var length = 1; length < whole.Length; length++)
+        {
             frames.Deliver(whole.AsSpan(0, length));
+        }
+
         frames.Deliver(Encoding.UTF8.GetBytes("\0target#0 target#0 7002 of-a-later-version/1\n"));
         frames.Deliver(frames.Encode("target", actor.Path.Uid ^ 1, Beat(2), actor));
         frames.Deliver(frames.Encode("target", actor.Path.Uid, Beat(3), actor));

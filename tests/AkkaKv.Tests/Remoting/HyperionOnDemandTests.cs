@@ -57,7 +57,10 @@ public sealed class HyperionOnDemandTests : IDisposable
         var bytes = _serializer.ToBinary(SentinelOutlook.Example);
 
         for (var length = 0; length < bytes.Length; length++)
+        {
             Assert.Throws<SerializationException>(() => Read(bytes[..length]));
+        }
+
         Assert.Throws<SerializationException>(() => Read([.. bytes, 0]));
     }
 

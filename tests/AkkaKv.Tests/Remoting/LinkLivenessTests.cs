@@ -34,7 +34,10 @@ public sealed class LinkLivenessTests
             random.Shuffle(ends);
             Assert.True(ends[0].OnWrite(now));
             if (!ends[1].OnReceived(isReceipt: false, now))
+            {
                 continue;
+            }
+
             Assert.True(ends[1].OnWrite(now));
             Assert.False(ends[0].OnReceived(isReceipt: true, now));
         }

@@ -27,10 +27,14 @@ public sealed class NodeTransportTests : IDisposable
         b.Forward("target");
 
         for (var i = 0; i < 10_000; i++)
+        {
             a.At(b, "target").Tell(i);
+        }
 
         for (var i = 0; i < 10_000; i++)
+        {
             Assert.Equal(i, await b.ExpectMsgAsync<int>(Deadline));
+        }
     }
 
     [Fact]

@@ -31,7 +31,10 @@ public sealed class RecentMessageCacheTests
     public void Hellos_that_keep_changing_do_not_pile_up()
     {
         for (var number = 0; number < 2_000; number++)
+        {
             _recent.Add(BitConverter.GetBytes(number), Hello("a"));
+        }
+
         Assert.Null(_recent.Find(BitConverter.GetBytes(0)));
     }
 

@@ -12,7 +12,10 @@ public sealed class FullSyncQueueTests
         var queue = new FullSyncQueue(new FullSyncSettings());
         Assert.Equal(["begin 1"], Ask(queue, 0, 1));
         for (var replica = 2; replica <= 50; replica++)
+        {
             Assert.Empty(Ask(queue, 0, replica));
+        }
+
         Assert.Equal(["write 1"], Ready(queue, 1, 1));
         Assert.Empty(Written(queue, 1, isLast: false));
         Assert.Equal(["write 1"], Ready(queue, 2, 1));
@@ -119,7 +122,10 @@ public sealed class FullSyncQueueTests
     {
         var queue = new FullSyncQueue((settings ?? new FullSyncSettings()) with { DelayMs = 1, ReplicasMax = replicas });
         for (var replica = 1; replica <= replicas; replica++)
+        {
             queue.Ask(0, replica, isAlone: false, _outbox);
+        }
+
         Assert.StartsWith("begin 1", Take()[0]);
         queue.Settings = queue.Settings with { DelayMs = 0 };
         return queue;

@@ -30,7 +30,10 @@ public sealed class ReplicaDialectTests
     {
         var handshake = new ReplicaHandshake();
         foreach (var ability in abilities.Split(' '))
+        {
             handshake.Apply("capa"u8, Encoding.ASCII.GetBytes(ability));
+        }
+
         Assert.Equal(expected, ReplicaDialect.Of(handshake));
     }
 

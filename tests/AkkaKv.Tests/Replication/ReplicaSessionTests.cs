@@ -159,7 +159,10 @@ public sealed class ReplicaSessionTests
     {
         var handshake = new ReplicaHandshake();
         foreach (var ability in capa)
+        {
             Assert.Null(handshake.Apply("capa"u8, Encoding.ASCII.GetBytes(ability)));
+        }
+
         return new ReplicaSession(handshake, isOldForm, Settings);
     }
 

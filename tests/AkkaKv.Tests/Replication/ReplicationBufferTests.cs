@@ -31,7 +31,10 @@ public sealed class ReplicationBufferTests
         var bytes = Pattern(3 * Block + 17);
         buffer.Append(bytes);
         foreach (var offset in new[] { 0, 1, Block - 1, Block, Block + 1, 3 * Block, bytes.Length })
+        {
             Assert.Equal(bytes[offset..], Drain(buffer.OpenCursor(100 + offset, 0)));
+        }
+
         Assert.False(buffer.Covers(99));
         Assert.False(buffer.Covers(100 + bytes.Length + 1));
         Assert.Throws<ArgumentOutOfRangeException>(() => buffer.OpenCursor(99, 0));
@@ -64,7 +67,9 @@ public sealed class ReplicationBufferTests
         {
             buffer.Append(Pattern(Block / 3));
             if (buffer.EndOffset >= buffer.SizeMax)
+            {
                 Assert.InRange(buffer.HistoryLength, buffer.SizeMax, buffer.SizeMax + Block);
+            }
         }
 
         buffer.SizeMax = Block;
@@ -138,7 +143,10 @@ public sealed class ReplicationBufferTests
         var seen = cursor.Peek();
         var expected = seen.ToArray();
         for (var round = 0; round < 40; round++)
+        {
             buffer.Append(new byte[Block]);
+        }
+
         Assert.True(cursor.IsOverrun);
         Assert.Equal(expected, seen.ToArray());
 
@@ -202,18 +210,25 @@ public sealed class ReplicationBufferTests
         var cursor = buffer.OpenCursor(0, 0);
         var bytes = Pattern(1000);
         for (var round = 0; round < 2000; round++)
+        {
             AppendAndRead();
+        }
+
         Assert.Equal(0, ManagedMemory.TakenBy(() =>
         {
             for (var round = 0; round < 10_000; round++)
+            {
                 AppendAndRead();
+            }
         }));
 
         void AppendAndRead()
         {
             buffer.Append(bytes);
             while (cursor.Peek() is { Length: > 0 } next)
+            {
                 cursor.Advance(next.Length);
+            }
         }
     }
 
@@ -232,7 +247,10 @@ public sealed class ReplicationBufferTests
             {
                 var next = cursor.Peek().Span;
                 if (next.Length == 0)
+                {
                     Thread.Yield();
+                }
+
                 foreach (var value in next)
                 {
                     if (value != PatternAt(expected++))
@@ -252,7 +270,10 @@ public sealed class ReplicationBufferTests
         {
             var length = Math.Min(random.Next(1, piece.Length), total - written);
             for (var index = 0; index < length; index++)
+            {
                 piece[index] = PatternAt(written + index);
+            }
+
             buffer.Append(piece.AsSpan(0, length));
             written += length;
         }
@@ -274,7 +295,10 @@ public sealed class ReplicationBufferTests
     {
         var bytes = new byte[length];
         for (var index = 0; index < length; index++)
+        {
             bytes[index] = PatternAt(index);
+        }
+
         return bytes;
     }
 

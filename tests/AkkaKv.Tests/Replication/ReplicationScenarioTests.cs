@@ -199,7 +199,10 @@ public sealed class ReplicationScenarioTests
         _a.Listens = false;
         cluster.Pass(100);
         for (var write = 0; write < 3000; write++)
+        {
             _a.Write(new string('x', 1000));
+        }
+
         _a.Listens = true;
         cluster.Pass(1500);
         Assert.Equal(["full: OtherHistory", "full: OutsideBacklog"], _a.Syncs);
@@ -285,7 +288,10 @@ public sealed class ReplicationScenarioTests
         _b.Follow(master, 0);
         cluster.Settle(pieceMax: 100);
         for (var write = 0; write < 5000; write++)
+        {
             master.Write(new string('x', 1000));
+        }
+
         Assert.InRange(master.History.Buffer.HistoryLength, 0, 3_000_000);
         cluster.Pass(300);
         Same(master, _b);

@@ -20,7 +20,9 @@ public sealed class StreamMaintenanceTests
     public void A_replica_sends_no_pings_of_its_own()
     {
         for (var now = 0; now < 200_000; now += 1000)
+        {
             Assert.Empty(Step(now, replicas: now % 2000 == 0 ? 1 : 0, isMaster: false));
+        }
     }
 
     [Fact]

@@ -41,7 +41,10 @@ public sealed class TakeoverRulesTests
     {
         var handshake = new ReplicaHandshake();
         if (isLossless)
+        {
             Assert.Null(handshake.Apply("capa"u8, "lossless-failover"u8));
+        }
+
         return TakeoverRules.Refusal(isMaster: false, wasInStep: true, _history, Id, offset, handshake);
     }
 }

@@ -14,7 +14,9 @@ internal sealed class TestCluster(params TestNode[] nodes)
         {
             isBusy = false;
             foreach (var node in nodes)
+            {
                 isBusy |= node.Pump(Now, pieceMax);
+            }
         }
     }
 
@@ -22,7 +24,10 @@ internal sealed class TestCluster(params TestNode[] nodes)
     public void Pass(long milliseconds, int pieceMax = PieceMax)
     {
         for (var end = Now + milliseconds; Now < end; Now += 10)
+        {
             Settle(pieceMax);
+        }
+
         Settle(pieceMax);
     }
 }

@@ -35,21 +35,32 @@ internal sealed class TestDownlink(TestNode master, TestLink link, long number)
 
         var received = link.TakeForMaster(pieceMax);
         if (received.Length > 0)
+        {
             Receive(now, received);
+        }
+
         if (_session is not null && !IsClosed && (_cursor!.IsOverrun || now >= _session.NextDeadline))
+        {
             Step(now, new ReplicaInput.Tick(master.History.Offset - _cursor.Offset, _cursor.IsOverrun));
+        }
+
         return Stream() || received.Length > 0;
     }
 
     public void Close()
     {
         if (IsClosed)
+        {
             return;
+        }
+
         IsClosed = true;
         link.Close();
         master.Roster.Remove(number);
         if (_cursor is not null)
+        {
             master.History.Buffer.Release(_cursor);
+        }
     }
 
     private void Receive(long now, byte[] bytes)
@@ -58,7 +69,10 @@ internal sealed class TestDownlink(TestNode master, TestLink link, long number)
         _batch.Clear();
         Assert.NotEqual(ParseStatus.Error, _parser.Parse(_received, 0, _received.Length, _batch, out var consumed));
         for (var index = 0; index < _batch.Count && !IsClosed; index++)
+        {
             Execute(now, _batch[index]);
+        }
+
         _received = _received[consumed..];
     }
 
@@ -66,7 +80,10 @@ internal sealed class TestDownlink(TestNode master, TestLink link, long number)
     {
         var words = new string[request.Count];
         for (var index = 0; index < words.Length; index++)
+        {
             words[index] = Encoding.ASCII.GetString(request[index]);
+        }
+
         switch (words)
         {
             case ["PING"]:
@@ -80,7 +97,10 @@ internal sealed class TestDownlink(TestNode master, TestLink link, long number)
                 break;
             case ["REPLCONF", ..]:
                 for (var index = 1; index < words.Length; index += 2)
+                {
                     Assert.Null(_handshake.Apply(request[index], request[index + 1]));
+                }
+
                 Reply("+OK\r\n");
                 break;
             case ["PSYNC", var id, var next]:
@@ -110,17 +130,24 @@ internal sealed class TestDownlink(TestNode master, TestLink link, long number)
         master.Roster.Add(number, "127.0.0.1", _handshake.ListeningPort, now);
         Step(now, new ReplicaInput.Decided(decision, master.History.Id, master.History.Offset));
         if (!decision.IsContinue)
+        {
             Step(now, new ReplicaInput.SnapshotReady(_snapshot.Length, EndMark));
+        }
     }
 
     private void Step(long now, ReplicaInput input)
     {
         if (_session is null)
+        {
             return;
+        }
+
         _outbox.Clear();
         _session.Step(now, input, _outbox);
         foreach (var effect in _outbox.ToArray())
+        {
             Perform(now, effect);
+        }
     }
 
     private void Perform(long now, ReplicaEffect effect)
@@ -152,7 +179,10 @@ internal sealed class TestDownlink(TestNode master, TestLink link, long number)
     private bool Stream()
     {
         if (!_streams || IsClosed || _cursor!.IsOverrun)
+        {
             return false;
+        }
+
         var sent = false;
         while (_cursor.Peek() is { Length: > 0 } next)
         {

@@ -40,16 +40,24 @@ internal sealed class TestLink
     private void Add(Queue<byte> queue, ReadOnlySpan<byte> bytes)
     {
         if (!IsOpen)
+        {
             return;
+        }
+
         foreach (var value in bytes)
+        {
             queue.Enqueue(value);
+        }
     }
 
     private static byte[] Take(Queue<byte> queue, int max)
     {
         var bytes = new byte[Math.Min(max, queue.Count)];
         for (var index = 0; index < bytes.Length; index++)
+        {
             bytes[index] = queue.Dequeue();
+        }
+
         return bytes;
     }
 }

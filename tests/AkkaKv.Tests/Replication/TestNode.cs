@@ -92,7 +92,10 @@ internal sealed class TestNode
     {
         var isBusy = Uplink?.Pump(now, pieceMax) ?? false;
         foreach (var link in _downlinks.ToArray())
+        {
             isBusy |= link.Pump(now, pieceMax);
+        }
+
         _downlinks.RemoveAll(link => link.IsClosed);
         return isBusy;
     }
@@ -100,7 +103,10 @@ internal sealed class TestNode
     private TestLink? Accept()
     {
         if (!Listens)
+        {
             return null;
+        }
+
         var link = new TestLink { CutAfter = NextCutAfter };
         NextCutAfter = long.MaxValue;
         _downlinks.Add(new TestDownlink(this, link, ++_linksTaken));

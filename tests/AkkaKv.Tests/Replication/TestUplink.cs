@@ -37,12 +37,21 @@ internal sealed class TestUplink
     {
         var isDue = now >= _core.NextDeadline;
         if (isDue)
+        {
             Step(now, UpstreamInput.Tick.Instance);
+        }
+
         if (_link is null)
+        {
             return isDue;
+        }
+
         var bytes = _link.TakeForReplica(pieceMax);
         if (bytes.Length > 0)
+        {
             Receive(now, bytes);
+        }
+
         if (_link is { } link && (link.IsCutDue || !link.IsOpen))
         {
             link.Close();
@@ -77,7 +86,10 @@ internal sealed class TestUplink
         List<UpstreamEffect> outbox = [];
         var used = _core.Receive(now, bytes, outbox);
         foreach (var effect in outbox)
+        {
             Perform(now, effect);
+        }
+
         return used;
     }
 
@@ -92,7 +104,10 @@ internal sealed class TestUplink
             var raw = _batch[index].Raw;
             var asksForAck = raw.SequenceEqual(ReplicationStreamCommands.GetAck);
             if (!asksForAck && !raw.SequenceEqual(ReplicationStreamCommands.Ping))
+            {
                 _node.Data.Add(Encoding.ASCII.GetString(raw));
+            }
+
             _node.History.Buffer.Append(raw);
             Step(now, asksForAck ? new UpstreamInput.AckRequested(_node.History.Offset) : new UpstreamInput.Applied(_node.History.Offset));
         }
@@ -105,7 +120,9 @@ internal sealed class TestUplink
         _outbox.Clear();
         _core.Step(now, input, _outbox);
         foreach (var effect in _outbox.ToArray())
+        {
             Perform(now, effect);
+        }
     }
 
     private void Perform(long now, UpstreamEffect effect)
@@ -142,7 +159,10 @@ internal sealed class TestUplink
                 break;
             case UpstreamEffect.Continue continued:
                 if (_node.History.AdoptContinue(continued.Id))
+                {
                     _node.DropReplicas();
+                }
+
                 break;
             case UpstreamEffect.LinkUp:
                 Reset();

@@ -214,7 +214,9 @@ public sealed class UpstreamLinkTests
                 _outbox.Clear();
                 Assert.InRange(link.Receive(0, bytes, _outbox), 0, bytes.Length);
                 if (link.State == UpstreamState.Loading)
+                {
                     link.Step(0, random.Next(2) == 0 ? UpstreamInput.LoadCompleted.Instance : new UpstreamInput.LoadFailed("no"), _outbox);
+                }
             }
         }
     }

@@ -73,7 +73,9 @@ public sealed class ClientEndTests() : RouterTest(shards: 3)
         var gone = World.Connect();
         gone.Send("BLPOP jobs 0");
         for (var i = 0; i < 40; i++)
+        {
             gone.Send($"SET a {new string('x', 50_000)}");
+        }
 
         gone.Socket.HasEnded = true;
         World.Pass(100);

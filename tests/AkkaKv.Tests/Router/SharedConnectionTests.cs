@@ -15,7 +15,9 @@ public sealed class SharedConnectionTests() : RouterTest(shards: 1)
 
         // The first round opens the shared connections.
         for (var round = 1; round <= 3; round++)
+        {
             Assert.Equal(($"{round}", "-NOPERM", $"{-round}"), (Client.Ask("INCR k"), reader.Ask("INCR k"), other.Ask("DECR k")));
+        }
     }
 
     [Fact]

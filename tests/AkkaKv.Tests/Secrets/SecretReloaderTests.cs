@@ -73,9 +73,14 @@ public sealed class SecretReloaderTests : IDisposable
     public void A_bad_file_keeps_the_secret_and_is_reported_once(string path, string? text)
     {
         if (text is null)
+        {
             _disk.Delete(path);
+        }
         else
+        {
             Write(path, text);
+        }
+
         Poll(20);
         Assert.Empty(_changes);
         Assert.True(_reloader.HasFailed);

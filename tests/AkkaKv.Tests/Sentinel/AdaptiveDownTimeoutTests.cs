@@ -61,7 +61,10 @@ public class AdaptiveDownTimeoutTests
             var link = probe.LastLink;
             probe.Pass(lateMs);
             if (probe.LastLink != link)
+            {
                 probe.Feed(new LinkOpened(probe.LastLink));
+            }
+
             probe.Pong();
         }
     }

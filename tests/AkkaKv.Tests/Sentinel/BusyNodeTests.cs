@@ -33,7 +33,10 @@ public class BusyNodeTests
     {
         var probe = new MonitorProbe().Connect();
         for (var forMs = 600; forMs <= 6_000; forMs += 600)
+        {
             probe.Pass(600).Feed(new NodeBusyReported(MonitorProbe.Master, "", forMs));
+        }
+
         probe.Pass(1_500);
         Assert.DoesNotContain(SdownMaster, probe.Events);
         probe.Pass(400);
@@ -64,7 +67,10 @@ public class BusyNodeTests
     {
         var probe = new MonitorProbe().Connect();
         for (var i = 0; i < 30; i++)
+        {
             probe.Pass(50).Feed(new NodeBusyReported(MonitorProbe.Master, "bbbb", 100));
+        }
+
         Assert.Contains(SdownMaster, probe.Events);
     }
 
@@ -73,7 +79,10 @@ public class BusyNodeTests
     {
         var probe = new MonitorProbe().Connect();
         for (var i = 0; i < 14; i++)
+        {
             probe.Pass(100).Pong("BUSY Redis is busy running a script.", ReplyKind.Error);
+        }
+
         Assert.Contains("+odown master mymaster 127.0.0.1 7001 #quorum 1/1", probe.Events);
         Assert.Contains(probe.Effects.OfType<SendCommand>(), send => send.Arguments.SequenceEqual(["SCRIPT", "KILL"]));
         probe.Pass(500);
@@ -85,6 +94,8 @@ public class BusyNodeTests
     private static void Work(MonitorProbe probe, long fromMs, long untilMs)
     {
         for (var forMs = fromMs; forMs < untilMs; forMs += 50)
+        {
             probe.Pass(50).Feed(new NodeBusyReported(MonitorProbe.Master, "aaaa", forMs + 50));
+        }
     }
 }

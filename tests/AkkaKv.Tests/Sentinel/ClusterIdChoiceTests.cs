@@ -40,12 +40,20 @@ public sealed class ClusterIdChoiceTests
             choice.HearSentinel("s1", Pending, now);
             choice.HearSentinel("s2", Pending, now);
             if (third is not null)
+            {
                 choice.HearSentinel("s3", third, now);
+            }
+
             foreach (var (port, id) in dataNodes.Index())
+            {
                 choice.HearDataNode(new ShardNode("host", port), id, new DataNodeEvidence("", ShardSize: 3, HasQuorum: true, MapVersion: 0), now);
+            }
+
             var (creates, recalled) = (choice.MayCreate(now), choice.Recall(now));
             if (creates || recalled is not null)
+            {
                 return (creates, recalled);
+            }
         }
 
         return (false, null);

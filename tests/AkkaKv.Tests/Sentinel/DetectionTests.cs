@@ -16,7 +16,10 @@ public class DetectionTests
     {
         var probe = new MonitorProbe().Connect();
         for (var i = 0; i < 30; i++)
+        {
             probe.Pass(200).Pong(text, kind);
+        }
+
         Assert.DoesNotContain(SdownMaster, probe.Events);
     }
 
@@ -27,7 +30,10 @@ public class DetectionTests
     {
         var probe = new MonitorProbe().Connect();
         for (var i = 0; i < 10; i++)
+        {
             probe.Pass(200).Pong(text, ReplyKind.Error);
+        }
+
         Assert.Contains(SdownMaster, probe.Events);
     }
 
@@ -184,7 +190,10 @@ public class DetectionTests
     {
         var probe = new MonitorProbe(quorum: 2, voters: DeclaredVoters.Of("s1", "s2", "s3")).Connect();
         for (var i = 0; i < 15; i++)
+        {
             probe.Pass(200).Pong("BUSY Redis is busy running a script.", ReplyKind.Error);
+        }
+
         Assert.Single(probe.Effects.OfType<SendCommand>(), send => send.Arguments.SequenceEqual(["SCRIPT", "KILL"]));
     }
 
@@ -225,10 +234,16 @@ public class DetectionTests
         probe.Feed(new SettingsChanged(probe.Monitor.Settings with { MasterRebootDownAfterMs = periodMs }, "x", "y"));
         probe.Feed(new ReplyArrived(probe.LastLink, CommandTag.Info, ReplyKind.Text, "run_id:bbbb\r\nrole:master\r\n"));
         for (var i = 0; i < 14; i++)
+        {
             probe.Pass(200).Pong("LOADING Redis is loading the dataset in memory", ReplyKind.Error);
+        }
+
         Assert.DoesNotContain(SdownMaster, probe.Events);
         for (var i = 0; i < 10; i++)
+        {
             probe.Pass(200).Pong("LOADING Redis is loading the dataset in memory", ReplyKind.Error);
+        }
+
         Assert.Equal(isDown, probe.Events.Contains(SdownMaster));
         probe.Pong();
         Assert.Equal(isDown, probe.Events.Contains("-sdown master mymaster 127.0.0.1 7001"));

@@ -91,10 +91,16 @@ public class FailoverWaitsTests
 
         var settings = new MasterSettings { Name = "mymaster", Address = world.Instance(7001)!.Address, Quorum = 2, DownAfterMs = 1000 };
         foreach (var id in (string[])["s1", "s2", "s3"])
+        {
             world.AddSentinel(id, settings, DeclaredVoters.Of("s1", "s2", "s3"));
+        }
+
         world.Run(3_000);
         foreach (var sentinel in world.Sentinels)
+        {
             sentinel.Feed(LeaseRequestOf(world, 7001, epoch: 2, isEstablished));
+        }
+
         world.Run(100);
         return world;
     }

@@ -55,7 +55,10 @@ public sealed class ForeignNodeTests
         {
             var newest = probe.Effects.OfType<OpenLink>().Last(open => open.Address == MonitorProbe.Master).Link;
             if (newest != link)
+            {
                 probe.Feed(new LinkOpened(link = newest));
+            }
+
             probe.Feed(new ReplyArrived(link, CommandTag.Ping, ReplyKind.Status, "PONG")).Feed(new ReplyArrived(link, CommandTag.Info, ReplyKind.Text, info)).Pass(100);
         }
 

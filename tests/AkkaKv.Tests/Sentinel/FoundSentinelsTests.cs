@@ -46,7 +46,10 @@ public class FoundSentinelsTests
     {
         var world = new RedisSentinelProbe(voters: null).Settle();
         for (var i = 0; i < 2; i++)
+        {
             world.Feed(Greeting("s1", 26001)).Feed(Greeting("s1", 26002));
+        }
+
         Assert.Contains("at 127.0.0.1:26002, has the id of this one", Assert.Single(world.Effects.OfType<WriteLog>()).Line, StringComparison.Ordinal);
     }
 
@@ -80,7 +83,10 @@ public class FoundSentinelsTests
         world.OpenLinkTo(26002).OpenLinkTo(26003);
         world.MasterFallsSilent();
         foreach (var request in world.Sent("SENTINEL").ToList())
+        {
             world.Feed(request.Arguments[5] == "s1" ? new MasterDownReplyArrived(request.Link, true, Second, 1) : new MasterDownReplyArrived(request.Link, true, "", 0));
+        }
+
         Assert.Contains($"-failover-abort-not-elected master {Master}", world.Events);
         world.Pass(9_000);
         Assert.Single(world.Events, happened => happened.StartsWith("+try-failover", StringComparison.Ordinal));

@@ -14,7 +14,10 @@ public sealed class MasterWithoutShardTests
         _master = _world.AddInstance(7001, masterPort: 0);
         _world.AddInstance(7002, masterPort: 7001);
         foreach (var id in (string[])["s1", "s2", "s3"])
+        {
             _world.AddSentinel(id, new MasterSettings { Name = "shard1", Address = _master.Address, Quorum = 2, DownAfterMs = 1000 }, DeclaredVoters.Of("s1", "s2", "s3"));
+        }
+
         _world.Run(3_000);
     }
 
@@ -24,7 +27,10 @@ public sealed class MasterWithoutShardTests
     public void A_master_without_a_shard_is_replaced_although_it_answers()
     {
         foreach (var sentinel in _world.Sentinels)
+        {
             sentinel.Feed(new MasterAssignmentReported(_master.Address, IsElsewhere: true));
+        }
+
         _world.Run(5_000);
 
         Assert.Equal((7002, 1L), (Monitor.CurrentAddress.Port, Monitor.ConfigEpoch));
@@ -34,7 +40,10 @@ public sealed class MasterWithoutShardTests
     public void Its_state_in_the_quorum_of_another_shard_does_not_count_in_its_former_one()
     {
         foreach (var sentinel in _world.Sentinels)
+        {
             sentinel.Feed(new MasterAssignmentReported(_master.Address, IsElsewhere: true));
+        }
+
         var other = _world.AddInstance(7003, masterPort: 0);
         var replica = _world.Instance(7002)!;
         _master.MasterPort = other.Port;

@@ -72,7 +72,10 @@ public class NamedNodeTests
     private void FailOverTo(int port)
     {
         foreach (var instance in _world.Instances)
+        {
             instance.Priority = instance.Port == port ? 1 : 100;
+        }
+
         _world.Run(11_000);
         _world.Sentinel("s1").Feed(new FailoverRequested());
         for (var step = 0; step < 3_000; step++)

@@ -97,7 +97,10 @@ public class QuorumReplicaSelectionTests
         var world = World(new(Epoch: 2, Offset: 900, Priority: 100), new(Epoch: 2, Offset: 100, Priority: 100));
         world.Sentinel("s1").Feed(LossAccepted.Instance);
         foreach (var instance in world.Instances)
+        {
             instance.Quorum = null;
+        }
+
         world.Run(11_000);
         world.Kill(7001);
         world.Run(5_000);

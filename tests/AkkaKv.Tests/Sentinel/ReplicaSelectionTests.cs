@@ -113,7 +113,10 @@ public class ReplicaSelectionTests
         world.Run(3000);
         world.Instance(7001)!.MasterPort = 7002;
         foreach (var instance in world.Instances)
+        {
             (instance.FollowsSince, instance.LinkDownSeconds) = (world.Now + 100_000, 3_600);
+        }
+
         world.RunUntil(() => world.Instances.Any(instance => instance.MasterPort == 0), 60_000);
         Assert.Equal(7002, world.Instances.Single(instance => instance.MasterPort == 0).Port);
     }
@@ -169,7 +172,9 @@ public class ReplicaSelectionTests
         KillMaster(world);
         world.Run(2000);
         foreach (var sentinel in world.Sentinels)
+        {
             Assert.Equal([7001, 7002], sentinel.Announcements.Select(announcement => announcement.Address.Port));
+        }
     }
 
     private static int Promoted(params (int Port, long Offset, int Priority)[] replicas)

@@ -16,7 +16,9 @@ public class RestTests
     public RestTests()
     {
         for (var beat = 0; beat < 10; beat++)
+        {
             _probe.Pass(200).Pong().Feed(new PeerMessageArrived(Hello));
+        }
     }
 
     [Fact]
@@ -30,7 +32,10 @@ public class RestTests
     public void A_silent_peer_is_down_after_down_after_and_up_with_the_same_hello_as_before()
     {
         for (var beat = 0; beat < 5; beat++)
+        {
             _probe.Pass(200).Pong();
+        }
+
         Assert.DoesNotContain($"+sdown {Peer}", _probe.Events);
         Assert.Contains($"+sdown {Peer}", _probe.Pass(1).Events);
         Assert.Contains($"-sdown {Peer}", _probe.Feed(new PeerMessageArrived(Hello)).Events);

@@ -13,7 +13,10 @@ public class ScenarioTests
     {
         var names = new TheoryData<string>();
         foreach (var path in Directory.GetFiles(Folder(), "*.txt").Order(StringComparer.Ordinal))
+        {
             names.Add(Path.GetFileNameWithoutExtension(path));
+        }
+
         return names;
     }
 
@@ -25,9 +28,13 @@ public class ScenarioTests
         var expected = File.ReadAllText(path);
         var actual = ScenarioScript.Run(expected);
         if (Environment.GetEnvironmentVariable("AKKAKV_REWRITE_SCENARIOS") == "1")
+        {
             File.WriteAllText(path, actual);
+        }
         else
+        {
             Assert.Equal(expected, actual);
+        }
     }
 
     private static string Folder([CallerFilePath] string source = "") => Path.Combine(Path.GetDirectoryName(source)!, "Scenarios");

@@ -27,7 +27,10 @@ public class ScriptQueueTests
     public void Sixteen_run_at_a_time_and_the_next_one_starts_when_one_ends()
     {
         for (var i = 0; i < 20; i++)
+        {
             _queue.Schedule(0, ["/n.sh", $"{i}"], _effects);
+        }
+
         Assert.Equal(16, _queue.RunningCount);
         _queue.Ended(1, StartedJobs.First().Number, 0, 0, _effects);
         Assert.Equal(16, _queue.RunningCount);
@@ -38,7 +41,10 @@ public class ScriptQueueTests
     public void Of_more_than_256_the_oldest_that_waits_gives_way()
     {
         for (var i = 0; i < 300; i++)
+        {
             _queue.Schedule(0, ["/n.sh", $"{i}"], _effects);
+        }
+
         Assert.Equal(ScriptQueue.QueueMax, _queue.Jobs.Count);
         Assert.Equal(["0", "15", "60", "299"], new[] { 0, 15, 16, 255 }.Select(index => _queue.Jobs[index].Arguments[1]));
     }

@@ -81,7 +81,10 @@ public class SentinelCommandTests
     public void Instances_that_do_not_take_the_password_are_shown_as_disconnected()
     {
         foreach (var instance in _world.Instances)
+        {
             instance.RefusesLogins = true;
+        }
+
         _world.Run(5_000);
         Assert.Contains("flags, s_down,o_down,master,disconnected,", _directory.Type("SENTINEL master mymaster"), StringComparison.Ordinal);
         Assert.Contains("flags, s_down,slave,disconnected,", _directory.Type("SENTINEL replicas mymaster"), StringComparison.Ordinal);
@@ -139,7 +142,10 @@ public class SentinelCommandTests
         Assert.Equal("OK", _directory.Type("SENTINEL forget mymaster 127.0.0.1:7002"));
         _world.Run(100);
         foreach (var sentinel in _world.Sentinels)
+        {
             Assert.Equal(0, sentinel.Summary?.Replicas);
+        }
+
         Assert.Contains("s2 -slave slave 127.0.0.1:7002 127.0.0.1 7002 @ mymaster 127.0.0.1 7001", string.Join('\n', _world.Trace), StringComparison.Ordinal);
     }
 
@@ -349,7 +355,9 @@ public class SentinelCommandTests
         var lines = _directory.Send("SENTINEL help").Items.Select(line => line.Text).ToList();
         Assert.Equal("SENTINEL <subcommand> [<arg> [value] [opt] ...]. Subcommands are:", lines[0]);
         foreach (var row in SentinelSubcommand.All.Where(row => row.Name != "slaves" && !row.Name.Contains("primar", StringComparison.Ordinal)))
+        {
             Assert.Contains(lines, line => line.StartsWith(row.Name, StringComparison.OrdinalIgnoreCase));
+        }
     }
 
     private static List<(string Name, string Value)> Fields(RespValue map) =>

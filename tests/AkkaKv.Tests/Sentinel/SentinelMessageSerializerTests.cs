@@ -46,7 +46,9 @@ public sealed class SentinelMessageSerializerTests : IDisposable
     {
         var bytes = _serializer.ToBinary(message);
         for (var length = 0; length < bytes.Length; length++)
+        {
             Assert.ThrowsAny<IOException>(() => _serializer.FromBinary(bytes[..length], _serializer.Manifest(message)));
+        }
     }
 
     [Fact]

@@ -63,7 +63,10 @@ public class SentinelStateTests
     {
         var map = SlotMap.Even(["a", "b c"]).With([new SlotRange(7, 7), new SlotRange(9, 20)], "b c");
         foreach (var memory in (SlotConsensusState[])[new(new Ballot(7, "s2"), new Ballot(5, "s1"), map), SlotConsensusState.Empty with { Promised = new Ballot(1, "s") }])
+        {
             Assert.Equal(memory, SentinelStateCodec.Decode(SentinelStateCodec.Encode(Full with { Slots = memory })).Slots);
+        }
+
         Assert.Null(SentinelStateCodec.Decode(SentinelStateCodec.Encode(Full)).Slots);
     }
 
@@ -72,7 +75,9 @@ public class SentinelStateTests
     {
         var bytes = SentinelStateCodec.Encode(Full);
         for (var length = 0; length < bytes.Length - 2; length++)
+        {
             Assert.Throws<FormatException>(() => SentinelStateCodec.Decode(bytes.AsMemory(0, length)));
+        }
     }
 
     [Theory]

@@ -30,7 +30,9 @@ public sealed class SlowAgreementTests
             {
                 sentinels[i].Step(now, null, effects[i]);
                 for (; now >= busyUntil[i] && effects[i].Count > 0; effects[i].RemoveAt(0))
+                {
                     Perform(i, effects[i][0]);
+                }
             }
         }
 
@@ -39,11 +41,19 @@ public sealed class SlowAgreementTests
         void Perform(int from, SlotEffect effect)
         {
             if (effect is PersistSlotState)
+            {
                 busyUntil[from] = now + fsyncMs;
+            }
+
             if (effect is not SendSlotMessage tell)
+            {
                 return;
+            }
+
             foreach (var to in Enumerable.Range(0, count).Where(to => to != from && (tell.SentinelId ?? names[to]) == names[to]))
+            {
                 sentinels[to].Step(now, tell.Message, effects[to]);
+            }
         }
     }
 }

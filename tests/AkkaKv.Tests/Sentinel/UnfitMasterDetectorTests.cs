@@ -15,12 +15,21 @@ public class UnfitMasterDetectorTests
     public UnfitMasterDetectorTests()
     {
         foreach (var port in (int[])[7001, 7002, 7003])
+        {
             Set(_world.AddInstance(port, port == 7001 ? 0 : 7001), epoch: 2, offset: 100, isWhole: true);
+        }
+
         foreach (var id in (string[])["s1", "s2", "s3"])
+        {
             _world.AddSentinel(id, new MasterSettings { Name = "mymaster", Address = Node(7001).Address, Quorum = 2, DownAfterMs = 1000 }, DeclaredVoters.Of("s1", "s2", "s3"));
+        }
+
         _world.Run(3_000);
         foreach (var sentinel in _world.Sentinels)
+        {
             sentinel.Feed(new LeaseMessageArrived(new LeaseRequest("mymaster", Node(7001).RunId, 1, _world.Now, Node(7001).Address, IsDirect: true) { Epoch = 2, Establishes = true }));
+        }
+
         _world.Run(100);
     }
 
@@ -49,7 +58,10 @@ public class UnfitMasterDetectorTests
     public void Masters_do_not_take_turns_quickly_while_no_data_node_reaches_another()
     {
         foreach (var node in _world.Instances)
+        {
             node.Quorum = node.Quorum! with { IsCutOff = true };
+        }
+
         Run(120_000);
         Assert.InRange(_world.Sentinel("s1").Monitor!.ConfigEpoch, 1, 3);
     }
@@ -64,7 +76,10 @@ public class UnfitMasterDetectorTests
             Run(6_000);
             Assert.NotEqual(former, Master);
             foreach (var node in _world.Instances)
+            {
                 Set(node, epoch, offset: 100, isWhole: true);
+            }
+
             Run(3_000);
         }
     }
@@ -150,7 +165,9 @@ public class UnfitMasterDetectorTests
         for (var end = _world.Now + durationMs; _world.Now < end; _world.Run(500))
         {
             foreach (var node in _world.Instances.Where(tells ?? (_ => true)))
+            {
                 _world.Tell(node);
+            }
         }
     }
 }

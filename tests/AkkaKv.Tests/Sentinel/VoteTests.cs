@@ -76,7 +76,10 @@ public class VoteTests
     {
         var probe = new MonitorProbe(2, Three).Connect();
         for (var i = 0; i < 110; i++)
+        {
             probe.Pass(100).Pong();
+        }
+
         probe.Feed(Request("s2", 1));
         Assert.Equal("", LastReply(probe, "s2").Leader);
         var next = probe.Monitor.CurrentEpoch + 1;
@@ -147,7 +150,10 @@ public class VoteTests
     {
         var probe = new MonitorProbe(2, Three, Remembered).Connect();
         foreach (var peer in new[] { "s2", "s3" })
+        {
             probe.Feed(new PeerMessageArrived(Hello(peer) with { MasterDown = true, CurrentEpoch = 4 }));
+        }
+
         probe.Feed(new PeerMessageArrived(new CandidacyNotice("mymaster", "s2")));
         probe.Feed(new LinkLost(probe.LastLink, LinkFailure.Reset));
         probe.Feed(new LinkLost(probe.LastLink, LinkFailure.Refused)).Pass(200);

@@ -27,7 +27,10 @@ public sealed class ClusterBootstrapTests
 
             var founded = BootstrappedCluster.Parse(JsonElement.Parse(founder.TryCreateCluster("secret", _now)!.ToJson().ToJsonString()));
             foreach (var node in nodes)
+            {
                 node.Join(founded, _now);
+            }
+
             Assert.All(nodes, node => Assert.True(node.MayBegin(_now)));
             Assert.Equal(masters, nodes.Select(node => node.ShardInJoined().Name).Distinct().Count());
             Assert.All(nodes, node => Assert.Equal(1 + replicasPerMaster, node.ShardInJoined().Nodes.Count));
@@ -118,7 +121,10 @@ public sealed class ClusterBootstrapTests
         {
             var text = line.ToCharArray();
             for (var change = random.Next(1, 4); change > 0; change--)
+            {
                 text[random.Next(text.Length)] = (char)random.Next(' ', 127);
+            }
+
             try
             {
                 var read = BootstrapNode.Parse(new string(text)).ToString();
@@ -131,7 +137,9 @@ public sealed class ClusterBootstrapTests
         }
 
         foreach (var json in (string[])["{}", "[]", "1", """{"secret":1}""", """{"secret":"a","nodes-per-shard":2,"voters":[{}],"shards":[]}""", """{"secret":"a","nodes-per-shard":2,"voters":[],"shards":[{"name":"a","slots":"x","nodes":[]}]}"""])
+        {
             Assert.Throws<FormatException>(() => BootstrappedCluster.Parse(JsonElement.Parse(json)));
+        }
     }
 
     private ClusterBootstrap NodeAt(int number) => new(new ShardNode($"10.0.0.{number}", 6379), 16379, _now);
@@ -142,13 +150,22 @@ public sealed class ClusterBootstrapTests
         List<ClusterBootstrap> nodes = [.. Enumerable.Range(1, masters * (1 + replicasPerMaster)).Select(NodeAt)];
         var map = SlotMap.Even([.. Enumerable.Range(0, masters).Select(number => $"{number}")]);
         for (var number = 0; number < masters; number++)
+        {
             Assert.True(nodes[number].TryClaim([.. map.RangesOf($"{number}").SelectMany(range => Enumerable.Range(range.First, range.Count))], _now, out _));
+        }
+
         foreach (var node in nodes.Skip(1))
+        {
             node.Meet(nodes[0].Own.Node, _now);
+        }
+
         Talk(nodes, random);
         Assert.All(nodes, node => Assert.Equal(nodes[0].ToGossip(), node.ToGossip()));
         for (var number = masters; number < nodes.Count; number++)
+        {
             nodes[number].Replicate(nodes[number % masters].Own.Node.Id, _now);
+        }
+
         Talk(nodes, random);
         _now += 10_000;
         return nodes;

@@ -38,7 +38,9 @@ public sealed class KeySlotTests
         {
             crc ^= value << 8;
             for (var bit = 0; bit < 8; bit++)
+            {
                 crc = ((crc << 1) ^ ((crc & 0x8000) != 0 ? 0x1021 : 0)) & 0xFFFF;
+            }
         }
 
         Assert.Equal(crc % KeySlot.Count, KeySlot.Of(Of(key)));

@@ -62,9 +62,14 @@ public sealed class NodePlacementTests
             for (int step = 0; step < 60; step++)
             {
                 if (random.Next(3) > 0)
+                {
                     spares.Add(new ShardNode("10.0.0.1", ++born));
+                }
                 else if (shards.Values.Where(nodes => nodes.Count > 1).ToList() is { Count: > 0 } some)
+                {
                     some[random.Next(some.Count)].RemoveAt(0);
+                }
+
                 while (Next() is { } placement)
                 {
                     Assert.True(placement.Newcomers.Count == 1 || names.Add(placement.ShardName));

@@ -41,7 +41,10 @@ public sealed class RebalanceSchedulerTests
     public void A_few_large_values_are_spread()
     {
         foreach (int slot in (int[])[10, 20, 30, 40, 50, 60])
+        {
             _bytes[slot] = 500 * Megabyte;
+        }
+
         Run("a", "b", "c");
         Assert.All(_map.Shards, name => Assert.Equal(1000 * Megabyte, Load(name, 0).Bytes));
         Assert.Equal(2, _movedAt.Count);
@@ -74,7 +77,10 @@ public sealed class RebalanceSchedulerTests
     {
         var (sharing, view, plans) = HundredShards();
         foreach (Shard shard in view.Shards)
+        {
             Assert.Null(sharing.Hear(new ShardLoad(shard.Name, 0, 0), view, 5_000));
+        }
+
         Assert.InRange(plans.Count, 8, 9);
         Assert.Equal("s7", sharing.Hear(new ShardLoad("s7", 0, 0) { Leaves = true }, view, 5_000)?.From);
     }
@@ -87,7 +93,9 @@ public sealed class RebalanceSchedulerTests
         for (long now = 5_000; now <= 70_000; now += 5_000)
         {
             foreach (Shard shard in view.Shards)
+            {
                 share ??= sharing.Hear(new ShardLoad(shard.Name, 0, shard.Name == "s7" ? 100_000 : 1_000), view, now);
+            }
         }
 
         Assert.Equal("s7", share?.From);
@@ -101,14 +109,20 @@ public sealed class RebalanceSchedulerTests
         List<long> plans = [];
         var sharing = new RebalanceScheduler(IsEmptied, _ => true, (_, _) => true);
         foreach (string name in names)
+        {
             sharing.Hear(new ShardLoad(name, 0, 0), view, 0);
+        }
+
         plans.Clear();
         return (sharing, view, plans);
 
         bool IsEmptied(string name, long now)
         {
             if (name == names[0])
+            {
                 plans.Add(now);
+            }
+
             return false;
         }
     }
@@ -120,9 +134,14 @@ public sealed class RebalanceSchedulerTests
         for (long now = 0; now < HourMs; now += 10_000)
         {
             foreach (string name in names)
+            {
                 sharing.Hear(Load(name, now), shards, now);
+            }
+
             if (sharing.Hear(Load(names[0], now), shards.With(_map), now) is { } share)
+            {
                 Give(share, now);
+            }
         }
     }
 

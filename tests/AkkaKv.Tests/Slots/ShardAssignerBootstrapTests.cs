@@ -19,7 +19,10 @@ public sealed class ShardAssignerBootstrapTests : IAssignmentEffects
         for (long now = 0; now < 10_000; now += 500)
         {
             foreach (var node in nodes)
+            {
                 assignments.Hear(node, "shard1", now);
+            }
+
             assignments.Tick(view, isNew: true, now);
         }
 

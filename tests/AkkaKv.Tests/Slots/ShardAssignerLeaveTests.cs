@@ -55,7 +55,10 @@ public sealed class ShardAssignerLeaveTests : IAssignmentEffects
         var assignments = Sentinel(turn: 2, startedAt: 0);
 
         for (long waited = 0; waited < 7_000; waited += 500)
+        {
             Assert.Equal(LeaveVerdict.Stay, assignments.MayLeave(Leaving.Replicas[0], Leaving.Name, waited, View, StopAt + waited));
+        }
+
         HearOthers(assignments, StopAt + 7_000);
         Assert.Equal(LeaveVerdict.Go, assignments.MayLeave(Leaving.Replicas[0], Leaving.Name, 7_000, View, StopAt + 7_000));
     }
@@ -108,7 +111,9 @@ public sealed class ShardAssignerLeaveTests : IAssignmentEffects
             }
 
             foreach (var node in Leaving.Replicas)
+            {
                 assignments.MayLeave(node, Leaving.Name, now, unwatched, now);
+            }
         }
 
         Assert.Equal(LeaveVerdict.Stay, assignments.MayLeave(Leaving.Replicas[0], Leaving.Name, 4_300, View, 4_300));
@@ -168,12 +173,20 @@ public sealed class ShardAssignerLeaveTests : IAssignmentEffects
         assignments.Hear(other.Master, other.Name, StopAt);
         assignments.Hear(other.Master, [.. other.Nodes.Select(node => node.ToString())], View, StopAt);
         foreach (var node in other.Replicas.Where(_ => wereToldToStop))
+        {
             assignments.MayLeave(node, other.Name, 0, View, StopAt);
+        }
+
         var view = new ClusterView(View.Map, [other with { Replicas = [.. other.Replicas.Select(node => node with { IsDown = true })] }, Leaving]);
         foreach (var node in Leaving.Nodes)
+        {
             assignments.MayLeave(node, Leaving.Name, 0, view, StopAt + 10_000);
+        }
+
         if (shardOfRunningNode is not null)
+        {
             assignments.Hear(new ShardNode("127.0.0.1", 8000), shardOfRunningNode, StopAt + 10_000);
+        }
 
         Assert.Equal(expected, assignments.MayLeave(Leaving.Master, Leaving.Name, 1_000, view, StopAt + 11_000));
     }
@@ -187,7 +200,9 @@ public sealed class ShardAssignerLeaveTests : IAssignmentEffects
         assignments.Hear(other.Master, [.. other.Nodes.Select(node => node.ToString())], View, StopAt);
         var view = new ClusterView(View.Map, [other with { Replicas = [] }, Leaving]);
         foreach (var node in Leaving.Nodes)
+        {
             assignments.MayLeave(node, Leaving.Name, 0, view, StopAt + 10_000);
+        }
 
         assignments.Hear(other.Master, "", StopAt + 10_000);
 
@@ -211,7 +226,9 @@ public sealed class ShardAssignerLeaveTests : IAssignmentEffects
         var assignments = Sentinel(turn: 0, startedAt: 0);
         var view = new ClusterView(View.Map, [Leaving]);
         foreach (var node in Leaving.Nodes)
+        {
             assignments.MayLeave(node, Leaving.Name, 0, view, StopAt);
+        }
 
         Assert.Equal(LeaveVerdict.Go, assignments.MayLeave(Leaving.Master, Leaving.Name, 1_000, view, StopAt + 1_000));
 

@@ -63,7 +63,9 @@ public sealed class ShardAssignerNewShardTests : IAssignmentEffects
         (_removed, _shards[Added.Master]) = (Added.Name, First.Name);
         Run(view, 500, areWhole: false);
         foreach (var node in Added.Replicas.Take(emptyReplicas))
+        {
             _assignments.HearConfiguredMembers(node, [.. Added.Nodes.Select(member => member.ToString())]);
+        }
 
         Run(view, 15_500, areWhole: false);
 
@@ -75,7 +77,9 @@ public sealed class ShardAssignerNewShardTests : IAssignmentEffects
     {
         _remembered.Add("shard2");
         foreach (var node in Added.Nodes)
+        {
             _shards[node] = "";
+        }
 
         Run(new ClusterView(Map, [First]), 3_000, areWhole: true);
 

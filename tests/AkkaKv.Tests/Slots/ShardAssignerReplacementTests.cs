@@ -99,7 +99,9 @@ public sealed class ShardAssignerReplacementTests : IAssignmentEffects
         Start(inShard: Nodes[1..3], spares: Nodes[..1]);
         var incomplete = new Shard("shard2", 1, Nodes[3], Nodes[4..5]);
         foreach (var node in incomplete.Nodes)
+        {
             _shards[node] = incomplete.Name;
+        }
 
         Run(new ClusterView(SlotMap.Even([Name, incomplete.Name]), [incomplete]), 2 * ReplaceAfterMs);
 
@@ -177,7 +179,9 @@ public sealed class ShardAssignerReplacementTests : IAssignmentEffects
     private void Start(ShardNode[] inShard, ShardNode[] spares)
     {
         foreach (var node in inShard.Concat(spares))
+        {
             _shards[node] = inShard.Contains(node) ? Name : "";
+        }
     }
 
     private void Run(ClusterView view, long durationMs)
@@ -185,7 +189,10 @@ public sealed class ShardAssignerReplacementTests : IAssignmentEffects
         for (var end = _now + durationMs; _now < end; _now += 500)
         {
             foreach (var (node, shard) in _shards)
+            {
                 _assignments.Hear(node, shard, _now);
+            }
+
             _assignments.Hear(Nodes[0], _members, view, _now);
             _assignments.Tick(view, isNew: false, _now);
         }

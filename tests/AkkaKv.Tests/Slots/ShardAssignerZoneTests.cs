@@ -19,7 +19,9 @@ public sealed class ShardAssignerZoneTests : IAssignmentEffects
         foreach (var shard in _view.Shards)
         {
             foreach (var node in shard.Nodes)
+            {
                 _conditions[node] = new NodeReplicationStatus("", shard.Master, [.. shard.Nodes.Select(member => member.ToString())]);
+            }
         }
     }
 

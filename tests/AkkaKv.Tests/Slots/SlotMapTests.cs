@@ -31,7 +31,9 @@ public sealed class SlotMapTests
             SlotMap? moved = map.Begin(new SlotMove("m", map.OwnerOf(slots[0].First)!, to, slots))?.Complete("m");
             map = moved ?? map.With(slots, to);
             foreach (int slot in slots.SelectMany(range => Enumerable.Range(range.First, range.Count)).Where(slot => expected[slot].Owner != to))
+            {
                 expected[slot] = (to, map.Version, moved is not null);
+            }
 
             Assert.True(expected.SequenceEqual(Enumerable.Range(0, KeySlot.Count).Select(slot => (map.OwnerOf(slot)!, map.SinceOf(slot), map.IsHandedOver(slot)))), $"{map}");
             Assert.Equal(1 + expected.Zip(expected.Skip(1)).Count(pair => pair.First != pair.Second), map.Shards.Sum(name => map.SpansOf(name).Count));

@@ -24,7 +24,9 @@ public sealed class ZonePlannerTests
             var excess = Excess(after);
             Assert.True(after == before || excess < Excess(before));
             if (excess > 0 && (spares > 0 || size > ZonePlanner.LenderMembersMin))
+            {
                 Assert.Empty(Neighbours(after).Where(other => Excess(other) < excess).Select(other => $"{Show(before)} ends as {Show(after)}, not {Show(other)}"));
+            }
         }
     }
 
@@ -52,7 +54,10 @@ public sealed class ZonePlannerTests
         {
             var spares = Enumerable.Range(0, 12).Select(port => new ShardNode($"host{random.Next(5)}", port)).ToList();
             if (spares.CountBy(node => node.Host).Any(zone => zone.Value > 4))
+            {
                 continue;
+            }
+
             while (NodePlacement.Plan([], spares, nodesPerShard: 3, [], node => node.Host) is { } placement)
             {
                 Assert.Distinct(placement.Nodes.Select(node => node.Host));

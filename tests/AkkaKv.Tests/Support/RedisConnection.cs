@@ -16,21 +16,32 @@ internal sealed class RedisConnection(RedisServer server) : IDisposable
         var request = new OutputBuffer();
         RequestWriter.WriteHeader(request, arguments.Length);
         foreach (var argument in arguments)
+        {
             RequestWriter.WriteArgument(request, Encoding.Latin1.GetBytes(argument));
+        }
+
         var stream = _client.GetStream();
         stream.Write(request.ToArray());
         for (var length = 0; ;)
         {
             var read = stream.Read(_received, length, _received.Length - length);
             if (read == 0)
+            {
                 throw new IOException("redis-server has closed the connection");
+            }
+
             length += read;
             var position = 0;
             var status = new ReplyReader().Read(_received.AsSpan(0, length), ref position, out var value);
             if (status == ParseStatus.Ok)
+            {
                 return value;
+            }
+
             if (status == ParseStatus.Error)
+            {
                 throw new InvalidDataException(Encoding.Latin1.GetString(_received, 0, length));
+            }
         }
     }
 

@@ -72,7 +72,10 @@ internal sealed class RedisServer : IDisposable
     public void Dispose()
     {
         if (!_process.HasExited)
+        {
             _process.Kill();
+        }
+
         _process.WaitForExit();
         _process.Dispose();
         Directory.Delete(Folder, recursive: true);
@@ -82,7 +85,10 @@ internal sealed class RedisServer : IDisposable
     {
         var start = new ProcessStartInfo(program) { RedirectStandardOutput = true, RedirectStandardError = true };
         foreach (var argument in arguments)
+        {
             start.ArgumentList.Add(argument);
+        }
+
         var process = Process.Start(start) ?? throw new InvalidOperationException($"{program} did not start");
         process.ErrorDataReceived += static (_, _) => { };
         process.BeginErrorReadLine();

@@ -7,7 +7,9 @@ public sealed class RequiresProgramAttribute : FactAttribute
     public RequiresProgramAttribute(string program)
     {
         if (Find(program) is null)
+        {
             Skip = $"{program} is not on this machine's PATH";
+        }
     }
 
     /// <summary>The full path of a program on the PATH, or null.</summary>

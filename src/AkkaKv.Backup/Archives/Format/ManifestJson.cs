@@ -25,10 +25,16 @@ internal static class ManifestJson
     public static T Read<T>(string path, ReadOnlySpan<byte> bytes, Func<T, bool> isValid)
     {
         if (bytes.Length < HeaderLength || !bytes.StartsWith(Header(bytes[HeaderLength..])))
+        {
             throw new BackupException(BackupFailureKind.Damaged, $"{path} is damaged: its checksum is wrong.");
+        }
+
         var rest = bytes[HeaderLength..];
         if (!rest.StartsWith(Opening) || !rest.EndsWith(Closing))
+        {
             throw new BackupException(BackupFailureKind.Other, $"{path} has an unknown format version. This program reads version 1; use the release that wrote the archive.");
+        }
+
         try
         {
             var json = rest[Opening.Length..^Closing.Length];
@@ -49,7 +55,9 @@ internal static class ManifestJson
         for (var reader = new Utf8JsonReader(json); reader.Read();)
         {
             if (reader.TokenType == JsonTokenType.Null)
+            {
                 throw new JsonException();
+            }
         }
     }
 }

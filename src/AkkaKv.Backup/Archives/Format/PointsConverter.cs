@@ -18,9 +18,14 @@ internal sealed class PointsConverter : JsonConverter<RestorePoint[]>
         {
             var slots = Array.ConvertAll(group.Slots, text => SlotSet.TryParse(text, out var set) ? set : throw new JsonException());
             if (slots.Length != group.Chains.Length || !group.Chains.All(ArchiveNames.IsChainId) || group.Rows.Any(row => row.Length != FirstOffset + slots.Length))
+            {
                 throw new JsonException();
+            }
+
             foreach (var row in group.Rows)
+            {
                 points.Add(new RestorePoint(row[0], [.. group.Chains.Select((chain, i) => new ShardPosition(chain, row[FirstOffset + i], slots[i]))], row[1] == 1, group.Users));
+            }
         }
 
         return [.. points];
@@ -32,7 +37,10 @@ internal sealed class PointsConverter : JsonConverter<RestorePoint[]>
         foreach (var (i, point) in value.Index())
         {
             if (i == 0 || !HaveSameGroup(value[i - 1], point))
+            {
                 groups.Add(new PointGroup([.. point.Shards.Select(shard => shard.ChainId)], [.. point.Shards.Select(shard => shard.Slots.ToString())], [.. point.Users], []));
+            }
+
             groups[^1].Rows.Add([point.TimeMs, point.IsOrdered ? 1 : 0, .. point.Shards.Select(shard => shard.Offset)]);
         }
 

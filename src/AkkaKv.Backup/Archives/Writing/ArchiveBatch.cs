@@ -48,7 +48,10 @@ internal sealed class ChainChange
         {
             var count = Math.Min(commands.Length, LogSegment.BytesMax);
             if (Segments.Count == 0 || Segments[^1].Length + count > LogSegment.BytesMax)
+            {
                 Segments.Add(new PooledBytes());
+            }
+
             Segments[^1].Append(commands[..count]);
             commands = commands[count..];
         }

@@ -48,7 +48,10 @@ internal sealed class BaseWriter(ArchiveFiles files, string chainId, Action<Stor
     public void Dispose()
     {
         if (_isFinished)
+        {
             return;
+        }
+
         _isFinished = true;
         _ended.Cancel();
         discarding(DiscardAsync());
@@ -59,7 +62,9 @@ internal sealed class BaseWriter(ArchiveFiles files, string chainId, Action<Stor
         using var stopping = stop.Register(() => _ended.Cancel());
         await _sending;
         if (_ended.IsCancellationRequested)
+        {
             throw new OperationCanceledException(stop);
+        }
     }
 
     private Task SendAsync(Func<ReadOnlyMemory<byte>, CancellationToken, Task> send)

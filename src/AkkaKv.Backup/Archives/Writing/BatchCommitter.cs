@@ -35,13 +35,18 @@ internal sealed class BatchCommitter(ArchiveFiles files, BackupFolder backup, Pa
     public async Task WaitForCleaningAsync(long timeoutMs, CancellationToken waiting)
     {
         for (var startMs = files.Loop.NowMs; !_cleaning.IsCompleted && files.Loop.NowMs - startMs < timeoutMs;)
+        {
             await _cleaned.WaitAsync(timeoutMs - (files.Loop.NowMs - startMs), waiting);
+        }
     }
 
     public async Task StoreAsync(ArchiveBatch batch)
     {
         if (batch.IsEmpty && (!options.IsContinuous || _spareSequence == _manifest.Sequence))
+        {
             return;
+        }
+
         _manifest = await _builder.AddAsync(_manifest, batch);
         if (options.IsContinuous)
         {
@@ -67,7 +72,10 @@ internal sealed class BatchCommitter(ArchiveFiles files, BackupFolder backup, Pa
 
         LastStored = _manifest.NewestPoint();
         if (!writesSpare)
+        {
             return;
+        }
+
         (_spareSequence, _nextSpareMs) = (_manifest.Sequence, files.Loop.NowMs + SpareIntervalMs);
         var unused = _builder.TakeUnused();
         Clean(() => DeleteAsync(unused));
@@ -81,7 +89,10 @@ internal sealed class BatchCommitter(ArchiveFiles files, BackupFolder backup, Pa
     private async Task<bool> TryPruneAsync()
     {
         if (files.Loop.NowMs < _nextPruneMs || FindRetentionStart() is not { } keepFromMs)
+        {
             return false;
+        }
+
         _nextPruneMs = files.Loop.NowMs + Math.Clamp(options.RetentionMs!.Value / 20, PruneIntervalMinMs, PruneIntervalMaxMs);
         try
         {
@@ -101,7 +112,9 @@ internal sealed class BatchCommitter(ArchiveFiles files, BackupFolder backup, Pa
     {
         await files.DeleteAsync(unused.Files, stop);
         foreach (var folder in unused.Folders)
+        {
             await files.DeleteFolderAsync(folder, stop);
+        }
     }
 
     private async Task CleanAsync(Task earlier, Func<Task> delete)

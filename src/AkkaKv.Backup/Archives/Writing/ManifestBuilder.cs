@@ -29,13 +29,22 @@ internal sealed class ManifestBuilder(BackupFolder backup, PageWriter pages, Can
         foreach (var point in batch.Points)
         {
             if (points is [.., var first, var middle] && point.TimeMs - first.TimeMs <= IdleStepMs && HaveSameState(first, middle) && HaveSameState(middle, point))
+            {
                 points[^1] = point;
+            }
             else
+            {
                 points.Add(point);
+            }
+
             if (backup.IsContinuous && periods is [.., var last] && point.TimeMs - last.ToMs <= RestorePeriod.GapMaxMs)
+            {
                 periods[^1] = new RestorePeriod(last.FromMs, point.TimeMs, point.Shards.Count);
+            }
             else
+            {
                 periods.Add(new RestorePeriod(point.TimeMs, point.TimeMs, point.Shards.Count));
+            }
         }
 
         return manifest with
@@ -51,7 +60,9 @@ internal sealed class ManifestBuilder(BackupFolder backup, PageWriter pages, Can
     public async Task<Manifest> PruneAsync(Manifest manifest, long keepFromMs)
     {
         if (await pages.Reader.FindLastAsync(backup.Index, ListKinds.Points, manifest.Points, keepFromMs, stop) is not { TimeMs: var oldestMs })
+        {
             return manifest;
+        }
 
         // Collected separately, so that no file is deleted if a damaged page aborts the pruning.
         var dropped = new UnusedArchiveFiles();
@@ -68,7 +79,10 @@ internal sealed class ManifestBuilder(BackupFolder backup, PageWriter pages, Can
         bool DropChain(StoredChain chain)
         {
             if (chain.LastPointMs >= oldestMs)
+            {
                 return false;
+            }
+
             dropped.Folders.Add(ArchiveNames.FolderOf(chain.Id));
             return true;
         }
@@ -89,7 +103,10 @@ internal sealed class ManifestBuilder(BackupFolder backup, PageWriter pages, Can
             LastPointMs = change.LastPointMs ?? chain.LastPointMs,
         };
         if (!change.HasEnded)
+        {
             return chain;
+        }
+
         _smallSegments.Remove(chain.Id);
         return chain with { Log = await pages.CloseAsync(folder, ListKinds.Segments, chain.Log), Events = await pages.CloseAsync(folder, ListKinds.Events, chain.Events) };
     }
@@ -116,9 +133,13 @@ internal sealed class ManifestBuilder(BackupFolder backup, PageWriter pages, Can
         foreach (var buffer in buffers)
         {
             if (backup.IsContinuous && buffer == buffers[^1] && buffer.Length < SmallSegmentBytes)
+            {
                 _smallSegments[chain.Id] = buffer;
+            }
             else
+            {
                 buffer.Release();
+            }
         }
 
         return await pages.BuildAsync(folder, ListKinds.Segments, chain.Log.Pages, [.. segments]);

@@ -12,10 +12,16 @@ internal static class ManifestCommits
     public static async Task<BackupFolder> BeginAsync(ArchiveFiles files, ArchiveOptions options, CancellationToken stop)
     {
         foreach (var other in await BackupFolder.LoadAllAsync(files, stop))
+        {
             RefuseOtherCluster(files, other.Manifest, options);
+        }
+
         var writer = files.Loop.Machine.Random.NextHex(8);
         if (options.IsContinuous)
+        {
             return await TakeOverAsync(files, options, writer, stop);
+        }
+
         var name = ArchiveNames.Single(files.Loop.Machine.Clock.UtcNow, writer);
         await files.TryCreateAsync($"{name}/{ArchiveNames.Unfinished}", default, stop);
         return new BackupFolder(files, name) { Manifest = Manifest.Empty with { Run = 1, Writer = writer, ClusterId = options.ClusterId } };
@@ -27,7 +33,9 @@ internal static class ManifestCommits
         var name = ArchiveNames.Root(backup.Name, ArchiveNames.ManifestPrefix, manifest.Sequence);
         var bytes = await files.Loop.OffloadAsync(() => ManifestJson.Write(manifest));
         if (!await files.TryCreateAsync(name, bytes, stop))
+        {
             return false;
+        }
 
         // The name is also free if another follower has used it, committed a later manifest and deleted this one.
         var entries = await files.ListAsync(backup.Name, stop);
@@ -43,7 +51,10 @@ internal static class ManifestCommits
         }
 
         if (writesSpare)
+        {
             await files.TryCreateAsync(ArchiveNames.Root(backup.Name, ArchiveNames.SparePrefix, manifest.Sequence), bytes, stop);
+        }
+
         await files.DeleteAsync([.. UnusedArchiveFiles.ListObsolete(backup.Name, entries, manifest.Sequence, writesSpare ? manifest.Sequence : null)], stop);
         backup.Manifest = manifest;
         return true;
@@ -56,12 +67,17 @@ internal static class ManifestCommits
         {
             await backup.LoadAsync(stop);
             if (backup.Damage is { } damage)
+            {
                 throw new BackupException(BackupFailureKind.Damaged, $"{damage.Message} Keep this archive for restores, and follow into a new one.");
+            }
+
             var last = backup.Manifest;
             RefuseOtherCluster(files, last, options);
             var next = last with { Sequence = last.Sequence + 1, Run = last.Run + 1, Writer = writer, ClusterId = options.ClusterId };
             if (await TryCommitAsync(files, backup, next, writesSpare: true, stop))
+            {
                 return backup;
+            }
         }
 
         throw new BackupException(BackupFailureKind.InUse, $"Another follower is writing to {files.Store.Location}. Stop it, or use another archive.");

@@ -33,7 +33,9 @@ internal sealed class PageWriter(ArchiveFiles files, int run, CancellationToken 
         {
             pages = [.. pages, link];
             while (pages.Length >= LinksPerPage && pages[^LinksPerPage].Level == pages[^1].Level)
+            {
                 pages = [.. pages[..^LinksPerPage], await WritePageAsync(folder, kind, new PagedList<T>(pages[^LinksPerPage..], []))];
+            }
         }
 
         return new PagedList<T>(pages, items[paged..]);
@@ -54,12 +56,16 @@ internal sealed class PageWriter(ArchiveFiles files, int run, CancellationToken 
                 var page = await Reader.ReadAsync(folder, kind, link, stop);
                 rest = await DropAsync(folder, kind, page, drops, unreadBelow, unused);
                 if (rest == page)
+                {
                     return i == 0 ? list : list with { Pages = list.Pages[i..] };
+                }
             }
 
             unused.Files.Add($"{folder}/{link.File.Name}");
             if (rest is not { Pages: [], Items: [] })
+            {
                 return list with { Pages = [await WritePageAsync(folder, kind, rest), .. list.Pages[(i + 1)..]] };
+            }
         }
 
         T[] items = [.. list.Items.SkipWhile(drops)];

@@ -19,9 +19,13 @@ internal static class SingleBackups
         {
             var isOld = files.Loop.Machine.Clock.UnixMs() - ArchiveNames.StartOf(backup.Name) > AbandonedAfterMs;
             if (backup.Manifest.NewestPoint()?.TimeMs < oldestMs)
+            {
                 await DeleteAsync(files, backup.Name, keepsFinished: false, stop);
+            }
             else if (backup.IsUnfinished && (isOld || backup.Entries.Files.Contains(ArchiveNames.Deleting)))
+            {
                 await DeleteAsync(files, backup.Name, keepsFinished: true, stop);
+            }
         }
     }
 
@@ -39,7 +43,10 @@ internal static class SingleBackups
 
         await files.DeleteAsync([.. entries.Files.Where(file => file != ArchiveNames.Deleting).Select(file => $"{backup}/{file}")], stop);
         foreach (var folder in entries.Folders)
+        {
             await files.DeleteFolderAsync($"{backup}/{folder}", stop);
+        }
+
         await files.DeleteFolderAsync(backup, stop);
     }
 }

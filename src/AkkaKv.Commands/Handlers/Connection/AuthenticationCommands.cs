@@ -125,7 +125,10 @@ internal static class AuthenticationCommands
         reply.Bulk("modules"u8);
         ModuleCommands.List(context);
         if (zone.Length == 0)
+        {
             return;
+        }
+
         reply.Bulk("availability_zone"u8);
         reply.Bulk(zone);
     }

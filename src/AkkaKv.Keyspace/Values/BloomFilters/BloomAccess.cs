@@ -38,7 +38,10 @@ public static class BloomAccess
         try
         {
             foreach (var layer in LayersOf(header))
+            {
                 root.Chain.Append(heap, (int)layer.Bytes, new BloomProbes(layer));
+            }
+
             return new BloomEditor(database.Create(key, DataType.Bloom, ValueLayout.Structured, MemoryMarshal.AsBytes(new ReadOnlySpan<BloomRoot>(in root))));
         }
         catch

@@ -33,10 +33,15 @@ public readonly unsafe struct BloomEditor
         var root = Root;
         var hash = BloomHash.Of(item, root->Options);
         if (View.Contains(hash))
+        {
             return FilterInsertResult.Present;
+        }
+
         var layer = root->Chain.Newest;
         if (layer->Shape.Layer.Items >= layer->Shape.Layer.Capacity)
+        {
             return View.IsScaling ? FilterInsertResult.NeedsLayer : FilterInsertResult.Full;
+        }
 
         _location.BeginChange();
         layer->Shape.SetAll(layer->Data, hash);

@@ -33,12 +33,18 @@ internal struct BloomHeader
     {
         const BloomOptions known = BloomOptions.ExactSize | BloomOptions.WideHash | BloomOptions.NonScaling;
         if (layers.IsEmpty || layers.Length != LayerCount || (Options & ~known) != 0 || (Expansion == 0 && (Options & BloomOptions.NonScaling) == 0))
+        {
             return -1;
+        }
+
         var (bytes, items) = (0L, 0UL);
         for (var index = 0; index < layers.Length; index++)
         {
             if (!FilterLimits.AllowsLayer(index, bytes, layers[index].Bytes) || !layers[index].IsConsistent)
+            {
                 return -1;
+            }
+
             bytes += (long)layers[index].Bytes;
             items += layers[index].Items;
         }

@@ -59,7 +59,9 @@ public struct BloomLayer
         var bitsPerItem = -(Math.Log(errorRate) / Ln2Squared);
         var needed = capacity * bitsPerItem;
         if (!(needed <= 8.0 * FilterLimits.LayerBytesMax))
+        {
             return default;
+        }
 
         var layer = new BloomLayer { Capacity = (ulong)capacity, ErrorRate = errorRate, BitsPerItem = bitsPerItem, Hashes = (uint)Math.Ceiling(Ln2 * bitsPerItem) };
         var bits = Math.Max((ulong)needed, 1);

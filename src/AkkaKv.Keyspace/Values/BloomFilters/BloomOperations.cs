@@ -34,12 +34,18 @@ internal sealed class BloomOperations() : FilterOperations<BloomProbes>("MBbloom
             {
                 var data = TakeLayer(fields, out layer);
                 if (!FilterLimits.AllowsLayer(root.Chain.Count, root.Chain.DataBytes, layer.Bytes) || !layer.IsConsistent)
+                {
                     throw new InvalidDataException("a sub-filter is too large or does not fit its description");
+                }
+
                 root.Chain.Append(heap, data, new BloomProbes(layer));
             }
 
             if (header.Measure(layers) < 0)
+            {
                 throw new InvalidDataException("the filter's options or counts are impossible");
+            }
+
             database.Create(key, Type, ValueLayout.Structured, MemoryMarshal.AsBytes(new ReadOnlySpan<BloomRoot>(in root)));
         }
         catch

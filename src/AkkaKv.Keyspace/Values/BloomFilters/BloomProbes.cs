@@ -40,12 +40,17 @@ internal unsafe struct BloomProbes(BloomLayer layer)
         for (; left >= Group; left -= Group, next += Group * step)
         {
             if ((Bit(data, next) & Bit(data, next + step) & Bit(data, next + (2 * step)) & Bit(data, next + (3 * step)) & 1) == 0)
+            {
                 return false;
+            }
         }
 
         var all = 1;
         for (; left > 0; left--, next += step)
+        {
             all &= Bit(data, next);
+        }
+
         return all != 0;
     }
 

@@ -62,7 +62,9 @@ public readonly unsafe struct BloomView
         MemoryMarshal.Write(header, new BloomHeader { Items = _root->Items, LayerCount = (uint)LayerCount, Options = _root->Options, Expansion = _root->Expansion });
         var layers = MemoryMarshal.Cast<byte, BloomLayer>(header[BloomHeader.Length..]);
         for (var index = 0; index < LayerCount; index++)
+        {
             layers[index] = LayerAt(index);
+        }
     }
 
     internal ReadOnlySpan<byte> DataOf(int index) => _root->Chain.Layers[index].Bytes;
@@ -74,7 +76,9 @@ public readonly unsafe struct BloomView
         for (var layer = _root->Chain.Newest; layer >= oldest; layer--)
         {
             if (layer->Shape.AreAllSet(layer->Data, hash))
+            {
                 return true;
+            }
         }
 
         return false;

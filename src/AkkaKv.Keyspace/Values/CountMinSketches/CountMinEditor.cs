@@ -55,11 +55,16 @@ public readonly ref struct CountMinEditor
         foreach (var source in sources)
         {
             if (!TryAddProduct(ref total, (ulong)new CountMinView(source.Entry).Total, source.Weight))
+            {
                 return false;
+            }
         }
 
         if (total < 0 || !TrySumCounters(sources, store: false))
+        {
             return false;
+        }
+
         _location.BeginChange();
         View.Head.Total = total;
         return TrySumCounters(sources, store: true);
@@ -86,14 +91,21 @@ public readonly ref struct CountMinEditor
                 for (var index = 0; index < sums.Length; index++)
                 {
                     if (!TryAddProduct(ref sums[index], counters[index], weight))
+                    {
                         return false;
+                    }
                 }
             }
 
             if (sums.ContainsAnyExceptInRange(0, uint.MaxValue))
+            {
                 return false;
+            }
+
             for (var index = 0; store && index < sums.Length; index++)
+            {
                 target[start + index] = (uint)sums[index];
+            }
         }
 
         return true;

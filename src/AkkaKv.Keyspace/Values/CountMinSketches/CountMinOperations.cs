@@ -13,9 +13,14 @@ internal sealed class CountMinOperations() : ModuleOperations("CMSk-TYPE", versi
         var (width, depth, total) = ((long)fields.TakeNumber(), (long)fields.TakeNumber(), (long)fields.TakeNumber());
         var counters = fields.TakeString();
         if (!CountMinView.Allows(width, depth))
+        {
             throw new InvalidDataException($"a count-min sketch of width {(ulong)width} and depth {(ulong)depth} is outside the limits");
+        }
+
         if (counters.Length != width * depth * sizeof(uint))
+        {
             throw new InvalidDataException("the counters of a count-min sketch do not match its width and depth");
+        }
 
         var sketch = CountMinEditor.Create(database, key, (int)width, (int)depth);
         sketch.Head.Total = total;

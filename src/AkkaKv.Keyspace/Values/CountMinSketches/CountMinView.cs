@@ -46,7 +46,10 @@ public readonly ref struct CountMinView
     {
         var least = uint.MaxValue;
         for (var row = 0; row < Depth; row++)
+        {
             least = Math.Min(least, CounterOf(item, row));
+        }
+
         return least;
     }
 

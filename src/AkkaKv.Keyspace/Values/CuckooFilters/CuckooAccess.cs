@@ -20,7 +20,10 @@ public static class CuckooAccess
         try
         {
             for (var buckets = header.Buckets; (ulong)root.Chain.Count < header.LayerCount; buckets *= header.Expansion)
+            {
                 root.Chain.Append(heap, (int)buckets * header.BucketSize, new CuckooBuckets((uint)buckets, header.BucketSize));
+            }
+
             return new CuckooEditor(database.Create(key, DataType.Cuckoo, ValueLayout.Structured, MemoryMarshal.AsBytes(new ReadOnlySpan<CuckooRoot>(in root))));
         }
         catch

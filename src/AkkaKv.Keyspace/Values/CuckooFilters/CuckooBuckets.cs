@@ -48,13 +48,19 @@ internal readonly unsafe struct CuckooBuckets(uint count, int size)
             item = item with { Home = item.Alternative };
             var slot = FindIn(At(data, item.Home), Free);
             if (slot == null)
+            {
                 continue;
+            }
+
             *slot = item.Fingerprint;
             return true;
         }
 
         for (var move = movesMax - 1; move >= 0; move--)
+        {
             item = Exchange(data, item with { Home = item.Alternative }, move);
+        }
+
         return false;
     }
 
@@ -74,7 +80,9 @@ internal readonly unsafe struct CuckooBuckets(uint count, int size)
         for (var slot = bucket; slot < bucket + size; slot++)
         {
             if (*slot == content)
+            {
                 return slot;
+            }
         }
 
         return null;

@@ -28,16 +28,23 @@ public readonly unsafe struct CuckooEditor
     {
         var hashed = CuckooItem.Of(item);
         if (onlyIfAbsent && View.Contains(hashed))
+        {
             return FilterInsertResult.Present;
+        }
 
         _location.BeginChange();
         var root = Root;
         var newest = root->Chain.Newest;
         var slot = View.FindNewest(hashed, CuckooBuckets.Free);
         if (slot != null)
+        {
             *slot = hashed.Fingerprint;
+        }
         else if (!newest->Shape.TryDisplace(newest->Data, hashed, root->IterationsMax))
+        {
             return root->Expansion == 0 ? FilterInsertResult.Full : FilterInsertResult.NeedsLayer;
+        }
+
         root->Items++;
         return FilterInsertResult.Added;
     }
@@ -48,7 +55,9 @@ public readonly unsafe struct CuckooEditor
         var hashed = CuckooItem.Of(item);
         var slot = View.FindNewest(hashed, hashed.Fingerprint);
         if (slot == null)
+        {
             return false;
+        }
 
         _location.BeginChange();
         var root = Root;
@@ -56,7 +65,10 @@ public readonly unsafe struct CuckooEditor
         root->Items--;
         root->Deletions++;
         if (root->Chain.Count > 1 && root->Deletions > root->Items * CompactedFromShare)
+        {
             Compact(allLayers: false);
+        }
+
         return true;
     }
 
@@ -70,9 +82,13 @@ public readonly unsafe struct CuckooEditor
         {
             var isEmptied = Drain(layer, chain->Layers);
             if (isEmptied && layer == chain->Newest)
+            {
                 chain->RemoveNewest(_location.Heap);
+            }
             else if (!allLayers)
+            {
                 break;
+            }
         }
 
         Root->Deletions = 0;
@@ -104,9 +120,13 @@ public readonly unsafe struct CuckooEditor
         {
             index += skipped;
             if (TryStoreBefore(layer, oldest, new CuckooItem(slots[index], (ulong)(index / layer->Shape.Size))))
+            {
                 slots[index] = CuckooBuckets.Free;
+            }
             else
+            {
                 isEmptied = false;
+            }
         }
 
         return isEmptied;
@@ -118,7 +138,10 @@ public readonly unsafe struct CuckooEditor
         {
             var slot = layer->Shape.Find(layer->Data, item, CuckooBuckets.Free);
             if (slot == null)
+            {
                 continue;
+            }
+
             *slot = item.Fingerprint;
             return true;
         }

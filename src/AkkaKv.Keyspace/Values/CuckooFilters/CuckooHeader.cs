@@ -51,12 +51,18 @@ public struct CuckooHeader
     {
         if (BucketSize is 0 or > BucketSizeMax || IterationsMax == 0 || LayerCount == 0
             || !BitOperations.IsPow2(Buckets) || Buckets > FilterLimits.LayerBytesMax || (Expansion != 0 && !BitOperations.IsPow2(Expansion)))
+        {
             return -1;
+        }
+
         var (total, bytes) = (0L, Buckets * BucketSize);
         for (var index = 0; (ulong)index < LayerCount; index++, bytes *= Expansion)
         {
             if (!FilterLimits.AllowsLayer(index, total, bytes))
+            {
                 return -1;
+            }
+
             total += (long)bytes;
         }
 

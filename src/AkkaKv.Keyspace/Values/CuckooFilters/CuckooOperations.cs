@@ -28,7 +28,9 @@ internal sealed class CuckooOperations() : FilterOperations<CuckooBuckets>("MBbl
             Expansion = (ushort)(hasParameters ? TakeAtMost(fields, ushort.MaxValue) : 1),
         };
         if (header.Measure() < 0)
+        {
             throw new InvalidDataException("the filter is too large, or its parameters are impossible");
+        }
 
         var heap = database.Contents.Heap;
         var root = new CuckooRoot(header);
@@ -39,7 +41,10 @@ internal sealed class CuckooOperations() : FilterOperations<CuckooBuckets>("MBbl
                 var savedBuckets = hasParameters ? fields.TakeNumber() : buckets;
                 var data = fields.TakeString();
                 if (savedBuckets != buckets || (ulong)data.Length != buckets * header.BucketSize)
+                {
                     throw new InvalidDataException("a sub-filter does not have the size that the parameters give it");
+                }
+
                 root.Chain.Append(heap, data, new CuckooBuckets((uint)buckets, header.BucketSize));
             }
 
@@ -57,7 +62,10 @@ internal sealed class CuckooOperations() : FilterOperations<CuckooBuckets>("MBbl
         var filter = entry.ReadCuckoo();
         var header = filter.Header;
         foreach (var number in (ReadOnlySpan<ulong>)[header.LayerCount, header.Buckets, header.Items, header.Deletions, header.BucketSize, header.IterationsMax, header.Expansion])
+        {
             fields.Number(number);
+        }
+
         for (var index = 0; index < filter.LayerCount; index++)
         {
             var data = filter.DataOf(index);

@@ -48,7 +48,10 @@ public readonly unsafe struct CuckooView
         var hashed = CuckooItem.Of(item);
         var count = 0L;
         for (var layer = _root->Chain.Newest; layer >= _root->Chain.Layers; layer--)
+        {
             count += layer->Shape.CountOf(layer->Data, hashed);
+        }
+
         return count;
     }
 
@@ -66,7 +69,9 @@ public readonly unsafe struct CuckooView
         {
             var slot = layer->Shape.Find(layer->Data, item, content);
             if (slot != null)
+            {
                 return slot;
+            }
         }
 
         return null;

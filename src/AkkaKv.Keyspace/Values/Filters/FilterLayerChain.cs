@@ -48,9 +48,15 @@ internal unsafe struct FilterLayerChain<TShape>
     public void Free(NativeHeap heap)
     {
         while (Count > 0)
+        {
             RemoveNewest(heap);
+        }
+
         if (Layers != null)
+        {
             Release(heap, (byte*)Layers, _sizeClass);
+        }
+
         Layers = null;
     }
 
@@ -60,7 +66,9 @@ internal unsafe struct FilterLayerChain<TShape>
         for (var index = 0; index < Count && offset >= 0; offset -= Layers[index++].Length)
         {
             if (offset < Layers[index].Length)
+            {
                 return Layers[index].Bytes[(int)offset..];
+            }
         }
 
         return default;
@@ -79,7 +87,10 @@ internal unsafe struct FilterLayerChain<TShape>
     {
         long used = Count * sizeof(FilterLayer<TShape>);
         if (Layers != null && used + sizeof(FilterLayer<TShape>) <= NativeHeap.CapacityOf((byte*)Layers, _sizeClass))
+        {
             return;
+        }
+
         var larger = Take(heap, Math.Max(2 * used, sizeof(FilterLayer<TShape>)), out var sizeClass);
         if (Layers != null)
         {

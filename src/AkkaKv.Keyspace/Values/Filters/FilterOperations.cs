@@ -29,7 +29,9 @@ internal abstract unsafe class FilterOperations<TShape>(string moduleName, int v
         try
         {
             for (var index = 0; index < source->Count; index++)
+            {
                 target->Append(heap, source->Layers[index].Bytes, source->Layers[index].Shape);
+            }
         }
         catch (OutOfMemoryException)
         {
@@ -49,7 +51,9 @@ internal abstract unsafe class FilterOperations<TShape>(string moduleName, int v
         digest.Mix(HeaderOf(entry));
         var chain = ChainOf(entry.Block);
         for (var index = 0; index < chain->Count; index++)
+        {
             digest.Mix(chain->Layers[index].Bytes);
+        }
     }
 
     internal sealed override void Rewrite(Entry entry, ICommandOutput output)
@@ -70,11 +74,16 @@ internal abstract unsafe class FilterOperations<TShape>(string moduleName, int v
             var chunk = rest[..Math.Min(rest.Length, MovedChunkBytes)];
             offset += chunk.Length;
             if (chunk.ContainsAnyExcept((byte)0))
+            {
                 WriteChunk(commands, entry, offset + 1, chunk);
+            }
         }
 
         if (entry.ExpireAtMs == Database.NoExpiry)
+        {
             return;
+        }
+
         Begin(commands, 3, "PEXPIREAT"u8, entry);
         commands.Argument(entry.ExpireAtMs);
     }

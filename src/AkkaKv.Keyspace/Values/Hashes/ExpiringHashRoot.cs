@@ -28,7 +28,10 @@ internal unsafe struct ExpiringHashRoot
         var fields = new ElementTable(&target->Hash.Fields, heap, hasher);
         var expiries = new CountedTree(&target->Expiries, heap);
         for (var cursor = new CountedTree(&source->Expiries, heap).At(0); cursor.Exists; cursor.MoveNext())
+        {
             expiries.Append(cursor.Score, fields.Find(cursor.Element.Key));
+        }
+
         target->Hash.Bytes = heap.UsedBytes - before;
     }
 }

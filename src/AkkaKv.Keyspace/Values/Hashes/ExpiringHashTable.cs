@@ -52,7 +52,9 @@ internal readonly unsafe struct ExpiringHashTable(ExpiringHashRoot* root, Native
             var name = field.Name.AsBytes(fieldScratch);
             table.Fields.Set(name, field.Value.AsBytes(valueScratch));
             if (field.ExpireAtMs != Database.NoExpiry)
+            {
                 table.SetExpiry(name, field.ExpireAtMs);
+            }
         }
 
         root.Hash.Bytes = heap.UsedBytes - before;
@@ -70,7 +72,10 @@ internal readonly unsafe struct ExpiringHashTable(ExpiringHashRoot* root, Native
         var added = Fields.Set(field, value);
         root->Hash.Bytes += heap.UsedBytes - before;
         if (keepsExpiry && expireAtMs != Database.NoExpiry)
+        {
             SetExpiry(field, expireAtMs);
+        }
+
         return added;
     }
 
@@ -115,7 +120,10 @@ internal readonly unsafe struct ExpiringHashTable(ExpiringHashRoot* root, Native
     {
         var element = Fields.Find(field);
         if (element.IsNull || !element.HasExpiry)
+        {
             return Database.NoExpiry;
+        }
+
         var expireAtMs = element.ExpireAtMs;
         Fields.Table.BeforeChange(element);
         Expiries.Remove(expireAtMs, element);

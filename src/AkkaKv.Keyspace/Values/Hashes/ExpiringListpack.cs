@@ -39,12 +39,18 @@ internal readonly ref struct ExpiringListpack(ValueLocation location)
     {
         var last = NextExpiryOf(pack);
         if (last == Database.NoExpiry)
+        {
             return false;
+        }
+
         for (var at = Listpack.First(pack); at >= 0; at = Listpack.Next(pack, ExpiryAt(pack, at)))
         {
             var expireAtMs = ExpiryOf(pack, at);
             if (expireAtMs != Database.NoExpiry && (last == Database.NoExpiry || expireAtMs < last))
+            {
                 return false;
+            }
+
             last = expireAtMs;
         }
 
@@ -61,7 +67,10 @@ internal readonly ref struct ExpiringListpack(ValueLocation location)
             var expiryAt = ExpiryAt(pack, at);
             var expireAtMs = Listpack.Get(pack, expiryAt).Integer;
             if (expireAtMs == Never || nowMs <= expireAtMs)
+            {
                 break;
+            }
+
             at = Listpack.Behind(pack, expiryAt);
         }
 
@@ -88,7 +97,10 @@ internal readonly ref struct ExpiringListpack(ValueLocation location)
 
         packed.Replace(Listpack.Behind(packed.Pack, at), value);
         if (!keepsExpiry && ExpiryOf(packed.Pack, at) != Database.NoExpiry)
+        {
             SetExpiry(at, Database.NoExpiry);
+        }
+
         return false;
     }
 
@@ -105,9 +117,13 @@ internal readonly ref struct ExpiringListpack(ValueLocation location)
         var behind = Listpack.Behind(pack, ExpiryAt(pack, at));
         var target = InsertionOffset(pack, expiry, except: at);
         if (target > behind)
+        {
             Rotate(pack[at..target], behind - at);
+        }
         else if (target < at)
+        {
             Rotate(pack[target..behind], at - target);
+        }
     }
 
     private static int ExpiryAt(ReadOnlySpan<byte> pack, int at) => Listpack.Behind(pack, Listpack.Behind(pack, at));
@@ -117,13 +133,19 @@ internal readonly ref struct ExpiringListpack(ValueLocation location)
     {
         var end = Listpack.TotalBytes(pack) - 1;
         if (expiry == Never)
+        {
             return end;
+        }
+
         for (var at = Listpack.HeadSize; at < end;)
         {
             var expiryAt = ExpiryAt(pack, at);
             var other = Listpack.Get(pack, expiryAt).Integer;
             if (at != except && (other == Never || other > expiry))
+            {
                 return at;
+            }
+
             at = Listpack.Behind(pack, expiryAt);
         }
 
@@ -150,7 +172,10 @@ internal readonly ref struct ExpiringListpack(ValueLocation location)
             rewritten.Add(Listpack.Get(old, at));
             rewritten.Add(Listpack.Get(old, value));
             if (layout == ValueLayout.ExpiringPacked)
+            {
                 rewritten.Add(Never);
+            }
+
             at = Listpack.Next(old, entriesPerField == 2 ? value : Listpack.Behind(old, value));
         }
 

@@ -35,11 +35,17 @@ public readonly unsafe ref struct HashEditor
     {
         _location.BeginChange();
         if (_location.Block.HasExpiringFields)
+        {
             return SetAmongExpiring(field, value, keepsExpiry);
+        }
+
         if (_location.Layout == ValueLayout.Packed)
         {
             if (FitsPacked(field, value))
+            {
                 return SetPacked(field, value);
+            }
+
             ConvertToTable();
         }
 
@@ -54,12 +60,18 @@ public readonly unsafe ref struct HashEditor
     {
         _location.BeginChange();
         if (_location.Block.HasExpiringFields)
+        {
             return RemoveAmongExpiring(field);
+        }
+
         if (_location.Layout == ValueLayout.Packed)
         {
             var at = HashView.Find(Packed.Pack, Element.Canonical(field));
             if (at >= 0)
+            {
                 Packed.Delete(at, 2);
+            }
+
             return at >= 0;
         }
 
@@ -73,23 +85,38 @@ public readonly unsafe ref struct HashEditor
     public bool SetExpiry(ReadOnlySpan<byte> field, long expireAtMs)
     {
         if (!View.Contains(field))
+        {
             return false;
+        }
+
         _location.BeginChange();
         var next = View.NextFieldExpiryMs;
         if (!_location.Block.HasExpiringFields)
         {
             if (expireAtMs == Database.NoExpiry)
+            {
                 return true;
+            }
+
             if (_location.Layout == ValueLayout.Packed)
+            {
                 ExpiringListpack.Begin(_location);
+            }
             else
+            {
                 ExpiringHashTable.Begin(_location);
+            }
         }
 
         if (View.IsPacked)
+        {
             new ExpiringListpack(_location).SetExpiry(ExpiringListpack.Find(_location.Bytes, Element.Canonical(field)), expireAtMs);
+        }
         else
+        {
             ExpiringTable.SetExpiry(field, expireAtMs);
+        }
+
         EndExpiringChange(next);
         return true;
     }
@@ -105,14 +132,20 @@ public readonly unsafe ref struct HashEditor
     {
         var count = (int)Math.Min(View.CountExpired(nowMs), max);
         if (count == 0)
+        {
             return 0;
+        }
+
         _location.BeginChange();
         var next = View.NextFieldExpiryMs;
         if (View.IsPacked)
         {
             var fields = View.GetEnumerator();
             for (var i = 0; i < count && fields.MoveNext(); i++)
+            {
                 expired(ref state, fields.Current);
+            }
+
             new ExpiringListpack(_location).Remove(Listpack.HeadSize, count);
         }
         else
@@ -133,9 +166,15 @@ public readonly unsafe ref struct HashEditor
     public void Reserve(long count)
     {
         if (count <= _location.Limits.HashMaxListpackEntries || View.Count > 0)
+        {
             return;
+        }
+
         if (_location.Layout == ValueLayout.Packed)
+        {
             ConvertToTable();
+        }
+
         var before = _location.Heap.UsedBytes;
         Fields.Table.Reserve(count);
         Root->Bytes += _location.Heap.UsedBytes - before;
@@ -146,9 +185,13 @@ public readonly unsafe ref struct HashEditor
     {
         _location.BeginChange();
         if (_location.Block.HasExpiringFields)
+        {
             ExpiringHashTable.Convert(_location);
+        }
         else
+        {
             ConvertToTable();
+        }
     }
 
     private bool FitsPacked(ReadOnlySpan<byte> field, ReadOnlySpan<byte> value)
@@ -164,11 +207,19 @@ public readonly unsafe ref struct HashEditor
         var name = Element.Canonical(field);
         var at = HashView.Find(packed.Pack, name);
         if (at >= 0)
+        {
             packed.Replace(Listpack.Behind(packed.Pack, at), Element.Canonical(value));
+        }
         else
+        {
             packed.AppendPair(name, Element.Canonical(value));
+        }
+
         if (Listpack.Count(packed.Pack) / 2 > _location.Limits.HashMaxListpackEntries)
+        {
             ConvertToTable();
+        }
+
         return at < 0;
     }
 
@@ -176,12 +227,18 @@ public readonly unsafe ref struct HashEditor
     {
         var next = View.NextFieldExpiryMs;
         if (View.IsPacked && !FitsPacked(field, value))
+        {
             ExpiringHashTable.Convert(_location);
+        }
+
         var added = View.IsPacked
             ? new ExpiringListpack(_location).Set(Element.Canonical(field), Element.Canonical(value), keepsExpiry)
             : ExpiringTable.Set(field, value, keepsExpiry);
         if (View.IsPacked && View.Count > _location.Limits.HashMaxListpackEntries)
+        {
             ExpiringHashTable.Convert(_location);
+        }
+
         EndExpiringChange(next);
         return added;
     }
@@ -198,7 +255,10 @@ public readonly unsafe ref struct HashEditor
 
         var at = ExpiringListpack.Find(_location.Bytes, Element.Canonical(field));
         if (at < 0)
+        {
             return false;
+        }
+
         new ExpiringListpack(_location).Remove(at, 1);
         EndExpiringChange(next);
         return true;
@@ -209,7 +269,10 @@ public readonly unsafe ref struct HashEditor
     {
         var next = View.NextFieldExpiryMs;
         if (next == nextBefore)
+        {
             return;
+        }
+
         if (next != Database.NoExpiry)
         {
             _location.ExpiringHashes.Set(_location.Block.Key, next);
@@ -218,9 +281,13 @@ public readonly unsafe ref struct HashEditor
 
         _location.ExpiringHashes.Remove(_location.Block.Key);
         if (View.IsPacked)
+        {
             ExpiringListpack.End(_location);
+        }
         else
+        {
             ExpiringHashTable.End(_location);
+        }
     }
 
     private void ConvertToTable()
@@ -233,7 +300,10 @@ public readonly unsafe ref struct HashEditor
         Span<byte> fieldScratch = stackalloc byte[Element.ScratchSize];
         Span<byte> valueScratch = stackalloc byte[Element.ScratchSize];
         foreach (var field in View)
+        {
             fields.Set(field.Name.AsBytes(fieldScratch), field.Value.AsBytes(valueScratch));
+        }
+
         root.Bytes = heap.UsedBytes - before;
         _location.Convert(ValueLayout.Structured, new ReadOnlySpan<byte>(&root, sizeof(HashRoot)));
     }

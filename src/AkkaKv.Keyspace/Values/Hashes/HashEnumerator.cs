@@ -38,7 +38,10 @@ public ref struct HashEnumerator
         get
         {
             if (_pack.IsEmpty)
+            {
                 return new HashField(_elements.Current);
+            }
+
             var expireAtMs = _hasExpiries ? ExpiringListpack.ExpiryOf(_pack, _field) : Database.NoExpiry;
             return new HashField(Listpack.Get(_pack, _field), Listpack.Get(_pack, _value), expireAtMs);
         }
@@ -48,14 +51,23 @@ public ref struct HashEnumerator
     public bool MoveNext()
     {
         if (_pack.IsEmpty)
+        {
             return MoveToNextElement();
+        }
+
         if (_next == Listpack.TotalBytes(_pack) - 1)
+        {
             return false;
+        }
+
         _field = _next;
         _value = Listpack.Behind(_pack, _field);
         _next = Listpack.Behind(_pack, _value);
         if (_hasExpiries)
+        {
             _next = Listpack.Behind(_pack, _next);
+        }
+
         return true;
     }
 
@@ -65,7 +77,9 @@ public ref struct HashEnumerator
         {
             var element = _elements.Current;
             if (!element.HasExpiry || _nowMs <= element.ExpireAtMs)
+            {
                 return true;
+            }
         }
 
         return false;

@@ -30,9 +30,13 @@ internal sealed unsafe class HashOperations : TableOperations, ICollectionOperat
     public override void Copy(EntryBlock entry, EntryBlock copy, NativeHeap heap, KeyHasher hasher)
     {
         if (entry.HasExpiringFields)
+        {
             ExpiringHashRoot.Copy((ExpiringHashRoot*)entry.ValueAddress, (ExpiringHashRoot*)copy.ValueAddress, heap, hasher);
+        }
         else
+        {
             HashRoot.Copy(RootOf(entry), RootOf(copy), heap, hasher);
+        }
     }
 
     public override long CostOf(EntryBlock entry) => RootOf(entry)->Bytes;
@@ -49,13 +53,19 @@ internal sealed unsafe class HashOperations : TableOperations, ICollectionOperat
         if (part.Kind == SnapshotPartKind.Start)
         {
             if (fieldsExpire)
+            {
                 output.Int64(part.NextFieldExpiryMs);
+            }
+
             output.Number((ulong)part.Count);
         }
         else if (part.Kind == SnapshotPartKind.Element)
         {
             if (fieldsExpire)
+            {
                 SaveExpiry(part.Element.ExpireAtMs, part.NextFieldExpiryMs, output);
+            }
+
             output.String(part.Element.Key);
             output.String(part.Element.Block.Value);
         }
@@ -93,7 +103,9 @@ internal sealed unsafe class HashOperations : TableOperations, ICollectionOperat
     internal override void Expand(Database database, Entry entry)
     {
         if (entry.IsCompact)
+        {
             database.EditHash(entry).Expand();
+        }
     }
 
     internal override void Digest(Entry entry, ref ValueDigest digest)
@@ -105,7 +117,10 @@ internal sealed unsafe class HashOperations : TableOperations, ICollectionOperat
             pair.Mix(field.Name.AsBytes(scratch));
             pair.Mix(field.Value.AsBytes(scratch));
             if (field.ExpireAtMs != Database.NoExpiry)
+            {
                 pair.Xor("!!hexpire!!"u8);
+            }
+
             digest.Xor(pair);
         }
     }
@@ -120,7 +135,10 @@ internal sealed unsafe class HashOperations : TableOperations, ICollectionOperat
         var fieldsExpire = entry.HasExpiringFields;
         var nextExpiryMs = fieldsExpire ? hash.NextFieldExpiryMs : Database.NoExpiry;
         if (fieldsExpire)
+        {
             output.Int64(nextExpiryMs);
+        }
+
         if (entry.IsCompact)
         {
             // The buffer of a packed value may be longer than the listpack.
@@ -132,7 +150,10 @@ internal sealed unsafe class HashOperations : TableOperations, ICollectionOperat
         foreach (var field in hash)
         {
             if (fieldsExpire)
+            {
                 SaveExpiry(field.ExpireAtMs, nextExpiryMs, output);
+            }
+
             output.String(field.Name);
             output.String(field.Value);
         }

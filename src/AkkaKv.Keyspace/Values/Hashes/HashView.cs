@@ -31,7 +31,10 @@ public readonly unsafe ref struct HashView
         get
         {
             if (_block.HasExpiringFields)
+            {
                 return (IsPacked ? Listpack.Count(Pack) / ExpiringListpack.EntriesPerField : Root->Fields.Count) - CountExpired(_nowMs);
+            }
+
             return IsPacked ? Listpack.Count(Pack) / 2 : Root->Fields.Count;
         }
     }
@@ -55,7 +58,10 @@ public readonly unsafe ref struct HashView
         get
         {
             if (!_block.HasExpiringFields)
+            {
                 return Database.NoExpiry;
+            }
+
             return IsPacked ? ExpiringListpack.NextExpiryOf(Pack) : Expiring.NextExpiryMs;
         }
     }
@@ -70,9 +76,15 @@ public readonly unsafe ref struct HashView
     public long CountExpired(long nowMs)
     {
         if (!_block.HasExpiringFields || nowMs <= 0)
+        {
             return 0;
+        }
+
         if (!IsPacked)
+        {
             return Expiring.CountExpired(nowMs);
+        }
+
         ExpiringListpack.FirstUnexpired(Pack, nowMs, out var expired);
         return expired;
     }
@@ -81,7 +93,10 @@ public readonly unsafe ref struct HashView
     public bool TryGet(ReadOnlySpan<byte> field, out Element value)
     {
         if (_block.HasExpiringFields)
+        {
             return TryGet(field, out value, out _);
+        }
+
         if (IsPacked)
         {
             var pack = Pack;
@@ -100,14 +115,20 @@ public readonly unsafe ref struct HashView
     {
         expireAtMs = Database.NoExpiry;
         if (!_block.HasExpiringFields)
+        {
             return TryGet(field, out value);
+        }
+
         value = default;
         if (IsPacked)
         {
             var pack = Pack;
             var at = ExpiringListpack.Find(pack, Element.Canonical(field));
             if (at < 0)
+            {
                 return false;
+            }
+
             expireAtMs = ExpiringListpack.ExpiryOf(pack, at);
             value = Listpack.Get(pack, Listpack.Behind(pack, at));
         }
@@ -115,7 +136,10 @@ public readonly unsafe ref struct HashView
         {
             var element = Fields.Find(field);
             if (element.IsNull)
+            {
                 return false;
+            }
+
             expireAtMs = element.ExpireAtMs;
             value = new Element(element.Value);
         }
@@ -127,7 +151,10 @@ public readonly unsafe ref struct HashView
     public bool Contains(ReadOnlySpan<byte> field)
     {
         if (_block.HasExpiringFields)
+        {
             return TryGet(field, out _, out _);
+        }
+
         return IsPacked ? Find(Pack, Element.Canonical(field)) >= 0 : !Fields.Find(field).IsNull;
     }
 
@@ -135,7 +162,10 @@ public readonly unsafe ref struct HashView
     public HashEnumerator GetEnumerator()
     {
         if (!IsPacked)
+        {
             return new HashEnumerator(Fields.GetEnumerator(), _nowMs);
+        }
+
         return _block.HasExpiringFields
             ? new HashEnumerator(Pack, ExpiringListpack.FirstUnexpired(Pack, _nowMs, out _), hasExpiries: true)
             : new HashEnumerator(Pack, Listpack.HeadSize, hasExpiries: false);
@@ -146,9 +176,15 @@ public readonly unsafe ref struct HashView
     public HashField Random(ulong random)
     {
         if (_block.HasExpiringFields)
+        {
             return RandomUnexpired(random);
+        }
+
         if (!IsPacked)
+        {
             return new HashField(TableIteration.Random(Fields.Table, random).Entry);
+        }
+
         var pack = Pack;
         var index = (int)Math.BigMul(random, (ulong)Listpack.Count(pack) / 2, out _);
         var at = Listpack.Seek(pack, index * 2);
@@ -168,7 +204,10 @@ public readonly unsafe ref struct HashView
         }
 
         foreach (var field in this)
+        {
             visit(ref state, field);
+        }
+
         return 0;
     }
 
@@ -182,14 +221,20 @@ public readonly unsafe ref struct HashView
         {
             var drawn = TableIteration.Random(Fields.Table, random).Entry;
             if (!drawn.HasExpiry || _nowMs <= drawn.ExpireAtMs)
+            {
                 return new HashField(drawn);
+            }
+
             random = (random ^ (random >> 29)) * 0xBF58476D1CE4E5B9;
         }
 
         var number = (long)Math.BigMul(random, (ulong)Count, out _);
         var fields = GetEnumerator();
         while (fields.MoveNext() && number > 0)
+        {
             number--;
+        }
+
         return fields.Current;
     }
 
@@ -202,7 +247,9 @@ public readonly unsafe ref struct HashView
         public readonly void See(Entry entry)
         {
             if (!entry.IsExpired(NowMs))
+            {
                 Visit(ref State, new HashField(entry.Block));
+            }
         }
     }
 }

@@ -12,9 +12,13 @@ internal readonly unsafe struct JsonBlocks(NativeHeap heap, JsonRoot* root)
     {
         var packed = value.Packed;
         if (packed.Length > JsonTag.PackedMax && value.IsContainer)
+        {
             StoreAsTable(cell, value);
+        }
         else
+        {
             packed.CopyTo(new Span<byte>(Reserve(cell, packed.Length), packed.Length));
+        }
     }
 
     /// <summary>Fills an unused cell with a table of the children of a packed container.</summary>
@@ -28,9 +32,14 @@ internal readonly unsafe struct JsonBlocks(NativeHeap heap, JsonRoot* root)
             foreach (var child in container)
             {
                 if (table->HasNames)
+                {
                     StoreMember(row, child.Name, child.Value);
+                }
                 else
+                {
                     Store(row, child.Value);
+                }
+
                 JsonTable.Append(table, row);
             }
 
@@ -39,7 +48,9 @@ internal readonly unsafe struct JsonBlocks(NativeHeap heap, JsonRoot* root)
         finally
         {
             if (!isStored)
+            {
                 Free(cell);
+            }
         }
     }
 
@@ -64,7 +75,9 @@ internal readonly unsafe struct JsonBlocks(NativeHeap heap, JsonRoot* root)
     {
         var room = *cell == JsonTag.Box ? NativeHeap.CapacityOf(JsonTag.BlockOf(cell), JsonTag.SizeClassOf(cell)) : JsonTag.CellSize;
         if (size <= room && (size >= room / 2 || *cell != JsonTag.Box))
+        {
             return JsonTag.Unbox(cell);
+        }
 
         // A long string gets room to grow, so that appending to it is not quadratic.
         var successor = stackalloc byte[JsonTag.CellSize];
@@ -93,7 +106,10 @@ internal readonly unsafe struct JsonBlocks(NativeHeap heap, JsonRoot* root)
     {
         var table = JsonTable.Of(cell);
         if (table->Count >= table->Capacity / 4)
+        {
             return;
+        }
+
         try
         {
             Rebuild(cell, table->Count);
@@ -119,14 +135,22 @@ internal readonly unsafe struct JsonBlocks(NativeHeap heap, JsonRoot* root)
             for (var table = JsonTable.Of(cell); table->Rows > 0; table->Rows--, budget--)
             {
                 if (budget <= 0 || !FreeSome(JsonTable.ValueCell(table, table->Rows - 1), ref budget))
+                {
                     return false;
+                }
+
                 if (table->HasNames)
+                {
                     Free(JsonTable.Row(table, table->Rows - 1));
+                }
             }
         }
 
         if (*cell == JsonTag.Box || JsonTag.IsTable(cell))
+        {
             FreeBlock(JsonTag.BlockOf(cell), JsonTag.SizeClassOf(cell));
+        }
+
         *cell = JsonTag.Vacant;
         return true;
     }
@@ -148,7 +172,9 @@ internal readonly unsafe struct JsonBlocks(NativeHeap heap, JsonRoot* root)
         try
         {
             for (var from = JsonTable.Row(original, 0); target < end; from += JsonTag.CellSize, target += JsonTag.CellSize)
+            {
                 Copy(target, from);
+            }
         }
         finally
         {
@@ -168,7 +194,9 @@ internal readonly unsafe struct JsonBlocks(NativeHeap heap, JsonRoot* root)
         for (var position = 0; position < old->Rows; position++)
         {
             if (*JsonTable.Row(old, position) != JsonTag.Vacant)
+            {
                 JsonTable.Append(table, JsonTable.Row(old, position));
+            }
         }
 
         FreeBlock((byte*)old, oldClass);

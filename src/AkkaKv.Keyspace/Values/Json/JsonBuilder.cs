@@ -30,31 +30,50 @@ internal sealed unsafe class JsonBuilder
     public void Integer(long value)
     {
         if ((ulong)value <= JsonTag.SmallIntegerMax)
+        {
             *_bytes.Take(1) = (byte)(JsonTag.SmallInteger + value);
+        }
         else if (value == (short)value)
+        {
             Number(JsonTag.Int16, (short)value);
+        }
         else if (value == (int)value)
+        {
             Number(JsonTag.Int32, (int)value);
+        }
         else
+        {
             Number(JsonTag.Int64, value);
+        }
     }
 
     public void Integer(ulong value)
     {
         if (value <= long.MaxValue)
+        {
             Integer((long)value);
+        }
         else
+        {
             Number(JsonTag.UInt64, value);
+        }
     }
 
     public void Float(double value)
     {
         if (!double.IsFinite(value))
+        {
             throw new ArgumentOutOfRangeException(nameof(value), "JSON has only finite numbers.");
+        }
+
         if ((float)value == value)
+        {
             Number(JsonTag.Float32, (float)value);
+        }
         else
+        {
             Number(JsonTag.Float64, value);
+        }
     }
 
     /// <summary>A float that is <paramref name="digits"/> divided by ten to the power of <paramref name="scale"/>.</summary>
@@ -84,7 +103,10 @@ internal sealed unsafe class JsonBuilder
     public void EndObject(int start, int members)
     {
         if (members > 1)
+        {
             MergeRepeatedNames(start, members);
+        }
+
         EndContainer(start, JsonTag.Object);
     }
 
@@ -94,9 +116,13 @@ internal sealed unsafe class JsonBuilder
     private void EndContainer(int start, byte tag)
     {
         if (Length - start <= ushort.MaxValue)
+        {
             JsonTag.Write(ResizeHead(start, JsonTag.NarrowHeadSize, out var length), tag, (ushort)length);
+        }
         else
+        {
             JsonTag.Write(ResizeHead(start, JsonTag.WideHeadSize, out var length), tag | JsonTag.Wide, length);
+        }
     }
 
     /// <summary>Moves the content from <paramref name="start"/> on, so that a header of this size fits in front of it. Returns the header.</summary>
@@ -128,7 +154,9 @@ internal sealed unsafe class JsonBuilder
         }
 
         if (distinct == members)
+        {
             return;
+        }
 
         // The merged members are written after the object, and then moved over it.
         _bytes.Reserve(end - start);
@@ -136,7 +164,10 @@ internal sealed unsafe class JsonBuilder
         {
             var slot = SlotOf(names, name);
             if (slot.FirstName != name)
+            {
                 continue;
+            }
+
             _bytes.Append(new JsonValue(_bytes.Start + name).Packed);
             _bytes.Append(new JsonValue(_bytes.Start + slot.LastValue).Packed);
         }
@@ -151,7 +182,10 @@ internal sealed unsafe class JsonBuilder
         var mask = names.Length - 1;
         var slot = (int)JsonTable.NameHasher.Hash(text) & mask;
         while (names[slot].FirstName != 0 && !JsonTag.TextOf(_bytes.Start + names[slot].FirstName).SequenceEqual(text))
+        {
             slot = (slot + 1) & mask;
+        }
+
         return ref names[slot];
     }
 

@@ -110,14 +110,21 @@ internal static class JsonCborReader
         for (var left = count; left > 0; left--)
         {
             if (isObject)
+            {
                 WriteString(ReadString(ref cbor, MajorType.Text), builder);
+            }
+
             ReadValue(ref cbor, builder, depth);
         }
 
         if (isObject)
+        {
             builder.EndObject(start, (int)count);
+        }
         else
+        {
             builder.EndArray(start);
+        }
     }
 
     private static MajorType TypeOf(byte first) => (MajorType)(first >> 5);
@@ -128,10 +135,16 @@ internal static class JsonCborReader
         var first = Take(ref cbor, 1)[0];
         var low = first & 0x1F;
         if (low > LastSized)
+        {
             throw new InvalidDataException("a CBOR item has no definite length");
+        }
+
         number = low < FirstSized ? (ulong)low : 0;
         foreach (var part in Take(ref cbor, low < FirstSized ? 0 : 1UL << (low - FirstSized)))
+        {
             number = (number << 8) | part;
+        }
+
         return first;
     }
 
@@ -159,18 +172,26 @@ internal static class JsonCborReader
             _ => throw new InvalidDataException($"the CBOR tag {(ulong)type} is unknown"),
         };
         if (bytes.Length % size != 0)
+        {
             throw new InvalidDataException("a typed array ends within an element");
+        }
 
         var start = builder.Begin();
         for (; !bytes.IsEmpty; bytes = bytes[size..])
         {
             ThrowIfTooLarge(builder);
             if (type is ElementType.Float16 or ElementType.BFloat16 or ElementType.Float32 or ElementType.Float64)
+            {
                 WriteFloat(FloatAt(type, bytes), builder);
+            }
             else if (type == ElementType.UInt64)
+            {
                 builder.Integer(BinaryPrimitives.ReadUInt64LittleEndian(bytes));
+            }
             else
+            {
                 builder.Integer(IntegerAt(type, bytes));
+            }
         }
 
         builder.EndArray(start);
@@ -199,15 +220,21 @@ internal static class JsonCborReader
     {
         // Redis loads these as null, too.
         if (double.IsFinite(value))
+        {
             builder.Float(value);
+        }
         else
+        {
             builder.Null();
+        }
     }
 
     /// <summary>Stops early. A packed value is never twice as long as its text size, so this refuses none that is within the limit.</summary>
     private static void ThrowIfTooLarge(JsonBuilder builder)
     {
         if (builder.Length > 2 * JsonLimits.TextSizeMax)
+        {
             throw new InvalidDataException(JsonLimits.TooLarge);
+        }
     }
 }

@@ -67,10 +67,15 @@ public unsafe struct JsonChildren
         {
             _position++;
             if (_hasNames)
+            {
                 _name = Take();
+            }
+
             _value = Take();
             if (*_value != JsonTag.Vacant)
+            {
                 return true;
+            }
         }
 
         return false;

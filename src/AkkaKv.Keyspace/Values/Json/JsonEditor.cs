@@ -27,7 +27,10 @@ public readonly unsafe struct JsonEditor
     public bool HasRoomFor(long textSize)
     {
         if (IsStructured)
+        {
             return JsonRoot.Of(_location.Block)->TextSize + textSize <= JsonLimits.TextSizeMax;
+        }
+
         const long PackedTextSizeMax = JsonTag.PackedMax * JsonMeasures.FloatTextSize;
         return PackedTextSizeMax + textSize <= JsonLimits.TextSizeMax || Root.TextSize + textSize <= JsonLimits.TextSizeMax;
     }
@@ -48,7 +51,9 @@ public readonly unsafe struct JsonEditor
         var packed = value.Packed;
         var target = JsonTarget.Find(_location.Block, location);
         while (!target.Steps.IsEmpty && !Fits(target, packed.Length - JsonTag.SizeOf(target.Value)))
+        {
             target = Unpack(target, location);
+        }
 
         var textGrowth = IsStructured ? value.TextSize - new JsonValue(target.Value).TextSize : 0;
         if (target.Steps.IsEmpty)
@@ -88,7 +93,9 @@ public readonly unsafe struct JsonEditor
         }
 
         if (IsStructured)
+        {
             CountText(JsonMeasures.TextSizeOfName(name) + value.TextSize + 1);
+        }
     }
 
     /// <summary>Inserts values into an array before the element at <paramref name="index"/>, or at its end if that is its length.</summary>
@@ -97,7 +104,10 @@ public readonly unsafe struct JsonEditor
         _location.BeginChange();
         var size = 0L;
         foreach (var value in values)
+        {
             size += value.Packed.Length;
+        }
+
         var target = FindContainer(location, JsonKind.Array, size);
         if (JsonTag.IsTable(target.Value))
         {
@@ -114,7 +124,9 @@ public readonly unsafe struct JsonEditor
         }
 
         for (var added = 0; IsStructured && added < values.Length; added++)
+        {
             CountText(values[added].TextSize + 1);
+        }
     }
 
     /// <summary>Removes consecutive elements of an array.</summary>
@@ -123,9 +135,13 @@ public readonly unsafe struct JsonEditor
         _location.BeginChange();
         var target = FindContainer(location, JsonKind.Array, 0);
         if (JsonTag.IsTable(target.Value))
+        {
             CountText(-JsonTableEdits.RemoveRange(Blocks, target.Cell, start, count));
+        }
         else
+        {
             RemovePacked(target, start, count);
+        }
     }
 
     /// <summary>Removes elements or members, whose positions ascend strictly.</summary>
@@ -143,7 +159,10 @@ public readonly unsafe struct JsonEditor
         {
             var first = end - 1;
             while (first > 0 && positions[first - 1] == positions[first] - 1)
+            {
                 first--;
+            }
+
             RemovePacked(JsonTarget.Find(_location.Block, location), positions[first], end - first);
             end = first;
         }
@@ -163,11 +182,16 @@ public readonly unsafe struct JsonEditor
 
         // A string that has a cell to itself may have any length.
         while ((target.Cell == null || !target.Steps.IsEmpty) && !Fits(target, growth))
+        {
             target = Unpack(target, location);
+        }
 
         var head = Splice(target, oldHeadSize + oldLength, 0, growth) - oldLength - oldHeadSize;
         if (headSize != oldHeadSize)
+        {
             Buffer.MemoryCopy(head + oldHeadSize, head + headSize, oldLength, oldLength);
+        }
+
         text.CopyTo(new Span<byte>(JsonTag.WriteStringHead(head, length) + oldLength, text.Length));
         CountText(JsonEscapes.EscapedLength(text));
     }
@@ -177,7 +201,9 @@ public readonly unsafe struct JsonEditor
     private static void ThrowIfNot(in JsonTarget target, JsonKind kind)
     {
         if (new JsonValue(target.Value).Kind != kind)
+        {
             throw new InvalidOperationException($"The value at this location is not of the kind {kind}.");
+        }
     }
 
     /// <summary>Finds a container, and makes sure that it is a table or has room for this many more bytes.</summary>
@@ -186,7 +212,10 @@ public readonly unsafe struct JsonEditor
         var target = JsonTarget.Find(_location.Block, location);
         ThrowIfNot(target, kind);
         while (!JsonTag.IsTable(target.Value) && !Fits(target, growth))
+        {
             target = Unpack(target, location);
+        }
+
         return target;
     }
 
@@ -215,7 +244,9 @@ public readonly unsafe struct JsonEditor
         if (IsStructured)
         {
             foreach (var child in new JsonValue(target.Value))
+            {
                 textSize += (uint)(child.Position - start) < (uint)count ? JsonMeasures.TextSizeOfChild(child, *target.Value == JsonTag.Object) : 0;
+            }
         }
 
         Splice(target, (int)(from - target.Value), size, 0);
@@ -229,7 +260,9 @@ public readonly unsafe struct JsonEditor
     {
         var growth = added - removed;
         if (growth == 0)
+        {
             return target.Value + offset;
+        }
 
         var size = JsonTag.SizeOf(target.Outer);
         var start = (int)(target.Value - target.Outer) + offset;
@@ -238,14 +271,20 @@ public readonly unsafe struct JsonEditor
         Buffer.MemoryCopy(outer + start + removed, outer + start + added, tail, tail);
         var value = target.AdjustContainers(outer, growth);
         if (offset > 0 && JsonTag.IsPackedContainer(value))
+        {
             JsonTarget.Grow(value, growth);
+        }
+
         return (growth > 0 ? outer : TryShrink(target, size + growth)) + start;
     }
 
     private byte* Resize(in JsonTarget target, int kept, int size)
     {
         if (target.Cell != null)
+        {
             return Blocks.Resize(target.Cell, kept, size);
+        }
+
         _location.Resize(size);
         return _location.Address;
     }
@@ -260,7 +299,10 @@ public readonly unsafe struct JsonEditor
         {
             // The bytes have moved already, so the edit must finish in the block that it has.
             if (target.Cell == null)
+            {
                 _location.Block.SetValueLength(size);
+            }
+
             return target.Outer;
         }
     }
@@ -271,13 +313,22 @@ public readonly unsafe struct JsonEditor
         var old = wasStructured ? *JsonRoot.Of(_location.Block) : default;
         var packed = value.Packed;
         if (packed.Length > JsonTag.PackedMax)
+        {
             SetStructured(value);
+        }
         else if (wasStructured)
+        {
             _location.Convert(ValueLayout.Packed, packed);
+        }
         else
+        {
             packed.CopyTo(_location.Resize(packed.Length));
+        }
+
         if (wasStructured)
+        {
             new JsonBlocks(_location.Heap, &old).Free(old.Cell);
+        }
     }
 
     private void SetStructured(JsonValue value)
@@ -299,6 +350,8 @@ public readonly unsafe struct JsonEditor
     private void CountText(long growth)
     {
         if (IsStructured)
+        {
             JsonRoot.Of(_location.Block)->TextSize += growth;
+        }
     }
 }

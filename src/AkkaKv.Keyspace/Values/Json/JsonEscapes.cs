@@ -40,7 +40,10 @@ internal static class JsonEscapes
     {
         long length = text.Length;
         for (int at; (at = text.IndexOfAny(Needed)) >= 0; text = text[(at + 1)..])
+        {
             length += LetterOf(text[at]) == 0 ? LongestEscape - 1 : 1;
+        }
+
         return length;
     }
 }

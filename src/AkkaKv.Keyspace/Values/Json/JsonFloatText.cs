@@ -29,7 +29,10 @@ internal static class JsonFloatText
 
         var point = text.IndexOf((byte)'.');
         if (point < 0)
+        {
             return Write(double.IsNegative(value), text, text.Length + exponent, target);
+        }
+
         text[(point + 1)..].CopyTo(text[point..]);
         return Write(double.IsNegative(value), text[..^1], point + exponent, target);
     }
@@ -53,7 +56,10 @@ internal static class JsonFloatText
         digits = significant.IsEmpty ? "0"u8 : significant.TrimEnd((byte)'0');
         var rest = target;
         if (isNegative)
+        {
             Put(ref rest, "-"u8);
+        }
+
         if (point is > PlainDigitsMax or < -PlainLeadingZerosMax)
         {
             Put(ref rest, digits[..1]);

@@ -11,10 +11,16 @@ internal static unsafe class JsonMeasures
     public static int DepthOf(JsonValue value)
     {
         if (!value.IsContainer)
+        {
             return 0;
+        }
+
         var deepest = 0;
         foreach (var child in value)
+        {
             deepest = Math.Max(deepest, DepthOf(child.Value));
+        }
+
         return deepest + 1;
     }
 
@@ -37,7 +43,10 @@ internal static unsafe class JsonMeasures
 
         var size = 2L;
         foreach (var child in value)
+        {
             size += TextSizeOfChild(child, kind == JsonKind.Object);
+        }
+
         return size;
     }
 
@@ -52,8 +61,11 @@ internal static unsafe class JsonMeasures
     public static bool AreEqual(JsonValue left, JsonValue right, bool numbersByValue)
     {
         if (left.Kind != right.Kind)
+        {
             return numbersByValue && left.IsNumber && right.IsNumber && left.Float == right.Float
                 && (left.Kind == JsonKind.Float || right.Kind == JsonKind.Float);
+        }
+
         return left.Kind switch
         {
             JsonKind.Null => true,
@@ -73,7 +85,9 @@ internal static unsafe class JsonMeasures
         foreach (var element in left)
         {
             if (!others.MoveNext() || !AreEqual(element.Value, others.Current.Value, numbersByValue))
+            {
                 return false;
+            }
         }
 
         return !others.MoveNext();
@@ -85,7 +99,10 @@ internal static unsafe class JsonMeasures
         foreach (var member in right)
         {
             if (!left.TryGetMember(member.Name, out _, out var value) || !AreEqual(value, member.Value, numbersByValue))
+            {
                 return false;
+            }
+
             count++;
         }
 
@@ -95,13 +112,22 @@ internal static unsafe class JsonMeasures
     private static long BlocksOf(byte* cell)
     {
         if (*cell != JsonTag.Box && !JsonTag.IsTable(cell))
+        {
             return 0;
+        }
+
         var bytes = NativeHeap.CostOf(JsonTag.BlockOf(cell), JsonTag.SizeClassOf(cell));
         if (*cell == JsonTag.Box)
+        {
             return bytes;
+        }
+
         var table = JsonTable.Of(cell);
         for (var child = JsonTable.Row(table, 0); child < JsonTable.Row(table, table->Rows); child += JsonTag.CellSize)
+        {
             bytes += BlocksOf(child);
+        }
+
         return bytes;
     }
 }

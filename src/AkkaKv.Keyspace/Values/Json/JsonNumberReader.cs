@@ -17,7 +17,10 @@ internal static class JsonNumberReader
         var digits = 0L;
         var wholeDigits = ReadDigits(text, ref at, ref digits);
         if (wholeDigits == 0)
+        {
             return Missing(text, at);
+        }
+
         if (wholeDigits > 1 && text[at - wholeDigits] == '0')
         {
             at -= wholeDigits - 1;
@@ -26,19 +29,26 @@ internal static class JsonNumberReader
 
         var scale = 0;
         if (Skip(text, ref at, '.', '.') && (scale = ReadDigits(text, ref at, ref digits)) == 0)
+        {
             return Missing(text, at);
+        }
+
         var hasExponent = Skip(text, ref at, 'e', 'E');
         if (hasExponent)
         {
             Skip(text, ref at, '+', '-');
             if (ReadDigits(text, ref at, ref digits) == 0)
+            {
                 return Missing(text, at);
+            }
         }
 
         var number = text[start..at];
         var isPlain = !hasExponent && rounding == FloatPrecision.AsWritten;
         if (isPlain && (wholeDigits + scale <= SafeDigits ? TryWriteShort(builder, isNegative, digits, scale) : scale == 0 && TryWriteLong(builder, number)))
+        {
             return null;
+        }
 
         var value = double.Parse(number, NumberStyles.Float, CultureInfo.InvariantCulture);
         var rounded = rounding.Round(value);
@@ -56,24 +66,41 @@ internal static class JsonNumberReader
     {
         // Only a float can keep the sign of zero.
         if (isNegative && digits == 0)
+        {
             return false;
+        }
+
         if (scale == 0)
+        {
             builder.Integer(isNegative ? -digits : digits);
+        }
         else if (digits <= int.MaxValue && scale <= JsonTag.DecimalScaleMax)
+        {
             builder.Decimal((int)(isNegative ? -digits : digits), scale);
+        }
         else
+        {
             return false;
+        }
+
         return true;
     }
 
     private static bool TryWriteLong(JsonBuilder builder, ReadOnlySpan<byte> number)
     {
         if (long.TryParse(number, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var signed))
+        {
             builder.Integer(signed);
+        }
         else if (ulong.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out var unsigned))
+        {
             builder.Integer(unsigned);
+        }
         else
+        {
             return false;
+        }
+
         return true;
     }
 
@@ -82,7 +109,10 @@ internal static class JsonNumberReader
     {
         var start = at;
         for (; at < text.Length && char.IsAsciiDigit((char)text[at]); at++)
+        {
             digits = unchecked((digits * 10) + (text[at] - '0'));
+        }
+
         return at - start;
     }
 

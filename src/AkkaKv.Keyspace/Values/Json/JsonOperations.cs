@@ -27,7 +27,10 @@ internal sealed unsafe class JsonOperations() : ModuleOperations("ReJSON-RL", Te
     public override void Load(Database database, ReadOnlySpan<byte> key, ModuleFields fields)
     {
         if (fields.Version < TextAndIndexVersion)
+        {
             throw new InvalidDataException($"version {fields.Version} is too old; load and save the file with Redis 8 first");
+        }
+
         var content = fields.TakeString();
 
         // An early release named a search index here, which no later one uses.

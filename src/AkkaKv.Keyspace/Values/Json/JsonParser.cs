@@ -93,7 +93,10 @@ public sealed class JsonParser
         var mayBeTooLarge = (long)_builder.Length * JsonMeasures.FloatTextSize > JsonLimits.TextSizeMax;
         value = error is null ? _builder.Finish() : default;
         if (error is null && mayBeTooLarge && value.TextSize > JsonLimits.TextSizeMax)
+        {
             (value, error) = (default, JsonLimits.TooLarge);
+        }
+
         return error is null;
     }
 }

@@ -56,7 +56,9 @@ internal unsafe struct JsonTable
         {
             var row = Row(table, index[slot] - 1);
             if (*row != JsonTag.Vacant && new JsonValue(row).Text.SequenceEqual(name))
+            {
                 return index[slot] - 1;
+            }
         }
 
         return -1;
@@ -70,14 +72,19 @@ internal unsafe struct JsonTable
         table->Count++;
         table->Rows++;
         if (!table->HasNames)
+        {
             return;
+        }
 
         // Reuse a vacant row's slot; otherwise repeatedly adding and removing a member would lengthen its probe chain.
         var index = Index(table);
         var mask = index.Length - 1;
         var slot = (int)NameHasher.Hash(new JsonValue(row).Text) & mask;
         while (index[slot] != 0 && *Row(table, index[slot] - 1) != JsonTag.Vacant)
+        {
             slot = (slot + 1) & mask;
+        }
+
         index[slot] = table->Rows;
     }
 }

@@ -13,12 +13,17 @@ internal static unsafe class JsonTableEdits
         try
         {
             for (; stored < values.Length; stored++)
+            {
                 blocks.Store(JsonTable.Row(table, index + stored), values[stored]);
+            }
         }
         catch (OutOfMemoryException)
         {
             while (stored > 0)
+            {
                 blocks.Free(JsonTable.Row(table, index + --stored));
+            }
+
             MoveRows(table, index + values.Length, index, behind);
             throw;
         }
@@ -32,11 +37,19 @@ internal static unsafe class JsonTableEdits
         ArgumentOutOfRangeException.ThrowIfGreaterThan((long)(uint)start + (uint)count, table->Count, nameof(count));
         var textSize = 0L;
         for (var position = start; position < start + count; position++)
+        {
             textSize += Vacate(blocks, table, position);
+        }
+
         if (start == 0)
+        {
             table->Skipped += count;
+        }
         else
+        {
             MoveRows(table, start + count, start, table->Rows - start - count);
+        }
+
         table->Rows = table->Count;
         blocks.Shrink(cell);
         return textSize;
@@ -46,21 +59,32 @@ internal static unsafe class JsonTableEdits
     {
         var table = JsonTable.Of(cell);
         if (!table->HasNames && positions.Length == 1)
+        {
             return RemoveRange(blocks, cell, positions[0], 1);
+        }
 
         var previous = -1;
         foreach (var position in positions)
         {
             if (position <= previous || position >= table->Rows || *JsonTable.Row(table, position) == JsonTag.Vacant)
+            {
                 throw new ArgumentOutOfRangeException(nameof(positions));
+            }
+
             previous = position;
         }
 
         var textSize = 0L;
         foreach (var position in positions)
+        {
             textSize += Vacate(blocks, table, position);
+        }
+
         if (!table->HasNames)
+        {
             CloseGaps(table, positions);
+        }
+
         blocks.Shrink(cell);
         return textSize;
     }
@@ -83,7 +107,10 @@ internal static unsafe class JsonTableEdits
         var textSize = JsonMeasures.TextSizeOfChild(new JsonChild(position, row, value), table->HasNames);
         blocks.Free(value);
         if (table->HasNames)
+        {
             blocks.Free(row);
+        }
+
         table->Count--;
         return textSize;
     }

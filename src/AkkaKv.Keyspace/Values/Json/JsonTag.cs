@@ -66,9 +66,15 @@ internal static unsafe class JsonTag
     {
         int tag = *value;
         if (tag <= ShortStringMax)
+        {
             return tag + 1;
+        }
+
         if (tag < String)
+        {
             return tag < Null ? 1 : FixedSizes[tag - Null];
+        }
+
         return (tag & Wide) == 0 ? NarrowHeadSize + Read<ushort>(value) : WideHeadSize + Read<int>(value);
     }
 
@@ -83,11 +89,18 @@ internal static unsafe class JsonTag
     public static byte* WriteStringHead(byte* target, int length)
     {
         if (length <= ShortStringMax)
+        {
             *target = (byte)length;
+        }
         else if (length <= ushort.MaxValue)
+        {
             Write(target, String, (ushort)length);
+        }
         else
+        {
             Write(target, String | Wide, length);
+        }
+
         return target + HeadSizeOf(target);
     }
 

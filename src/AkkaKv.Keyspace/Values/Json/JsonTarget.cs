@@ -30,9 +30,15 @@ internal unsafe ref struct JsonTarget
         var outer = JsonTag.Unbox(cell);
         var value = outer;
         foreach (var position in location)
+        {
             value = ValueAt(value, position);
+        }
+
         if (*value == JsonTag.Vacant)
+        {
             throw NoSuchChild();
+        }
+
         return new JsonTarget { Cell = entry.IsStructured ? cell : null, Outer = outer, Value = value, Steps = location };
     }
 
@@ -40,11 +46,17 @@ internal unsafe ref struct JsonTarget
     public static byte* StartOf(byte* container, int position)
     {
         if (*container is not (JsonTag.Array or JsonTag.Object) || position < 0)
+        {
             throw NoSuchChild();
+        }
+
         var end = container + JsonTag.SizeOf(container);
         var child = container + JsonTag.NarrowHeadSize;
         for (var left = *container == JsonTag.Object ? 2 * position : position; left > 0; left--)
+        {
             child += child < end ? JsonTag.SizeOf(child) : throw NoSuchChild();
+        }
+
         return child;
     }
 
@@ -74,7 +86,10 @@ internal unsafe ref struct JsonTarget
     {
         var child = StartOf(container, position);
         if (child == container + JsonTag.SizeOf(container))
+        {
             throw NoSuchChild();
+        }
+
         return *container == JsonTag.Object ? child + JsonTag.SizeOf(child) : child;
     }
 

@@ -24,9 +24,15 @@ internal ref struct JsonTextReader(ReadOnlySpan<byte> text, JsonBuilder builder,
     public string? Read()
     {
         if (_text.Length > JsonLimits.TextSizeMax)
+        {
             return JsonLimits.TooLarge;
+        }
+
         if (IsUtf8() && ReadValue(depth: 0, FloatPrecision.AsWritten) && (Peek() == EndOfText || Fail("trailing characters")))
+        {
             return null;
+        }
+
         var before = _text[..Math.Min(_at + 1, _text.Length)];
         return $"{_problem} at line {before.Count((byte)'\n') + 1} column {before.Length - before.LastIndexOf((byte)'\n') - 1}";
     }
@@ -34,9 +40,15 @@ internal ref struct JsonTextReader(ReadOnlySpan<byte> text, JsonBuilder builder,
     private bool IsUtf8()
     {
         if (Utf8.IsValid(_text))
+        {
             return true;
+        }
+
         while (Rune.DecodeFromUtf8(_text[_at..], out _, out var length) == OperationStatus.Done)
+        {
             _at += length;
+        }
+
         return Fail("invalid unicode code point");
     }
 
@@ -83,15 +95,22 @@ internal ref struct JsonTextReader(ReadOnlySpan<byte> text, JsonBuilder builder,
         _at++;
         var start = builder.Begin();
         if (Peek() == EndOfText)
+        {
             return Fail(EndInArray);
+        }
 
         // As in Redis, the rounding ends at the first element that is no number.
         for (var rounding = precision; Peek() != ']';)
         {
             if (Peek() is not ('-' or (>= '0' and <= '9')))
+            {
                 rounding = FloatPrecision.AsWritten;
+            }
+
             if (!ReadValue(depth, rounding) || !ReadSeparator(']', EndInArray, "expected `,` or `]`"))
+            {
                 return false;
+            }
         }
 
         _at++;
@@ -107,14 +126,25 @@ internal ref struct JsonTextReader(ReadOnlySpan<byte> text, JsonBuilder builder,
         for (; Peek() != '}'; members++)
         {
             if (Peek() != '"')
+            {
                 return Fail(Peek() != EndOfText ? "key must be a string" : members == 0 ? EndInObject : EndInValue);
+            }
+
             if (!ReadString())
+            {
                 return false;
+            }
+
             if (Peek() != ':')
+            {
                 return Fail(Peek() == EndOfText ? EndInObject : "expected `:`");
+            }
+
             _at++;
             if (!ReadValue(depth, FloatPrecision.AsWritten) || !ReadSeparator('}', EndInObject, "expected `,` or `}`"))
+            {
                 return false;
+            }
         }
 
         _at++;
@@ -127,7 +157,10 @@ internal ref struct JsonTextReader(ReadOnlySpan<byte> text, JsonBuilder builder,
     {
         var next = Peek();
         if (next != ',')
+        {
             return next == closing || Fail(next == EndOfText ? ended : unexpected);
+        }
+
         _at++;
         return Peek() != closing || Fail("trailing comma");
     }
@@ -139,11 +172,17 @@ internal ref struct JsonTextReader(ReadOnlySpan<byte> text, JsonBuilder builder,
         {
             var length = _text[_at..].IndexOfAny(JsonEscapes.Needed);
             if (length < 0)
+            {
                 return FailAtEnd();
+            }
+
             var plain = _text.Slice(_at, length);
             _at += length;
             if (_text[_at] < ' ')
+            {
                 return Fail(@"control character (\u0000-\u001F) found while parsing a string");
+            }
+
             var isLast = _text[_at++] == '"';
             if (isLast && start < 0)
             {
@@ -160,19 +199,30 @@ internal ref struct JsonTextReader(ReadOnlySpan<byte> text, JsonBuilder builder,
             }
 
             if (!ReadEscape())
+            {
                 return false;
+            }
         }
     }
 
     private bool ReadEscape()
     {
         if (_at == _text.Length)
+        {
             return FailAtEnd();
+        }
+
         var code = JsonEscapes.CodeOf(_text[_at]);
         if (code < 0 && _text[_at] != 'u')
+        {
             return Fail(InvalidEscape);
+        }
+
         if (code < 0 && !ReadCodePoint(out code))
+        {
             return false;
+        }
+
         _at++;
         Span<byte> bytes = stackalloc byte[4];
         builder.Append(bytes[..new Rune(code).EncodeToUtf8(bytes)]);
@@ -183,21 +233,38 @@ internal ref struct JsonTextReader(ReadOnlySpan<byte> text, JsonBuilder builder,
     private bool ReadCodePoint(out int code)
     {
         if (!ReadHex(out code))
+        {
             return false;
+        }
+
         if (!char.IsHighSurrogate((char)code))
+        {
             return !char.IsLowSurrogate((char)code) || Fail(LoneSurrogate);
+        }
+
         foreach (var expected in @"\u"u8)
         {
             if (++_at == _text.Length)
+            {
                 return FailAtEnd();
+            }
+
             if (_text[_at] != expected)
+            {
                 return Fail("unexpected end of hex escape");
+            }
         }
 
         if (!ReadHex(out var low))
+        {
             return false;
+        }
+
         if (!char.IsLowSurrogate((char)low))
+        {
             return Fail(LoneSurrogate);
+        }
+
         code = char.ConvertToUtf32((char)code, (char)low);
         return true;
     }
@@ -207,7 +274,10 @@ internal ref struct JsonTextReader(ReadOnlySpan<byte> text, JsonBuilder builder,
         const int Digits = 4;
         code = 0;
         if (_text.Length - _at <= Digits)
+        {
             return FailAtEnd();
+        }
+
         var digits = _text.Slice(_at + 1, Digits);
         _at += Digits;
 
@@ -222,7 +292,9 @@ internal ref struct JsonTextReader(ReadOnlySpan<byte> text, JsonBuilder builder,
         {
             var next = _text[_at];
             if (next > ' ' || next is not ((byte)' ' or (byte)'\n' or (byte)'\r' or (byte)'\t'))
+            {
                 return next;
+            }
         }
 
         return EndOfText;

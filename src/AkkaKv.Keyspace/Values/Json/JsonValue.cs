@@ -73,10 +73,16 @@ public readonly unsafe struct JsonValue
         get
         {
             if (JsonTag.IsTable(_at))
+            {
                 return JsonTable.Of(_at)->Count;
+            }
+
             var count = 0;
             for (var children = GetEnumerator(); children.MoveNext();)
+            {
                 count++;
+            }
+
             return count;
         }
     }
@@ -112,11 +118,17 @@ public readonly unsafe struct JsonValue
     {
         Debug.Assert(Kind == JsonKind.Array);
         if (*_at == JsonTag.ArrayTable)
+        {
             return (uint)index < (uint)JsonTable.Of(_at)->Count ? new JsonValue(JsonTable.ValueCell(JsonTable.Of(_at), index)) : default;
+        }
+
         var end = _at + JsonTag.SizeOf(_at);
         var element = _at + JsonTag.HeadSizeOf(_at);
         for (; index > 0 && element < end; index--)
+        {
             element += JsonTag.SizeOf(element);
+        }
+
         return index == 0 && element < end ? new JsonValue(element) : default;
     }
 

@@ -49,7 +49,10 @@ public sealed unsafe class JsonWriter
     public void Write(JsonValue value, in JsonFormat format = default)
     {
         if (IsTooLong)
+        {
             return;
+        }
+
         switch (value.Kind)
         {
             case JsonKind.String:
@@ -97,7 +100,10 @@ public sealed unsafe class JsonWriter
     public void BeginElement(in JsonFormat format = default)
     {
         if (_hasChildren)
+        {
             Append((byte)',');
+        }
+
         _hasChildren = true;
         BeginLine(format);
     }
@@ -109,7 +115,9 @@ public sealed unsafe class JsonWriter
         WriteString(name);
         Append((byte)':');
         if (!format.Space.IsEmpty)
+        {
             Append(format.Space);
+        }
     }
 
     /// <summary>Closes an array.</summary>
@@ -122,17 +130,25 @@ public sealed unsafe class JsonWriter
     public void Append(ReadOnlySpan<byte> bytes)
     {
         if (bytes.Length > LengthLimit - _text.Length)
+        {
             IsTooLong = true;
+        }
         else
+        {
             _text.Append(bytes);
+        }
     }
 
     private void Append(byte character)
     {
         if (_text.Length == LengthLimit)
+        {
             IsTooLong = true;
+        }
         else
+        {
             *_text.Take(1) = character;
+        }
     }
 
     private void Open(byte bracket)
@@ -146,7 +162,10 @@ public sealed unsafe class JsonWriter
     {
         _level--;
         if (_hasChildren)
+        {
             BeginLine(format);
+        }
+
         Append(bracket);
         _hasChildren = true;
     }
@@ -154,9 +173,14 @@ public sealed unsafe class JsonWriter
     private void BeginLine(in JsonFormat format)
     {
         if (!format.NewLine.IsEmpty)
+        {
             Append(format.NewLine);
+        }
+
         for (var level = format.Indent.IsEmpty ? 0 : _level; level > 0; level--)
+        {
             Append(format.Indent);
+        }
     }
 
     private void WriteNumber(JsonValue number)
@@ -164,13 +188,22 @@ public sealed unsafe class JsonWriter
         Span<byte> text = stackalloc byte[JsonFloatText.Room];
         int length;
         if (number.Kind == JsonKind.Integer)
+        {
             length = CanonicalInteger.Write(number.Integer, text);
+        }
         else if (number.Kind == JsonKind.Unsigned)
+        {
             number.Unsigned.TryFormat(text, out length, default, CultureInfo.InvariantCulture);
+        }
         else if (*number.Address >= JsonTag.Decimal)
+        {
             length = JsonFloatText.Write(JsonTag.Read<int>(number.Address), *number.Address - JsonTag.Decimal, text);
+        }
         else
+        {
             length = JsonFloatText.Write(number.Float, text);
+        }
+
         Append(text[..length]);
     }
 
@@ -183,9 +216,13 @@ public sealed unsafe class JsonWriter
             var code = text[at];
             var hex = "0123456789abcdef"u8;
             if (JsonEscapes.LetterOf(code) is not 0 and var letter)
+            {
                 Append([(byte)'\\', letter]);
+            }
             else
+            {
                 Append([(byte)'\\', (byte)'u', (byte)'0', (byte)'0', hex[code >> 4], hex[code & 0xF]]);
+            }
         }
 
         Append(text);

@@ -28,7 +28,10 @@ internal sealed unsafe class ScratchBuffer
     public byte* Reserve(int size)
     {
         if (size > _room - Length)
+        {
             Grow(size);
+        }
+
         return Start + Length;
     }
 
@@ -73,7 +76,10 @@ internal sealed unsafe class ScratchBuffer
     {
         var needed = (long)Length + size;
         if (needed > int.MaxValue)
+        {
             throw new InsufficientMemoryException();
+        }
+
         var room = (int)Math.Clamp(needed + (needed / 2), 4 * PinnedSize, int.MaxValue);
         if (_blocks.Count > 0 && _blocks[^1] == (nint)Start)
         {

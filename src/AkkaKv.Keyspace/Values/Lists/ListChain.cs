@@ -149,7 +149,10 @@ internal readonly unsafe ref struct ListChain(ListRoot* root, NativeHeap heap, L
         BeforeChange(node);
         node.Remove(at);
         if (node.Count == 0)
+        {
             Drop(node);
+        }
+
         root->Bytes += heap.UsedBytes - before;
     }
 
@@ -166,9 +169,14 @@ internal readonly unsafe ref struct ListChain(ListRoot* root, NativeHeap heap, L
             var removed = node.RemoveEqual(element, fromEnd, ref budget);
             total += removed;
             if (node.Count == 0)
+            {
                 Drop(node);
+            }
             else if (removed > 0)
+            {
                 Merge(node, fromEnd);
+            }
+
             node = next;
         }
 
@@ -195,10 +203,16 @@ internal readonly unsafe ref struct ListChain(ListRoot* root, NativeHeap heap, L
         }
 
         if (room >= limit.Length)
+        {
             return false;
+        }
+
         var wanted = Math.Min(Math.Max(room * 2L, (long)node.Length + size), limit.Length);
         if (node.Length + size + (behind ? node.RoomBefore : node.RoomBehind) > wanted)
+        {
             wanted = limit.Length;
+        }
+
         node = Enlarge(node, (int)wanted, behind, size);
         return true;
     }
@@ -228,7 +242,9 @@ internal readonly unsafe ref struct ListChain(ListRoot* root, NativeHeap heap, L
     {
         var size = ListpackEntry.Size(element);
         if (TryInsertInto(ref node, ref at, element, size))
+        {
             return;
+        }
 
         // The node is full, so the element goes at a node boundary. The node is split first if the offset is inside it.
         if (at == node.Start)
@@ -246,10 +262,16 @@ internal readonly unsafe ref struct ListChain(ListRoot* root, NativeHeap heap, L
         else
         {
             if (at < node.End)
+            {
                 Split(node, at);
+            }
+
             at = node.End;
             if (TryInsertInto(ref node, ref at, element, size))
+            {
                 return;
+            }
+
             var next = node.Next;
             at = next.IsNull ? 0 : next.Start;
             if (!next.IsNull && TryInsertInto(ref next, ref at, element, size))
@@ -267,15 +289,23 @@ internal readonly unsafe ref struct ListChain(ListRoot* root, NativeHeap heap, L
     private bool TryInsertInto(ref ListNode node, ref int at, Element element, int size)
     {
         if (!Admits(node, size))
+        {
             return false;
+        }
+
         BeforeChange(node);
         if (node.RoomBefore < size && node.RoomBehind < size)
         {
             var offset = at - node.Start;
             if (node.RoomBefore + node.RoomBehind >= size)
+            {
                 node.SetRoomBefore(roomBefore: 0);
+            }
             else if (!TryMakeRoom(ref node, size, behind: true))
+            {
                 return false;
+            }
+
             at = node.Start + offset;
         }
 
@@ -296,7 +326,10 @@ internal readonly unsafe ref struct ListChain(ListRoot* root, NativeHeap heap, L
     {
         var count = 0;
         for (var entry = at; entry < node.End; entry += node.SizeAt(entry))
+        {
             count++;
+        }
+
         var second = ListNode.Create(heap, node.End - at);
         second.Append(node.Entries[(at - node.Start)..], count);
         BeforeChange(node);
@@ -309,7 +342,9 @@ internal readonly unsafe ref struct ListChain(ListRoot* root, NativeHeap heap, L
     {
         var (first, second) = withNext ? (node, node.Next) : (node.Previous, node);
         if (!first.IsNull && !second.IsNull && CanJoin(first, second))
+        {
             Join(first, second);
+        }
     }
 
     private bool CanJoin(ListNode first, ListNode second) =>
@@ -328,11 +363,17 @@ internal readonly unsafe ref struct ListChain(ListRoot* root, NativeHeap heap, L
     private void Shrink()
     {
         if (root->NodeCount != 1)
+        {
             return;
+        }
+
         var node = root->First;
         var room = node.Capacity - ListNode.HeadSize;
         if (room <= FirstLength || node.Length >= room / ShrinkShare)
+        {
             return;
+        }
+
         var smaller = ListNode.Create(heap, Math.Max(FirstLength, node.Length * 2));
         smaller.SetRoomBefore((smaller.Capacity - ListNode.HeadSize - node.Length) / 2);
         smaller.Append(node.Entries, node.Count);
@@ -343,7 +384,9 @@ internal readonly unsafe ref struct ListChain(ListRoot* root, NativeHeap heap, L
     private void BeforeChange(ListNode node)
     {
         if (root->SnapshotLink != 0)
+        {
             heap.Walks.BeforeChange(root->SnapshotLink, node);
+        }
     }
 
     /// <summary>Replaces a node with one that has the same entries, and frees the old one.</summary>

@@ -82,7 +82,10 @@ public readonly unsafe ref struct ListEditor
     public void RemoveLast(long count)
     {
         if (count == 0)
+        {
             return;
+        }
+
         _location.BeginChange();
         if (IsPacked)
         {
@@ -160,9 +163,15 @@ public readonly unsafe ref struct ListEditor
         }
 
         if (IsPacked)
+        {
             Unpack(roomBefore: 0, roomBehind: 0);
+        }
+
         if (count == 0)
+        {
             return;
+        }
+
         if (entries.Length <= Limit.Length && count <= Limit.Count)
         {
             Chain.AddLast(entries, count, roomBefore: 0, roomBehind: 0);
@@ -170,7 +179,9 @@ public readonly unsafe ref struct ListEditor
         else
         {
             for (var at = Listpack.First(pack); at >= 0; at = Listpack.Next(pack, at))
+            {
                 Chain.PushLast(Listpack.Get(pack, at));
+            }
         }
 
         NoteGrowth();
@@ -179,23 +190,33 @@ public readonly unsafe ref struct ListEditor
     private void NoteGrowth()
     {
         if (!IsPacked)
+        {
             Root->NoteGrowth(Limit);
+        }
     }
 
     private void NoteShrinking()
     {
         if (!IsPacked)
+        {
             Root->NoteShrinking(Limit);
+        }
     }
 
     /// <summary>Whether the list stays a listpack after adding an entry of this size. If not, it is a chain on return.</summary>
     private bool KeepsPacked(int size, bool isAtFront)
     {
         if (!IsPacked)
+        {
             return false;
+        }
+
         var length = _location.Bytes.Length;
         if (length + size <= PackedMax && Listpack.Count(_location.Bytes) < Limit.Count)
+        {
             return true;
+        }
+
         Unpack(isAtFront ? length : 0, isAtFront ? 0 : length);
         return false;
     }
@@ -208,7 +229,10 @@ public readonly unsafe ref struct ListEditor
         var entries = pack[Listpack.HeadSize..^1];
         var chain = new ListChain(&root, _location.Heap, Limit);
         if (count > 0)
+        {
             chain.AddLast(entries, count, roomBefore, roomBehind);
+        }
+
         _location.Convert(ValueLayout.Structured, new ReadOnlySpan<byte>(&root, sizeof(ListRoot)));
     }
 

@@ -34,7 +34,10 @@ public unsafe ref struct ListEnumerator
     public bool MoveNext()
     {
         if (_left == 0)
+        {
             return false;
+        }
+
         _left--;
         if (_next == _end)
         {
@@ -81,7 +84,10 @@ public unsafe ref struct ListReverseEnumerator
     public bool MoveNext()
     {
         if (_left == 0)
+        {
             return false;
+        }
+
         _left--;
         if (_current == _start)
         {

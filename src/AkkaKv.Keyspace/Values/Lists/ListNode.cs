@@ -220,10 +220,15 @@ internal readonly unsafe struct ListNode
 
             kept = fromEnd ? kept - size : kept;
             if (kept != entry)
+            {
                 Move(entry, kept, size);
+            }
+
             kept = fromEnd ? kept : kept + size;
             if (removed == 0 || budget > 0)
+            {
                 continue;
+            }
 
             // Nothing else is removed: the rest moves in one piece.
             var rest = fromEnd ? at - Start : End - at;
@@ -233,9 +238,14 @@ internal readonly unsafe struct ListNode
         }
 
         if (fromEnd)
+        {
             _head->Start = kept;
+        }
         else
+        {
             _head->End = kept;
+        }
+
         _head->Count -= removed;
         return removed;
     }
@@ -250,13 +260,19 @@ internal readonly unsafe struct ListNode
         {
             at = Start;
             for (; index > 0; index--)
+            {
                 at += SizeAt(at);
+            }
+
             return at;
         }
 
         at = End;
         for (index = Count - index; index > 0; index--)
+        {
             at -= SizeBefore(at);
+        }
+
         return at;
     }
 

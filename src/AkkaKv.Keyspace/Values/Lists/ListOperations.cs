@@ -31,7 +31,10 @@ internal sealed unsafe class ListOperations : TypeOperations, IPartOperations, I
     {
         var nodes = 0;
         for (var pieces = database.ReadList(entry).Pieces; nodes <= LazyFreeThreshold && pieces.MoveNext();)
+        {
             nodes++;
+        }
+
         return nodes > LazyFreeThreshold;
     }
 
@@ -52,7 +55,9 @@ internal sealed unsafe class ListOperations : TypeOperations, IPartOperations, I
     public void MarkAll(EntryBlock entry, byte bit, byte marks)
     {
         for (var node = RootOf(entry)->First; !node.IsNull; node = node.Next)
+        {
             node.SnapshotMarks = (byte)((node.SnapshotMarks & ~bit) | (marks & bit));
+        }
     }
 
     public ValueWalk BeginWalk(DatabaseContents contents, EntryBlock entry, byte bit, NativeHeap heap) => new ListWalk(contents, entry, bit, heap);
@@ -62,9 +67,13 @@ internal sealed unsafe class ListOperations : TypeOperations, IPartOperations, I
     public void SavePart(in SnapshotPart part, IValueOutput output)
     {
         if (part.Kind == SnapshotPartKind.Start)
+        {
             output.Number((ulong)part.Count);
+        }
         else if (part.Kind == SnapshotPartKind.Element)
+        {
             SaveNode(part.Entries, part.EntryCount, output);
+        }
     }
 
     public IPartRewriter BeginRewrite(in SnapshotPart start, ICommandOutput output)
@@ -96,7 +105,9 @@ internal sealed unsafe class ListOperations : TypeOperations, IPartOperations, I
     {
         Span<byte> scratch = stackalloc byte[Element.ScratchSize];
         foreach (var element in new ListView(entry.Block))
+        {
             digest.Mix(element.AsBytes(scratch));
+        }
     }
 
     internal override byte RdbTypeOf(Entry entry) => RdbValueType.ListQuicklist2;
@@ -106,7 +117,10 @@ internal sealed unsafe class ListOperations : TypeOperations, IPartOperations, I
         var list = new ListView(entry.Block);
         var count = 0UL;
         for (var nodes = new QuicklistNodes(list, output.ListPlainLength); nodes.MoveNext();)
+        {
             count++;
+        }
+
         output.Number(count);
         for (var nodes = new QuicklistNodes(list, output.ListPlainLength); nodes.MoveNext();)
         {
@@ -141,7 +155,9 @@ internal sealed unsafe class ListOperations : TypeOperations, IPartOperations, I
             var pack = _buffer.Wrap(part.Entries, part.EntryCount);
             Span<byte> scratch = stackalloc byte[Element.ScratchSize];
             for (var at = Listpack.First(pack); at >= 0; at = Listpack.Next(pack, at))
+            {
                 output.AddToBatch(Listpack.Get(pack, at).AsBytes(scratch));
+            }
         }
     }
 }

@@ -37,7 +37,10 @@ public ref struct ListPieces
 
         _node = _next;
         if (_node.IsNull)
+        {
             return false;
+        }
+
         _next = _node.Next;
         return true;
     }

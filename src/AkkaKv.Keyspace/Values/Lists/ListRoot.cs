@@ -35,7 +35,10 @@ internal unsafe struct ListRoot
         while (!root->First.IsNull)
         {
             if (budget-- <= 0)
+            {
                 return false;
+            }
+
             var node = root->First;
             root->First = node.Next;
             node.Free(heap);
@@ -66,14 +69,18 @@ internal unsafe struct ListRoot
     public void NoteGrowth(ListNodeLimit limit)
     {
         if (!IsQuicklist)
+        {
             IsQuicklist = !FitsListpack(limit.Count, limit.ListpackLength);
+        }
     }
 
     /// <summary>Updates <see cref="IsQuicklist"/> after elements were removed.</summary>
     public void NoteShrinking(ListNodeLimit limit)
     {
         if (IsQuicklist)
+        {
             IsQuicklist = !FitsListpack(limit.Count / 2, limit.ListpackLength / 2);
+        }
     }
 
     /// <summary>Whether all elements fit into one listpack of at most this many elements and bytes. It looks at no more nodes than hold these bytes.</summary>
@@ -81,10 +88,16 @@ internal unsafe struct ListRoot
     {
         // An entry has at least two bytes, so a long list needs no look at its nodes.
         if (Count > count || Count > length / 2)
+        {
             return false;
+        }
+
         var left = (long)length - Listpack.EmptySize;
         for (var node = First; !node.IsNull && left >= 0; node = node.Next)
+        {
             left -= node.Length;
+        }
+
         return left >= 0;
     }
 
@@ -113,13 +126,23 @@ internal unsafe struct ListRoot
     {
         var (previous, next) = (node.Previous, node.Next);
         if (previous.IsNull)
+        {
             First = next;
+        }
         else
+        {
             previous.Next = next;
+        }
+
         if (next.IsNull)
+        {
             Last = previous;
+        }
         else
+        {
             next.Previous = previous;
+        }
+
         NodeCount--;
     }
 
@@ -127,12 +150,21 @@ internal unsafe struct ListRoot
     {
         var (previous, next) = (node.Previous, node.Next);
         if (previous.IsNull)
+        {
             First = node;
+        }
         else
+        {
             previous.Next = node;
+        }
+
         if (next.IsNull)
+        {
             Last = node;
+        }
         else
+        {
             next.Previous = node;
+        }
     }
 }

@@ -41,9 +41,15 @@ public readonly unsafe ref struct ListView
         element = default;
         var count = Count;
         if (index < 0)
+        {
             index += count;
+        }
+
         if ((ulong)index >= (ulong)count)
+        {
             return false;
+        }
+
         if (IsPacked)
         {
             var pack = Pack;
@@ -66,9 +72,15 @@ public readonly unsafe ref struct ListView
     {
         Debug.Assert(first >= 0 && count >= 0 && first + count <= Count);
         if (count == 0)
+        {
             return default;
+        }
+
         if (IsPacked)
+        {
             return new ListEnumerator(_block.ValueAddress + Listpack.Seek(Pack, (int)first), count);
+        }
+
         var node = FindNode(Root, ref first);
         return new ListEnumerator(node, node.Seek((int)first), count);
     }
@@ -78,7 +90,10 @@ public readonly unsafe ref struct ListView
     {
         Debug.Assert(count >= 0 && first >= count - 1 && first < Count);
         if (count == 0)
+        {
             return default;
+        }
+
         if (IsPacked)
         {
             var pack = Pack;
@@ -96,14 +111,20 @@ public readonly unsafe ref struct ListView
         {
             var node = root->First;
             for (; index >= node.Count; node = node.Next)
+            {
                 index -= node.Count;
+            }
+
             return node;
         }
 
         var fromEnd = root->Count - index;
         var last = root->Last;
         for (; fromEnd > last.Count; last = last.Previous)
+        {
             fromEnd -= last.Count;
+        }
+
         index = last.Count - fromEnd;
         return last;
     }

@@ -29,7 +29,10 @@ public ref struct QuicklistNodes(ListView list, long plainLength)
         while (_restCount == 0)
         {
             if (!_pieces.MoveNext())
+            {
                 return false;
+            }
+
             _rest = _pieces.Entries;
             _restCount = _pieces.Count;
         }
@@ -38,7 +41,10 @@ public ref struct QuicklistNodes(ListView list, long plainLength)
         var (length, count) = Math.Max(_rest.Length, Element.ScratchSize) < plainLength ? (_rest.Length, _restCount) : BeforePlain();
         IsPlain = count == 0;
         if (IsPlain)
+        {
             (length, count) = (ListpackEntry.SizeAt(in _rest[0]), 1);
+        }
+
         Entries = _rest[..length];
         Count = count;
         _rest = _rest[length..];

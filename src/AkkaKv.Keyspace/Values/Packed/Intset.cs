@@ -47,20 +47,28 @@ internal static class Intset
         var width = IntsetHead.Width(set);
         var count = IntsetHead.Count(set);
         if (WidthOf(value) > width)
+        {
             return value < 0 ? ~0 : ~count;
+        }
 
         // Ascending integers are the common case, and the end is where they go.
         if (count == 0 || value > Read(set, width, count - 1))
+        {
             return ~count;
+        }
 
         int low = 0, high = count - 1;
         while (low < high)
         {
             var middle = (int)((uint)(low + high) >> 1);
             if (Read(set, width, middle) < value)
+            {
                 low = middle + 1;
+            }
             else
+            {
                 high = middle;
+            }
         }
 
         return Read(set, width, low) == value ? low : ~low;
@@ -115,15 +123,23 @@ internal static class Intset
     public static bool Validate(ReadOnlySpan<byte> bytes, bool deep)
     {
         if (bytes.Length < EmptySize)
+        {
             return false;
+        }
+
         var width = BinaryPrimitives.ReadUInt32LittleEndian(bytes);
         var count = BinaryPrimitives.ReadUInt32LittleEndian(bytes[sizeof(uint)..]);
         if (width is not (sizeof(short) or sizeof(int) or sizeof(long)) || count == 0 || bytes.Length - EmptySize != (long)width * count)
+        {
             return false;
+        }
+
         for (var i = 1; deep && i < (int)count; i++)
         {
             if (Read(bytes, (int)width, i - 1) >= Read(bytes, (int)width, i))
+            {
                 return false;
+            }
         }
 
         return true;
@@ -136,7 +152,9 @@ internal static class Intset
         Debug.Assert(gap == 0 || gap == count);
         var shift = gap == 0 ? 1 : 0;
         for (var i = count - 1; i >= 0; i--)
+        {
             Write(buffer, width, i + shift, Read(buffer, oldWidth, i));
+        }
     }
 
     private static long Read(ReadOnlySpan<byte> set, int width, int index)

@@ -43,10 +43,16 @@ internal static class Listpack
     {
         int count = StoredCount(pack);
         if (count != UnknownCount)
+        {
             return count;
+        }
+
         count = 0;
         for (var at = First(pack); at >= 0; at = Next(pack, at))
+        {
             count++;
+        }
+
         return count;
     }
 
@@ -75,13 +81,19 @@ internal static class Listpack
         if (count != UnknownCount)
         {
             if (index >= count || index < -count)
+            {
                 return -1;
+            }
 
             // From the nearer end.
             if (index >= 0 && index > count / 2)
+            {
                 index -= count;
+            }
             else if (index < 0 && index < -(count / 2))
+            {
                 index += count;
+            }
         }
 
         int at;
@@ -89,13 +101,19 @@ internal static class Listpack
         {
             at = First(pack);
             for (; index > 0 && at >= 0; index--)
+            {
                 at = Next(pack, at);
+            }
+
             return at;
         }
 
         at = Last(pack);
         for (; index < -1 && at >= 0; index++)
+        {
             at = Previous(pack, at);
+        }
+
         return at;
     }
 
@@ -127,10 +145,15 @@ internal static class Listpack
         for (var at = from; at >= 0;)
         {
             if (ListpackEntry.Matches(in EntryAt(pack, at), element))
+            {
                 return at;
+            }
+
             at = Next(pack, at);
             for (var i = 0; i < skip && at >= 0; i++)
+            {
                 at = Next(pack, at);
+            }
         }
 
         return -1;
@@ -200,7 +223,10 @@ internal static class Listpack
         var behind = at;
         var deleted = 0;
         for (; deleted < count && behind < total - 1; deleted++)
+        {
             behind = Behind(buffer, behind);
+        }
+
         buffer[behind..total].CopyTo(buffer[at..]);
         total -= behind - at;
         SetTotalBytes(buffer, total);
@@ -215,9 +241,14 @@ internal static class Listpack
     public static bool Validate(ReadOnlySpan<byte> bytes, bool deep)
     {
         if (bytes.Length < EmptySize || BinaryPrimitives.ReadUInt32LittleEndian(bytes) != (uint)bytes.Length || bytes[^1] != ListpackEntry.End)
+        {
             return false;
+        }
+
         if (!deep)
+        {
             return true;
+        }
 
         var end = bytes.Length - 1;
         var count = 0;
@@ -225,7 +256,9 @@ internal static class Listpack
         for (; at < end; count++)
         {
             if (!ListpackEntry.TryValidate(bytes[..end], at, out at))
+            {
                 return false;
+            }
         }
 
         var stored = StoredCount(bytes);
@@ -237,7 +270,9 @@ internal static class Listpack
     {
         var stored = StoredCount(buffer);
         if (stored != UnknownCount)
+        {
             SetCount(buffer, stored + added);
+        }
     }
 
     private static int StoredCount(ReadOnlySpan<byte> pack) => BinaryPrimitives.ReadUInt16LittleEndian(pack[CountAt..]);

@@ -13,7 +13,10 @@ internal sealed class ListpackBuffer
         var length = entries.Length + Listpack.EmptySize;
         var pack = _pack.Length >= length ? _pack : new byte[Math.Max(length, 16 * 1024)];
         if (pack.Length <= LargestKept)
+        {
             _pack = pack;
+        }
+
         Listpack.Initialize(pack);
         Listpack.InsertEncoded(pack, Listpack.HeadSize, entries, count);
         return pack.AsSpan(0, length);

@@ -60,7 +60,10 @@ internal static class ListpackEntry
     public static int Size(Element element)
     {
         if (element.IsInteger)
+        {
             return Size(element.Integer);
+        }
+
         var length = element.Text.Length;
         var size = length + (length <= MaxSixBitText ? 1 : length <= MaxTwelveBitText ? 2 : 5);
         return size + BackLengthSize(size);
@@ -89,13 +92,25 @@ internal static class ListpackEntry
         int first = entry;
         ref var data = ref Unsafe.Add(ref Unsafe.AsRef(in entry), 1);
         if (first < SixBitText)
+        {
             return new Element(first);
+        }
+
         if (first < ThirteenBitInteger)
+        {
             return Text(ref data, first & 0x3F);
+        }
+
         if (first < TwelveBitText)
+        {
             return new Element((((first & 0x1F) << 8 | data) << 19) >> 19);
+        }
+
         if (first < LongText)
+        {
             return Text(ref Unsafe.Add(ref data, 1), (first & 0xF) << 8 | data);
+        }
+
         return first == LongText ? Text(ref Unsafe.Add(ref data, sizeof(int)), Unsafe.ReadUnaligned<int>(ref data)) : new Element(ReadWideInteger(first, ref data));
     }
 
@@ -112,7 +127,10 @@ internal static class ListpackEntry
             var text = element.Text;
             int first = entry;
             if (first is >= SixBitText and < ThirteenBitInteger)
+            {
                 return (first & 0x3F) == text.Length && Text(ref Unsafe.Add(ref Unsafe.AsRef(in entry), 1), text.Length).Text.SequenceEqual(text);
+            }
+
             return first >= TwelveBitText && first <= LongText && Read(in entry).Equals(text);
         }
 
@@ -132,7 +150,10 @@ internal static class ListpackEntry
         next = 0;
         Debug.Assert(at >= 0);
         if (at >= bytes.Length)
+        {
             return false;
+        }
+
         var rest = bytes[at..];
         var headSize = rest[0] switch
         {
@@ -143,11 +164,17 @@ internal static class ListpackEntry
             _ => 0,
         };
         if (headSize == 0 || headSize > rest.Length)
+        {
             return false;
+        }
+
         var bodySize = BodySize(rest);
         var size = bodySize + BackLengthSize(bodySize);
         if (size > rest.Length || !EndsWithBackLength(rest[..(int)size], bodySize))
+        {
             return false;
+        }
+
         next = at + (int)size;
         return true;
     }
@@ -203,7 +230,10 @@ internal static class ListpackEntry
         {
             var isFirst = at == bodySize;
             if (entry[at] != (byte)((expected & 0x7F) | (isFirst ? 0L : 0x80L)))
+            {
                 return false;
+            }
+
             expected >>= 7;
         }
 
@@ -254,7 +284,10 @@ internal static class ListpackEntry
                 // F1 to F4 stand for 2, 3, 4 and 8 bytes.
                 target[0] = (byte)(size == 9 ? Integer64 : Integer16 + size - 3);
                 for (var i = 1; i < size; i++, integer >>= 8)
+                {
                     target[i] = (byte)integer;
+                }
+
                 break;
         }
 
@@ -293,7 +326,10 @@ internal static class ListpackEntry
         var length = BackLengthSize(bodySize);
         var rest = (uint)bodySize;
         for (var i = length - 1; i > 0; i--, rest >>= 7)
+        {
             target[i] = (byte)((rest & 0x7F) | 0x80);
+        }
+
         target[0] = (byte)rest;
         return length;
     }
@@ -302,9 +338,15 @@ internal static class ListpackEntry
     {
         var sizes = new byte[256];
         for (var first = 0; first < TwelveBitText; first++)
+        {
             sizes[first] = (byte)(BodySize([(byte)first]) + 1);
+        }
+
         for (int first = Integer16; first <= Integer64; first++)
+        {
             sizes[first] = (byte)(BodySize([(byte)first]) + 1);
+        }
+
         return sizes;
     }
 }

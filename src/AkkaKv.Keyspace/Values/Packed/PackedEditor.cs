@@ -35,10 +35,15 @@ internal readonly ref struct PackedEditor(ValueLocation location)
         var bytes = location.Bytes;
         var added = ListpackEntry.Size(element) - (Listpack.Behind(bytes, at) - at);
         if (added > 0)
+        {
             bytes = location.Resize(bytes.Length + added);
+        }
+
         var total = Listpack.Replace(bytes, at, element);
         if (added < 0)
+        {
             location.Resize(total);
+        }
     }
 
     /// <summary>Removes up to <paramref name="count"/> entries from an offset on.</summary>

@@ -58,7 +58,10 @@ public unsafe ref struct SetBuilder
     public void Dispose()
     {
         if (!_isStored)
+        {
             _contents.Reclaimer.Free(Slot.Entry);
+        }
+
         _contents.Heap.Free((byte*)_bucket, _bucketClass);
     }
 }

@@ -57,9 +57,15 @@ public readonly unsafe ref struct SetEditor
     public bool Add(Element member)
     {
         if (!member.IsInteger)
+        {
             return Add(member.Text);
+        }
+
         if (_location.Layout == ValueLayout.Integers)
+        {
             return AddInteger(member.Integer);
+        }
+
         Span<byte> scratch = stackalloc byte[Element.ScratchSize];
         return Add(member.AsBytes(scratch));
     }
@@ -86,11 +92,20 @@ public readonly unsafe ref struct SetEditor
     public bool Remove(Element member)
     {
         if (!member.IsInteger)
+        {
             return Remove(member.Text);
+        }
+
         if (_location.Layout == ValueLayout.Integers)
+        {
             return RemoveInteger(member.Integer);
+        }
+
         if (_location.Layout == ValueLayout.Packed)
+        {
             return RemovePacked(member);
+        }
+
         Span<byte> scratch = stackalloc byte[Element.ScratchSize];
         return Remove(member.AsBytes(scratch));
     }
@@ -99,17 +114,26 @@ public readonly unsafe ref struct SetEditor
     public void Reserve(long count)
     {
         if (View.Count > 0)
+        {
             return;
+        }
+
         _location.BeginChange();
         if (count <= MaxPackedCount)
         {
             if (View.IsIntset)
+            {
                 ConvertToPacked();
+            }
+
             return;
         }
 
         if (_location.Layout != ValueLayout.Structured)
+        {
             ConvertToTable();
+        }
+
         var before = _location.Heap.UsedBytes;
         Members.Table.Reserve(count);
         Root->Bytes += _location.Heap.UsedBytes - before;
@@ -124,7 +148,9 @@ public readonly unsafe ref struct SetEditor
         if (View.Count == 0)
         {
             if (!staysIntset || !CanonicalInteger.TryParse(first, out _))
+            {
                 Reserve(count);
+            }
         }
         else if (View.IsIntset ? !staysIntset : View.IsCompact && count > MaxPackedCount)
         {
@@ -144,12 +170,18 @@ public readonly unsafe ref struct SetEditor
     {
         var found = Intset.Find(_location.Bytes, integer);
         if (found >= 0)
+        {
             return false;
+        }
+
         _location.BeginChange();
         var size = Intset.SizeWith(_location.Bytes, integer);
         Intset.Insert(_location.Resize(size), ~found, integer);
         if (Intset.Count(_location.Bytes) > Math.Min(_location.Limits.SetMaxIntsetEntries, MaxIntsetEntries))
+        {
             ConvertToTable();
+        }
+
         return true;
     }
 
@@ -157,7 +189,10 @@ public readonly unsafe ref struct SetEditor
     {
         var index = Intset.Find(_location.Bytes, integer);
         if (index < 0)
+        {
             return false;
+        }
+
         _location.BeginChange();
         _location.Resize(Intset.Remove(_location.Bytes, index));
         return true;
@@ -167,7 +202,10 @@ public readonly unsafe ref struct SetEditor
     {
         var element = Element.Canonical(member);
         if (SetView.Find(_location.Bytes, element) >= 0)
+        {
             return false;
+        }
+
         _location.BeginChange();
         if (member.Length <= MaxPackedLength && Listpack.Count(_location.Bytes) < MaxPackedCount && Packed.HasRoomFor(ListpackEntry.Size(element)))
         {
@@ -183,7 +221,10 @@ public readonly unsafe ref struct SetEditor
     {
         var at = SetView.Find(_location.Bytes, member);
         if (at < 0)
+        {
             return false;
+        }
+
         _location.BeginChange();
         Packed.Delete(at, 1);
         return true;
@@ -209,9 +250,13 @@ public readonly unsafe ref struct SetEditor
     private void ConvertFromIntegers(int longestMember, int added)
     {
         if (View.Count + added > MaxPackedCount || Math.Max(longestMember, LongestInteger()) > MaxPackedLength)
+        {
             ConvertToTable();
+        }
         else
+        {
             ConvertToPacked();
+        }
     }
 
     /// <summary>The length of the longest member of an intset, which is its lowest or its highest.</summary>
@@ -226,11 +271,17 @@ public readonly unsafe ref struct SetEditor
     {
         var size = Listpack.EmptySize;
         foreach (var member in View)
+        {
             size += ListpackEntry.Size(member);
+        }
+
         Span<byte> pack = size <= StackPackMax ? stackalloc byte[size] : new byte[size];
         Listpack.Initialize(pack);
         foreach (var member in View)
+        {
             Listpack.Append(pack, member);
+        }
+
         _location.Convert(ValueLayout.Packed, pack);
     }
 
@@ -243,7 +294,10 @@ public readonly unsafe ref struct SetEditor
         members.Table.Reserve(View.Count + 1);
         Span<byte> scratch = stackalloc byte[Element.ScratchSize];
         foreach (var member in View)
+        {
             members.Set(member.AsBytes(scratch), default);
+        }
+
         root.Bytes = heap.UsedBytes - before;
         _location.Convert(ValueLayout.Structured, new ReadOnlySpan<byte>(&root, sizeof(SetRoot)));
     }

@@ -43,7 +43,10 @@ public ref struct SetEnumerator
                 return _next++ < Intset.Count(_bytes);
             case ValueLayout.Packed:
                 if (_next < 0)
+                {
                     return false;
+                }
+
                 _next = Listpack.Next(_bytes, _current);
                 return true;
             default:

@@ -40,9 +40,13 @@ internal sealed unsafe class SetOperations : TableOperations, ICollectionOperati
     public override void SavePart(in SnapshotPart part, IValueOutput output)
     {
         if (part.Kind == SnapshotPartKind.Start)
+        {
             output.Number((ulong)part.Count);
+        }
         else if (part.Kind == SnapshotPartKind.Element)
+        {
             output.String(part.Element.Key);
+        }
     }
 
     public override void RewritePart(ReadOnlySpan<byte> key, in SnapshotPart part, ICommandOutput output) => output.AddToBatch(part.Element.Key);
@@ -57,7 +61,9 @@ internal sealed unsafe class SetOperations : TableOperations, ICollectionOperati
     public void Reserve(ValueLocation location, long count, long room, EncodingLimits limits)
     {
         if (count > limits.SetMaxIntsetEntries)
+        {
             new SetEditor(location).Reserve(room);
+        }
     }
 
     internal override bool IsExpanded(Entry entry) => !entry.IsIntset;
@@ -65,14 +71,18 @@ internal sealed unsafe class SetOperations : TableOperations, ICollectionOperati
     internal override void Expand(Database database, Entry entry)
     {
         if (entry.IsIntset)
+        {
             database.EditSet(entry).Expand();
+        }
     }
 
     internal override void Digest(Entry entry, ref ValueDigest digest)
     {
         Span<byte> scratch = stackalloc byte[Element.ScratchSize];
         foreach (var member in ViewOf(entry))
+        {
             digest.Xor(member.AsBytes(scratch));
+        }
     }
 
     internal override byte RdbTypeOf(Entry entry) => entry.IsIntset ? RdbValueType.SetIntset : RdbValueType.Set;
@@ -88,7 +98,9 @@ internal sealed unsafe class SetOperations : TableOperations, ICollectionOperati
         var set = ViewOf(entry);
         output.Number((ulong)set.Count);
         foreach (var member in set)
+        {
             output.String(member);
+        }
     }
 
     private static SetRoot* RootOf(EntryBlock entry) => (SetRoot*)entry.ValueAddress;

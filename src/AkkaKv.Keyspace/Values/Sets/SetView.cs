@@ -60,11 +60,20 @@ public readonly unsafe ref struct SetView
     public bool Contains(Element member)
     {
         if (!member.IsInteger)
+        {
             return Contains(member.Text);
+        }
+
         if (_block.Layout == ValueLayout.Integers)
+        {
             return Intset.Contains(_block.Value, member.Integer);
+        }
+
         if (_block.Layout == ValueLayout.Packed)
+        {
             return Find(_block.Value, member) >= 0;
+        }
+
         Span<byte> scratch = stackalloc byte[Element.ScratchSize];
         return !Members.Find(member.AsBytes(scratch)).IsNull;
     }
@@ -108,7 +117,10 @@ public readonly unsafe ref struct SetView
         }
 
         foreach (var member in this)
+        {
             visit(ref state, member);
+        }
+
         return 0;
     }
 

@@ -20,7 +20,10 @@ internal static class PortableMath
         var ratio = (mantissa - 1) / (mantissa + 1);
         var (square, series) = (ratio * ratio, 0.0);
         foreach (var reciprocal in OddReciprocals)
+        {
             series = (series * square) + reciprocal;
+        }
+
         return (exponent * Ln2) + (2 * ratio * series);
     }
 
@@ -31,7 +34,9 @@ internal static class PortableMath
         for (; exponent != 0; exponent >>= 1, value *= value)
         {
             if ((exponent & 1) != 0)
+            {
                 result *= value;
+            }
         }
 
         return result;

@@ -27,7 +27,10 @@ internal readonly unsafe struct CountedTree(TreeRoot* root, NativeHeap heap)
     {
         var node = root->Top;
         if (node == null)
+        {
             return 0;
+        }
+
         var rank = 0L;
         while (!node->IsLeaf)
         {
@@ -43,13 +46,19 @@ internal readonly unsafe struct CountedTree(TreeRoot* root, NativeHeap heap)
     public TreeCursor At(long rank)
     {
         if ((ulong)rank >= (ulong)root->Count)
+        {
             return default;
+        }
+
         var node = root->Top;
         while (!node->IsLeaf)
         {
             var index = 0;
             for (; rank >= node->ChildAt(index)->Count; index++)
+            {
                 rank -= node->ChildAt(index)->Count;
+            }
+
             node = node->ChildAt(index)->Child;
         }
 
@@ -76,7 +85,10 @@ internal readonly unsafe struct CountedTree(TreeRoot* root, NativeHeap heap)
     public void ChangeScore(double score, EntryBlock element, double newScore)
     {
         if (TryChangeInPlace(score, element, newScore))
+        {
             return;
+        }
+
         Remove(score, element);
         Insert(newScore, element);
     }
@@ -95,11 +107,17 @@ internal readonly unsafe struct CountedTree(TreeRoot* root, NativeHeap heap)
             var height = 0;
             var node = root->Top;
             for (; !node->IsLeaf; node = node->ChildAt(node->Count - 1)->Child)
+            {
                 branches[height++] = node;
+            }
+
             for (; budget > 0 && node->Count > 0; budget--)
             {
                 if (ownsElements)
+                {
                     node->At(node->Count - 1)->Element.FreeBlocks(heap);
+                }
+
                 node->Remove(node->Count - 1);
             }
 
@@ -109,9 +127,13 @@ internal readonly unsafe struct CountedTree(TreeRoot* root, NativeHeap heap)
                 node->Free(heap);
                 node = height == 0 ? null : branches[--height];
                 if (node == null)
+                {
                     root->Top = null;
+                }
                 else
+                {
                     node->Remove(node->Count - 1);
+                }
             }
         }
 
@@ -122,7 +144,10 @@ internal readonly unsafe struct CountedTree(TreeRoot* root, NativeHeap heap)
         where TBound : struct, ITreeBound, allows ref struct
     {
         if (root->Top == null || root->Top->IsFull)
+        {
             RaiseTop();
+        }
+
         var path = stackalloc BranchSlot*[MaxHeight];
         var height = 0;
         var node = root->Top;
@@ -145,7 +170,9 @@ internal readonly unsafe struct CountedTree(TreeRoot* root, NativeHeap heap)
         {
             path[height]->Count++;
             if (position == 0 && !bound.Follows(&path[height]->Least))
+            {
                 path[height]->Least = slot;
+            }
         }
 
         node->Insert(position, slot);
@@ -172,7 +199,10 @@ internal readonly unsafe struct CountedTree(TreeRoot* root, NativeHeap heap)
             var branch = node->ChildAt(index);
             branch->Count--;
             if (branch->Least.Element.Address == element.Address)
+            {
                 firsts[firstCount++] = branch;
+            }
+
             node = branch->Child;
         }
 
@@ -189,7 +219,9 @@ internal readonly unsafe struct CountedTree(TreeRoot* root, NativeHeap heap)
         }
 
         while (firstCount > 0)
+        {
             firsts[--firstCount]->Least = *node->At(0);
+        }
     }
 
     /// <summary>Most score changes are too small to move an element past its neighbours.</summary>
@@ -198,17 +230,26 @@ internal readonly unsafe struct CountedTree(TreeRoot* root, NativeHeap heap)
         var bound = new ElementBound(score, element.Key, behind: true);
         var node = root->Top;
         while (!node->IsLeaf)
+        {
             node = node->ChildAt(node->ChildFor(bound))->Child;
+        }
+
         var position = node->Below(bound) - 1;
         Expect(position >= 0 && node->At(position)->Element.Address == element.Address);
 
         // Branches have a copy of a leaf's first slot.
         if (position == 0)
+        {
             return false;
+        }
+
         var newBound = new ElementBound(newScore, element.Key, behind: false);
         var next = position + 1 < node->Count ? node->At(position + 1) : node->Next == null ? null : node->Next->At(0);
         if (!newBound.Follows(node->At(position - 1)) || (next != null && newBound.Follows(next)))
+        {
             return false;
+        }
+
         node->At(position)->Score = newScore;
         return true;
     }
@@ -238,6 +279,8 @@ internal readonly unsafe struct CountedTree(TreeRoot* root, NativeHeap heap)
     private static void Expect(bool condition)
     {
         if (!condition)
+        {
             throw new InvalidOperationException("The tree of a sorted set is corrupt.");
+        }
     }
 }

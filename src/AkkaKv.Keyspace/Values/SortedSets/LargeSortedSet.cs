@@ -27,7 +27,9 @@ internal readonly unsafe struct LargeSortedSet(SortedSetRoot* root, NativeHeap? 
         var tree = new CountedTree(&source->Tree, heap);
         copy.Reserve(tree.Count);
         for (var cursor = tree.At(0); cursor.Exists; cursor.MoveNext())
+        {
             copy.Append(cursor.Element.Key, cursor.Score);
+        }
     }
 
     /// <summary>Number of elements.</summary>

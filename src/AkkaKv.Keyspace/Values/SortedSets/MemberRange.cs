@@ -40,9 +40,15 @@ public readonly ref struct MemberLimit
     internal int CompareTo(MemberLimit other)
     {
         if (IsLowest || other.IsHighest)
+        {
             return _kind == other._kind ? 0 : -1;
+        }
+
         if (IsHighest || other.IsLowest)
+        {
             return 1;
+        }
+
         return _member.SequenceCompareTo(other._member);
     }
 }

@@ -35,7 +35,10 @@ internal static class PackedSortedSet
     {
         var rank = 0;
         for (var other = Listpack.First(pack); other != at; other = Next(pack, other))
+        {
             rank++;
+        }
+
         return rank;
     }
 
@@ -59,7 +62,9 @@ internal static class PackedSortedSet
         {
             var other = ScoreAt(pack, at);
             if (other > score || (other == score && MemberAt(pack, at).AsBytes(scratch).SequenceCompareTo(member) > 0))
+            {
                 return at;
+            }
         }
 
         return Listpack.TotalBytes(pack) - 1;

@@ -19,7 +19,10 @@ internal static class ScoreText
     {
         Debug.Assert(!double.IsNaN(score));
         if (Math.Abs(score) <= WholeLimit && score == (long)score)
+        {
             return new Element((long)score);
+        }
+
         if (double.IsInfinity(score))
         {
             var name = score > 0 ? "inf"u8 : "-inf"u8;
@@ -35,10 +38,16 @@ internal static class ScoreText
     public static double Read(Element element)
     {
         if (element.IsInteger)
+        {
             return element.Integer;
+        }
+
         var text = element.Text;
         if (double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var score))
+        {
             return score;
+        }
+
         return text.SequenceEqual("inf"u8) ? double.PositiveInfinity : text.SequenceEqual("-inf"u8) ? double.NegativeInfinity : 0;
     }
 }

@@ -51,7 +51,10 @@ public readonly unsafe ref struct SortedSetBuilder
             var packed = _database.CreateSortedSet(key);
             Span<byte> scratch = stackalloc byte[Element.ScratchSize];
             foreach (var element in View)
+            {
                 packed.Add(element.Member.AsBytes(scratch), element.Score);
+            }
+
             return;
         }
 
@@ -66,18 +69,26 @@ public readonly unsafe ref struct SortedSetBuilder
     public void Dispose()
     {
         if (!IsStored)
+        {
             _contents.Reclaimer.Free(Slot.Entry);
+        }
+
         _contents.Heap.Free((byte*)_bucket, _bucketClass);
     }
 
     private bool FitsPacked()
     {
         if (View.Count > _contents.Limits.ZsetMaxListpackEntries)
+        {
             return false;
+        }
+
         foreach (var element in View)
         {
             if (element.Member.Length > _contents.Limits.ZsetMaxListpackValue)
+            {
                 return false;
+            }
         }
 
         return true;

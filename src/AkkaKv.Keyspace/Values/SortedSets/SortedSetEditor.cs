@@ -44,11 +44,18 @@ public readonly unsafe ref struct SortedSetEditor
         Debug.Assert(!double.IsNaN(score) && !Find(member).Exists);
         _location.BeginChange();
         if (!IsLarge && !FitsPacked(member))
+        {
             MakeLarge();
+        }
+
         if (IsLarge)
+        {
             Large.Add(member, score);
+        }
         else
+        {
             PackedSortedSet.Add(_location, member, score);
+        }
     }
 
     /// <summary>Gives a member that <see cref="Find"/> found another score.</summary>
@@ -74,9 +81,13 @@ public readonly unsafe ref struct SortedSetEditor
     {
         var element = Find(member);
         if (!element.Exists)
+        {
             Add(member, score);
+        }
         else if (element.Score != score)
+        {
             ChangeScore(element, member, score);
+        }
     }
 
     /// <summary>Removes a member. False if there is no such member.</summary>
@@ -84,12 +95,20 @@ public readonly unsafe ref struct SortedSetEditor
     {
         var element = Find(member);
         if (!element.Exists)
+        {
             return false;
+        }
+
         _location.BeginChange();
         if (IsLarge)
+        {
             Large.Remove(element.Block);
+        }
         else
+        {
             PackedSortedSet.Remove(_location, element.Offset, 1);
+        }
+
         return true;
     }
 
@@ -98,7 +117,10 @@ public readonly unsafe ref struct SortedSetEditor
     {
         Debug.Assert(range.First >= 0 && range.Count >= 0 && range.First + range.Count <= View.Count);
         if (range.Count == 0)
+        {
             return;
+        }
+
         _location.BeginChange();
         if (!IsLarge)
         {
@@ -108,7 +130,9 @@ public readonly unsafe ref struct SortedSetEditor
 
         var large = Large;
         for (var left = range.Count; left > 0; left--)
+        {
             large.RemoveAt(range.First);
+        }
     }
 
     /// <summary>Makes an empty sorted set a large one, with room for this many members, however few there will be; see <see cref="PackIfSmall"/>.</summary>
@@ -117,7 +141,10 @@ public readonly unsafe ref struct SortedSetEditor
         Debug.Assert(View.Count == 0);
         _location.BeginChange();
         if (!IsLarge)
+        {
             MakeLarge();
+        }
+
         Large.Reserve(count);
     }
 
@@ -129,12 +156,18 @@ public readonly unsafe ref struct SortedSetEditor
     {
         var limits = _location.Limits;
         if (!IsLarge || View.Count > limits.ZsetMaxListpackEntries)
+        {
             return;
+        }
+
         var members = new List<(byte[] Member, double Score)>();
         foreach (var element in View)
         {
             if (element.Member.Length > limits.ZsetMaxListpackValue)
+            {
                 return;
+            }
+
             members.Add((element.Member.Text.ToArray(), element.Score));
         }
 
@@ -145,7 +178,9 @@ public readonly unsafe ref struct SortedSetEditor
         Listpack.Initialize(empty);
         _location.Convert(ValueLayout.Packed, empty);
         foreach (var (member, score) in members)
+        {
             PackedSortedSet.Add(_location, member, score);
+        }
     }
 
     /// <summary>Makes a compact sorted set a large one, however small it is.</summary>
@@ -170,7 +205,10 @@ public readonly unsafe ref struct SortedSetEditor
         var large = new LargeSortedSet(&root, _location.Heap, _location.Hasher);
         Span<byte> scratch = stackalloc byte[Element.ScratchSize];
         foreach (var element in View)
+        {
             large.Append(element.Member.AsBytes(scratch), element.Score);
+        }
+
         _location.Convert(ValueLayout.Structured, new ReadOnlySpan<byte>(&root, sizeof(SortedSetRoot)));
     }
 }

@@ -78,7 +78,9 @@ internal sealed unsafe class SortedSetOperations : TableOperations, ICollectionO
     internal override void Expand(Database database, Entry entry)
     {
         if (entry.IsCompact)
+        {
             database.EditSortedSet(entry).Expand();
+        }
     }
 
     internal override void Digest(Entry entry, ref ValueDigest digest) => Digest(entry, ref digest, WriteForDigest);
@@ -129,7 +131,10 @@ internal sealed unsafe class SortedSetOperations : TableOperations, ICollectionO
     private static int WriteForDigest(double score, Span<byte> target)
     {
         if (double.IsInfinity(score))
+        {
             return Encoding.ASCII.GetBytes(score > 0 ? "inf" : "-inf", target);
+        }
+
         score.TryFormat(target, out var length, "g17", CultureInfo.InvariantCulture);
         return length;
     }

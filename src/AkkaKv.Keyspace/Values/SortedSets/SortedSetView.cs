@@ -18,9 +18,13 @@ public readonly unsafe ref struct SortedSetView
     {
         _isLarge = block.IsStructured;
         if (_isLarge)
+        {
             _large = new LargeSortedSet((SortedSetRoot*)block.ValueAddress, heap, hasher);
+        }
         else
+        {
             _pack = block.Value;
+        }
     }
 
     /// <summary>Number of elements.</summary>
@@ -61,7 +65,10 @@ public readonly unsafe ref struct SortedSetView
     public SortedSetWalk Walk(long rank, long count, bool downwards)
     {
         if (count <= 0 || rank < 0 || rank >= Count)
+        {
             return default;
+        }
+
         return _isLarge
             ? new SortedSetWalk(_large.Tree.At(rank), count, downwards)
             : new SortedSetWalk(_pack, PackedSortedSet.At(_pack, (int)rank), count, downwards);
@@ -74,7 +81,10 @@ public readonly unsafe ref struct SortedSetView
     public RankRange InRange(in ScoreRange range)
     {
         if (range.IsEmpty)
+        {
             return default;
+        }
+
         long first = 0, behind = 0;
         if (_isLarge)
         {
@@ -87,9 +97,14 @@ public readonly unsafe ref struct SortedSetView
         {
             var score = PackedSortedSet.ScoreAt(_pack, at);
             if (range.IsBehind(score))
+            {
                 break;
+            }
+
             if (range.IsBefore(score))
+            {
                 first++;
+            }
         }
 
         return new RankRange(first, behind - first);
@@ -99,9 +114,15 @@ public readonly unsafe ref struct SortedSetView
     public RankRange InRange(MemberRange range, bool downwards = false)
     {
         if (range.IsEmpty)
+        {
             return default;
+        }
+
         if (!_isLarge)
+        {
             return InPackedRange(range, downwards);
+        }
+
         var tree = _large.Tree;
         var first = range.Min.IsLowest ? 0 : range.Min.IsHighest ? Count : tree.Rank(new MemberBound(range.Min.Member, range.Min.IsExcluded));
         var behind = range.Max.IsHighest ? Count : range.Max.IsLowest ? 0 : tree.Rank(new MemberBound(range.Max.Member, !range.Max.IsExcluded));
@@ -114,7 +135,10 @@ public readonly unsafe ref struct SortedSetView
         if (!_isLarge)
         {
             foreach (var element in this)
+            {
                 visit(ref state, element.Member, element.Score);
+            }
+
             return 0;
         }
 
@@ -141,11 +165,17 @@ public readonly unsafe ref struct SortedSetView
         {
             var member = walk.Member.AsBytes(scratch);
             if (found == 0 && (downwards ? range.IsBehind(member) : range.IsBefore(member)))
+            {
                 skipped++;
+            }
             else if (downwards ? range.IsBefore(member) : range.IsBehind(member))
+            {
                 break;
+            }
             else
+            {
                 found++;
+            }
         }
 
         return new RankRange(downwards ? count - skipped - found : skipped, found);

@@ -40,7 +40,10 @@ public ref struct SortedSetWalk
     public bool MoveNext()
     {
         if (_left <= 0)
+        {
             return false;
+        }
+
         _left--;
         if (!_hasBegun)
         {
@@ -51,9 +54,14 @@ public ref struct SortedSetWalk
         if (_isLarge)
         {
             if (_downwards)
+            {
                 _cursor.MovePrevious();
+            }
             else
+            {
                 _cursor.MoveNext();
+            }
+
             return _cursor.Exists;
         }
 

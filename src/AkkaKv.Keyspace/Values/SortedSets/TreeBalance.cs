@@ -42,7 +42,10 @@ internal static unsafe class TreeBalance
     public static void Refill(TreeNode* parent, int index, NativeHeap heap)
     {
         if (parent->Count == 1)
+        {
             return;
+        }
+
         var left = index + 1 < parent->Count ? index : index - 1;
         var first = parent->ChildAt(left)->Child;
         var second = parent->ChildAt(left + 1)->Child;
@@ -57,7 +60,10 @@ internal static unsafe class TreeBalance
         parent->ChildAt(left)->Count += second->MoveTo(first, 0, second->Count, first->Count);
         parent->Remove(left + 1);
         if (second->IsLeaf)
+        {
             second->Unlink();
+        }
+
         second->Free(heap);
     }
 
@@ -81,7 +87,10 @@ internal static unsafe class TreeBalance
         var left = parent->ChildAt(index)->Child;
         var right = left->IsLeaf ? TreeNode.CreateLeaf(heap, TreeNode.LeafCapacity) : TreeNode.CreateBranch(heap);
         if (right->IsLeaf)
+        {
             right->LinkBehind(left);
+        }
+
         var moved = left->MoveTo(right, at, left->Count - at, 0);
         parent->ChildAt(index)->Count -= moved;
         parent->Insert(index + 1, new BranchSlot(right, moved));

@@ -26,7 +26,10 @@ internal unsafe struct TreeCursor
     public void MoveNext()
     {
         if (++_index < _leaf->Count)
+        {
             return;
+        }
+
         _leaf = _leaf->Next;
         _index = 0;
     }
@@ -35,9 +38,14 @@ internal unsafe struct TreeCursor
     public void MovePrevious()
     {
         if (--_index >= 0)
+        {
             return;
+        }
+
         _leaf = _leaf->Previous;
         if (_leaf != null)
+        {
             _index = _leaf->Count - 1;
+        }
     }
 }

@@ -80,20 +80,32 @@ internal unsafe struct TreeNode
         if (low < high && bound.TryGetScore(out var score))
         {
             if (At(low)->Score < score)
+            {
                 low = FirstNotBelow(score, low);
+            }
+
             if (low == high || At(low)->Score != score)
+            {
                 return low;
+            }
+
             if (low + 1 < high && At(low + 1)->Score != score)
+            {
                 high = low + 1;
+            }
         }
 
         while (low < high)
         {
             var middle = (low + high) >>> 1;
             if (bound.Follows(At(middle)))
+            {
                 low = middle + 1;
+            }
             else
+            {
                 high = middle;
+            }
         }
 
         return low;
@@ -130,10 +142,16 @@ internal unsafe struct TreeNode
     public long ElementsIn(int index, int count)
     {
         if (IsLeaf)
+        {
             return count;
+        }
+
         var sum = 0L;
         for (var i = index; i < index + count; i++)
+        {
             sum += ChildAt(i)->Count;
+        }
+
         return sum;
     }
 
@@ -156,16 +174,23 @@ internal unsafe struct TreeNode
         Next = leaf->Next;
         leaf->Next = self;
         if (Next != null)
+        {
             Next->Previous = self;
+        }
     }
 
     /// <summary>Takes this leaf out of the row of leaves.</summary>
     public readonly void Unlink()
     {
         if (Previous != null)
+        {
             Previous->Next = Next;
+        }
+
         if (Next != null)
+        {
             Next->Previous = Previous;
+        }
     }
 
     private static TreeNode* Create(NativeHeap heap, int capacity, int slotSize)
@@ -181,7 +206,9 @@ internal unsafe struct TreeNode
     {
         var child = (byte*)ChildAt(index)->Child;
         for (var offset = 0; Sse.IsSupported && offset < FullSize; offset += CacheLineSize)
+        {
             Sse.Prefetch0(child + offset);
+        }
     }
 
     /// <summary>A binary search from a slot that exists. It steps by arithmetic, because a branch would be mispredicted every other time.</summary>

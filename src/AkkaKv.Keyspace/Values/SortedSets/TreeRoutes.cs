@@ -36,7 +36,10 @@ internal unsafe struct RouteToRank(long rank) : ITreeRoute
     {
         var child = 0;
         for (var left = _left; left >= branch->ChildAt(child)->Count; child++)
+        {
             left -= branch->ChildAt(child)->Count;
+        }
+
         return child;
     }
 

@@ -53,7 +53,10 @@ internal unsafe struct GroupState
         while (pending.Count > 0)
         {
             if (budget-- <= 0)
+            {
                 return false;
+            }
+
             var last = pending.Last;
             PendingState.Free((PendingState*)last.Value, heap);
             pending.Remove(last.Id);
@@ -62,7 +65,9 @@ internal unsafe struct GroupState
         for (var consumers = new TableEnumerator(&group->Consumers); consumers.MoveNext();)
         {
             if (!FreeIndex(&ConsumerState.Of(consumers.Current)->Pending, heap, ref budget))
+            {
                 return false;
+            }
         }
 
         return FreeIndex(&group->Nacked, heap, ref budget) && FreeIndex(&group->ByTime, heap, ref budget);
@@ -120,7 +125,10 @@ internal unsafe struct GroupState
         while (index.Count > 0)
         {
             if (budget-- <= 0)
+            {
                 return false;
+            }
+
             index.Remove(index.Last.Id);
         }
 

@@ -34,7 +34,10 @@ internal readonly unsafe struct IdTree(IdTreeRoot* root, NativeHeap? heap)
         get
         {
             if (root->Top == null)
+            {
                 return default;
+            }
+
             var leaf = Edge(last: true);
             return new IdTreeCursor(leaf, leaf->Count - 1);
         }
@@ -51,7 +54,10 @@ internal readonly unsafe struct IdTree(IdTreeRoot* root, NativeHeap? heap)
     public IdTreeCursor Seek(StreamId id)
     {
         if (root->Top == null)
+        {
             return default;
+        }
+
         var leaf = LeafOf(id);
         var index = IdTreeNode.CountBelow(leaf, id);
         return index < leaf->Count ? new IdTreeCursor(leaf, index)
@@ -72,7 +78,10 @@ internal readonly unsafe struct IdTree(IdTreeRoot* root, NativeHeap? heap)
         Debug.Assert(!Find(id).Exists);
         root->Count++;
         if (root->Top == null)
+        {
             root->Top = IdTreeNode.CreateFirst(heap!);
+        }
+
         var branches = stackalloc IdTreeNode*[MaxHeight];
         var indexes = stackalloc int[MaxHeight];
         var leaf = Descend(id, branches, indexes, out var height);
@@ -80,11 +89,16 @@ internal readonly unsafe struct IdTree(IdTreeRoot* root, NativeHeap? heap)
         {
             // Keep a branch's first id a lower bound of its subtree.
             if (indexes[level] == 0 && id < IdTreeNode.Ids(branches[level])[0])
+            {
                 IdTreeNode.Ids(branches[level])[0] = id;
+            }
         }
 
         if (leaf->IsFull && leaf->Capacity < IdTreeNode.MaxCapacity)
+        {
             root->Top = leaf = IdTreeNode.Enlarge(leaf, heap!);
+        }
+
         InsertAt(leaf, IdTreeNode.CountBelow(leaf, id), id, (nint)value, branches, indexes, height);
     }
 
@@ -92,20 +106,29 @@ internal readonly unsafe struct IdTree(IdTreeRoot* root, NativeHeap? heap)
     public bool Remove(StreamId id)
     {
         if (root->Top == null)
+        {
             return false;
+        }
+
         var branches = stackalloc IdTreeNode*[MaxHeight];
         var indexes = stackalloc int[MaxHeight];
         var node = Descend(id, branches, indexes, out var height);
         var index = IdTreeNode.CountBelow(node, id);
         if (index == node->Count || IdTreeNode.Ids(node)[index] != id)
+        {
             return false;
+        }
+
         root->Count--;
         IdTreeNode.Remove(node, index);
         while (height > 0 && node->Count <= ScarceCount)
         {
             var branch = branches[--height];
             if (!TryJoin(branch, indexes[height]))
+            {
                 break;
+            }
+
             node = branch;
         }
 
@@ -122,11 +145,18 @@ internal readonly unsafe struct IdTree(IdTreeRoot* root, NativeHeap? heap)
             var kept = index == node->Count ? node->Count : node->Count / 2;
             IdTreeNode.Move(node, kept, right, node->Count - kept);
             if (node->Level == 0)
+            {
                 LinkBehind(node, right);
+            }
+
             if (index > kept || right->Count == 0)
+            {
                 IdTreeNode.Insert(right, index - kept, id, value);
+            }
             else
+            {
                 IdTreeNode.Insert(node, index, id, value);
+            }
 
             // Now the new node has to be put into the branch above.
             id = IdTreeNode.Ids(right)[0];
@@ -158,9 +188,13 @@ internal readonly unsafe struct IdTree(IdTreeRoot* root, NativeHeap? heap)
         }
 
         if (index + 1 < branch->Count && child->Count + ChildAt(branch, index + 1)->Count <= JoinedCount)
+        {
             index++;
+        }
         else if (index == 0 || child->Count + ChildAt(branch, index - 1)->Count > JoinedCount)
+        {
             return false;
+        }
 
         var right = ChildAt(branch, index);
         IdTreeNode.Move(right, 0, ChildAt(branch, index - 1), right->Count);
@@ -172,7 +206,10 @@ internal readonly unsafe struct IdTree(IdTreeRoot* root, NativeHeap? heap)
     {
         var child = ChildAt(branch, index);
         if (child->Level == 0)
+        {
             Unlink(child);
+        }
+
         IdTreeNode.Free(child, heap!);
         IdTreeNode.Remove(branch, index);
     }
@@ -191,7 +228,10 @@ internal readonly unsafe struct IdTree(IdTreeRoot* root, NativeHeap? heap)
     {
         var node = root->Top;
         while (node->Level > 0)
+        {
             node = ChildAt(node, last ? node->Count - 1 : 0);
+        }
+
         return node;
     }
 
@@ -199,7 +239,10 @@ internal readonly unsafe struct IdTree(IdTreeRoot* root, NativeHeap? heap)
     {
         var node = root->Top;
         while (node->Level > 0)
+        {
             node = ChildAt(node, IdTreeNode.ChildOf(node, id));
+        }
+
         return node;
     }
 
@@ -224,15 +267,23 @@ internal readonly unsafe struct IdTree(IdTreeRoot* root, NativeHeap? heap)
         right->Previous = leaf;
         right->Next = leaf->Next;
         if (leaf->Next != null)
+        {
             leaf->Next->Previous = right;
+        }
+
         leaf->Next = right;
     }
 
     private static void Unlink(IdTreeNode* leaf)
     {
         if (leaf->Previous != null)
+        {
             leaf->Previous->Next = leaf->Next;
+        }
+
         if (leaf->Next != null)
+        {
             leaf->Next->Previous = leaf->Previous;
+        }
     }
 }

@@ -64,14 +64,21 @@ internal unsafe struct IdTreeNode
 
         // Most ids are added at the end.
         if (high > 0 && ids[high - 1] < id)
+        {
             return high;
+        }
+
         while (low < high)
         {
             var middle = (low + high) >> 1;
             if (ids[middle] < id)
+            {
                 low = middle + 1;
+            }
             else
+            {
                 high = middle;
+            }
         }
 
         return low;

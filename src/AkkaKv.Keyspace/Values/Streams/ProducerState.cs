@@ -35,7 +35,10 @@ internal unsafe struct ProducerState
     {
         var copy = Create(heap, source.Key, Of(source)->ExpiryKey);
         for (var id = new StreamProducer(source).Oldest; id.Exists; id = id.Next)
+        {
             Append(Of(copy), id.Name, id.EntryId, heap, hasher);
+        }
+
         return copy;
     }
 
@@ -48,9 +51,14 @@ internal unsafe struct ProducerState
         table.Step();
         table.Insert(hasher.Hash(name), element);
         if (producer->Newest == null)
+        {
             producer->Oldest = element.Address;
+        }
         else
+        {
             IdempotentIdState.Of(producer->Newest)->Next = element.Address;
+        }
+
         producer->Newest = element.Address;
     }
 
@@ -59,14 +67,25 @@ internal unsafe struct ProducerState
     {
         byte* previous = null;
         for (var at = producer->Oldest; at != element; at = IdempotentIdState.Of(at)->Next)
+        {
             previous = at;
+        }
+
         var next = IdempotentIdState.Of(element)->Next;
         if (previous == null)
+        {
             producer->Oldest = next;
+        }
         else
+        {
             IdempotentIdState.Of(previous)->Next = next;
+        }
+
         if (next == null)
+        {
             producer->Newest = previous;
+        }
+
         new ElementTable(&producer->Ids, heap, hasher).Remove(new EntryBlock(element).Key);
     }
 

@@ -74,12 +74,18 @@ internal unsafe struct ProducersRoot
         {
             var last = byExpiry.Last;
             if (!ElementTable.FreeSome(&ProducerState.Of(new EntryBlock(last.Value))->Ids, heap, ref budget))
+            {
                 return false;
+            }
+
             byExpiry.Remove(last.Id);
         }
 
         if (!ElementTable.FreeSome(&root->Producers, heap, ref budget))
+        {
             return false;
+        }
+
         root->Producers = default;
         root->IdCount = 0;
         return true;

@@ -17,7 +17,10 @@ public static class StreamAccess
     {
         var streams = database.Contents.ExpiringProducers;
         if (streams.Count == 0 || streams.NextExpiryMs > nowMs)
+        {
             return false;
+        }
+
         database.EditStream(database.Find(streams.NextKey)).Producers.ExpireSome(nowMs, IdsExpiredAtOnce);
         return true;
     }

@@ -50,7 +50,10 @@ internal static unsafe class StreamAppender
     {
         var size = 0L;
         for (var i = 0; i < fields.Count; i++)
+        {
             size += fields.Field(i).Length + fields.Value(i).Length;
+        }
+
         return size;
     }
 
@@ -66,7 +69,10 @@ internal static unsafe class StreamAppender
     {
         var size = 0;
         for (var i = 0; i < fields.Count; i++)
+        {
             size += fields.Field(i).Length + ListpackEntry.MaxOverhead;
+        }
+
         return size;
     }
 
@@ -74,12 +80,18 @@ internal static unsafe class StreamAppender
         where TFields : IStreamFields, allows ref struct
     {
         if (node.FieldCount != fields.Count)
+        {
             return false;
+        }
+
         var at = node.FieldsAt;
         for (var i = 0; i < fields.Count; i++)
         {
             if (!Listpack.Get(node.Pack, at).Equals(fields.Field(i)))
+            {
                 return false;
+            }
+
             at = Listpack.Behind(node.Pack, at);
         }
 
@@ -94,7 +106,10 @@ internal static unsafe class StreamAppender
         appender.Add(0);
         appender.Add(fields.Count);
         for (var i = 0; i < fields.Count; i++)
+        {
             appender.Add(Element.Canonical(fields.Field(i)));
+        }
+
         appender.Add(0);
         appender.Finish();
     }
@@ -107,11 +122,17 @@ internal static unsafe class StreamAppender
         appender.Add((long)(id.Ms - masterId.Ms));
         appender.Add((long)(id.Sequence - masterId.Sequence));
         if (!hasMasterFields)
+        {
             appender.Add(fields.Count);
+        }
+
         for (var i = 0; i < fields.Count; i++)
         {
             if (!hasMasterFields)
+            {
                 appender.Add(Element.Canonical(fields.Field(i)));
+            }
+
             appender.Add(Element.Canonical(fields.Value(i)));
         }
 

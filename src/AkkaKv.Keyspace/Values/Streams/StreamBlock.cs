@@ -55,7 +55,10 @@ internal readonly unsafe struct StreamBlock(byte* block)
     {
         var pack = Pack;
         if (Buffer.Length - pack.Length >= added)
+        {
             return this;
+        }
+
         var larger = Allocate(heap, pack.Length + added + (Math.Min(pack.Length, Listpack.MaxSafeSize / 4) / HeadroomShare));
         pack.CopyTo(larger.Buffer);
         Free(heap);

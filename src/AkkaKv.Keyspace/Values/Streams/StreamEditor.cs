@@ -51,7 +51,10 @@ public readonly unsafe ref struct StreamEditor
         Root->EntriesAdded++;
         Root->LastId = id;
         if (Root->Length == 1)
+        {
             Root->FirstId = id;
+        }
+
         Root->Bytes += Heap.UsedBytes - before;
     }
 
@@ -60,7 +63,10 @@ public readonly unsafe ref struct StreamEditor
     {
         var range = View.Range(id, id);
         if (!range.MoveNext())
+        {
             return false;
+        }
+
         _location.BeginChange();
         var before = Heap.UsedBytes;
         var (position, entry) = range.Found;
@@ -76,9 +82,15 @@ public readonly unsafe ref struct StreamEditor
 
         Root->Length--;
         if (id > Root->MaxDeletedId)
+        {
             Root->MaxDeletedId = id;
+        }
+
         if (id == Root->FirstId || Root->Length == 0)
+        {
             FindFirst();
+        }
+
         Root->Bytes += Heap.UsedBytes - before;
         return true;
     }
@@ -94,10 +106,16 @@ public readonly unsafe ref struct StreamEditor
             for (var position = Nodes.First; position.Exists; position = Nodes.First)
             {
                 if (Root->Length <= trim.MaxLength)
+                {
                     break;
+                }
+
                 var node = StreamNode.Of(position);
                 if (trim.Limit > 0 && deleted + node.Count > trim.Limit)
+                {
                     break;
+                }
+
                 if (trim.MaxLength is { } maxLength ? Root->Length - node.Count >= maxLength : node.LastId < trim.MinId)
                 {
                     BeforeChange(position);
@@ -108,7 +126,10 @@ public readonly unsafe ref struct StreamEditor
                 }
 
                 if (!trim.IsApproximate)
+                {
                     deleted += TrimWithin(position, trim);
+                }
+
                 break;
             }
         }
@@ -134,7 +155,10 @@ public readonly unsafe ref struct StreamEditor
             {
                 var node = StreamNode.Of(position);
                 if (trim.Limit > 0 && deleted + node.Count > trim.Limit)
+                {
                     break;
+                }
+
                 var isAllOld = trim.MaxLength is { } maxLength ? Root->Length - node.Count >= maxLength : node.LastId < trim.MinId;
                 var (masterId, count) = (position.Id, node.Count);
                 var deletedHere = FilterWithin(position, trim, ref filter, out var isStopped);
@@ -190,7 +214,10 @@ public readonly unsafe ref struct StreamEditor
         var isFirst = Root->Length == 0 && count > 0;
         Root->Length += count;
         if (isFirst)
+        {
             FindFirst();
+        }
+
         Root->Bytes += Heap.UsedBytes - before;
     }
 
@@ -215,15 +242,23 @@ public readonly unsafe ref struct StreamEditor
         {
             var entry = node.EntryAt(at);
             if (trim.MaxLength is { } maxLength ? Root->Length <= maxLength : entry.Id >= trim.MinId)
+            {
                 break;
+            }
+
             at = node.Behind(entry);
             if (entry.IsDeleted)
+            {
                 continue;
+            }
+
             var moved = MarkDeleted(block.Buffer, entry) - node.Pack.Length;
             deleted++;
             Root->Length--;
             if (moved == 0)
+            {
                 continue;
+            }
 
             // The flags were stored in a longer encoding than necessary.
             node = StreamNode.Of(position);
@@ -244,12 +279,18 @@ public readonly unsafe ref struct StreamEditor
         {
             var entry = node.EntryAt(at);
             if (trim.MaxLength is { } maxLength ? Root->Length <= maxLength : entry.Id >= trim.MinId)
+            {
                 break;
+            }
+
             at = node.Behind(entry);
             var decision = entry.IsDeleted ? TrimDecision.Keep : filter.Decide(entry.Id);
             isStopped = decision == TrimDecision.Stop;
             if (decision != TrimDecision.Remove)
+            {
                 continue;
+            }
+
             var (length, before) = (node.Pack.Length, Heap.UsedBytes);
             MarkDeleted(position, entry);
             Root->Bytes += Heap.UsedBytes - before;
@@ -279,7 +320,9 @@ public readonly unsafe ref struct StreamEditor
     private void BeforeChange(IdTreeCursor position)
     {
         if (Root->SnapshotLink != 0 && position.Exists)
+        {
             Heap.Walks.BeforeChange(Root->SnapshotLink, new StreamBlock(position.Value));
+        }
     }
 
     /// <summary>Keeps the nodes in order before adding an id above all live ones. A trim can leave nodes with only deleted entries, and XSETID can set the last id below those. No live id is below its node's id, so every node from this id on has only deleted entries.</summary>

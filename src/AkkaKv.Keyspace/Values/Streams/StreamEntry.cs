@@ -50,7 +50,10 @@ public readonly ref struct StreamEntry
         public bool MoveNext()
         {
             if (_left-- == 0)
+            {
                 return false;
+            }
+
             _field = _nextField;
             _value = _hasMasterFields ? _nextValue : Listpack.Behind(_pack, _field);
             _nextValue = Listpack.Behind(_pack, _value);

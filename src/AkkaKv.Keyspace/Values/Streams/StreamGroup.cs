@@ -54,7 +54,10 @@ public readonly unsafe struct StreamGroup
     {
         var consumers = new List<StreamConsumer>();
         for (var elements = new TableEnumerator(&State->Consumers); elements.MoveNext();)
+        {
             consumers.Add(new StreamConsumer(elements.Current));
+        }
+
         consumers.Sort(static (left, right) => left.Name.SequenceCompareTo(right.Name));
         return [.. consumers];
     }

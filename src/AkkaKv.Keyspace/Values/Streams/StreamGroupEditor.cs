@@ -23,7 +23,10 @@ public readonly unsafe ref struct StreamGroupEditor
     {
         group = new StreamView(_location.Block, _location.Hasher).FindGroup(name);
         if (group.Exists)
+        {
             return false;
+        }
+
         _location.BeginChange();
         var before = Heap.UsedBytes;
         group = new StreamGroup(GroupState.Create(&Root->Groups, Heap, _location.Hasher, name), _location.Hasher);
@@ -42,9 +45,13 @@ public readonly unsafe ref struct StreamGroupEditor
         var detached = StreamRoot.Detach(Root, group.Element, Heap, _location.Hasher);
         Root->Bytes += Heap.UsedBytes - before - detached.Cost - ValueTypes.StructureOf(detached).CostOf(detached);
         if (Root->SnapshotLink != 0)
+        {
             Heap.Walks.Keep(Root->SnapshotLink, detached);
+        }
         else
+        {
             _location.Reclaimer.Free(detached);
+        }
     }
 
     /// <summary>Sets the last entry that was delivered to a group, and how many it has read.</summary>
@@ -77,7 +84,10 @@ public readonly unsafe ref struct StreamGroupEditor
         for (var last = own.Last; last.Exists; last = own.Last)
         {
             if (group.State->IsOrderedByTime)
+            {
                 new IdTree(&group.State->ByTime, Heap).Remove(((PendingState*)last.Value)->TimeKey);
+            }
+
             PendingState.Free((PendingState*)last.Value, Heap);
             all.Remove(last.Id);
             own.Remove(last.Id);
@@ -108,15 +118,23 @@ public readonly unsafe ref struct StreamGroupEditor
         var all = new IdTree(&group.State->Pending, Heap);
         var position = all.Find(id);
         if (position.Exists)
+        {
             BeginChange(group, new PendingEntry(position).Consumer, id);
+        }
+
         BeginChange(group, consumer, id);
         var before = Heap.UsedBytes;
         var state = position.Exists ? (PendingState*)position.Value : PendingState.Create(Heap);
         var changesOwner = state->Consumer != consumer.Element.Address;
         if (position.Exists)
+        {
             Unlink(group, state, changesOwner);
+        }
         else
+        {
             all.Insert(id, (byte*)state);
+        }
+
         *state = new PendingState
         {
             Id = id,
@@ -133,9 +151,14 @@ public readonly unsafe ref struct StreamGroupEditor
         else
         {
             if (changesOwner)
+            {
                 new IdTree(&consumer.State->Pending, Heap).Insert(id, (byte*)state);
+            }
+
             if (group.State->IsOrderedByTime)
+            {
                 new IdTree(&group.State->ByTime, Heap).Insert(state->TimeKey, (byte*)state);
+            }
         }
 
         EndChange(group, before);
@@ -150,7 +173,10 @@ public readonly unsafe ref struct StreamGroupEditor
         var all = new IdTree(&group.State->Pending, Heap);
         var position = all.Find(id);
         if (!position.Exists)
+        {
             return false;
+        }
+
         BeginChange(group, new PendingEntry(position).Consumer, id);
         var before = Heap.UsedBytes;
         var state = (PendingState*)position.Value;
@@ -173,7 +199,9 @@ public readonly unsafe ref struct StreamGroupEditor
             for (var pending = group.SeekPending(StreamId.Min); pending.Exists; pending = pending.Next)
             {
                 if (!pending.IsNacked)
+                {
                     byTime.Insert(pending.State->TimeKey, (byte*)pending.State);
+                }
             }
 
             EndChange(group, before);
@@ -193,9 +221,14 @@ public readonly unsafe ref struct StreamGroupEditor
         }
 
         if (group.State->IsOrderedByTime)
+        {
             new IdTree(&group.State->ByTime, Heap).Remove(state->TimeKey);
+        }
+
         if (fromConsumer)
+        {
             new IdTree(&ConsumerState.Of(new EntryBlock(state->Consumer))->Pending, Heap).Remove(state->Id);
+        }
     }
 
     /// <summary>Saves the old state for snapshots that have not visited it: the group's position, a consumer, or one delivery.</summary>
@@ -203,16 +236,24 @@ public readonly unsafe ref struct StreamGroupEditor
     {
         _location.BeginChange();
         if (Root->SnapshotLink != 0)
+        {
             Heap.Walks.BeforeChange(Root->SnapshotLink, group.Element, consumer.Element, delivery);
+        }
     }
 
     private void BeginRemoval(StreamGroup group, StreamConsumer consumer)
     {
         BeginChange(group, consumer);
         if (Root->SnapshotLink == 0)
+        {
             return;
+        }
+
         for (var pending = consumer.SeekPending(StreamId.Min); pending.Exists; pending = pending.Next)
+        {
             BeginChange(group, consumer, pending.Id);
+        }
+
         Heap.Walks.BeforeRemoval(Root->SnapshotLink, group.Element, consumer.Element);
     }
 

@@ -80,9 +80,15 @@ internal readonly ref struct StreamNode
         var countAt = Listpack.Previous(Pack, at);
         var elements = IntegerAt(Pack, countAt);
         if (elements == 0)
+        {
             return -1;
+        }
+
         for (; elements > 0; elements--)
+        {
             countAt = Listpack.Previous(Pack, countAt);
+        }
+
         return countAt;
     }
 
@@ -102,10 +108,16 @@ internal readonly ref struct StreamNode
         get
         {
             if (Count == 0)
+            {
                 return null;
+            }
+
             var entry = EntryAt(EntriesAt);
             while (entry.IsDeleted)
+            {
                 entry = EntryAt(Behind(entry));
+            }
+
             return entry.Id;
         }
     }
@@ -124,7 +136,10 @@ internal readonly ref struct StreamNode
             var entry = EntryAt(at);
             at = Behind(entry);
             if (entry.IsDeleted)
+            {
                 continue;
+            }
+
             copy.Add(entry.Flags);
             copy.Add((long)(entry.Id.Ms - masterId.Ms));
             copy.Add((long)(entry.Id.Sequence - masterId.Sequence));
@@ -144,13 +159,18 @@ internal readonly ref struct StreamNode
     private void CopyElements(int start, int end, ref ListpackAppender copy)
     {
         for (var at = start; at < end; at = Listpack.Behind(Pack, at))
+        {
             copy.Add(Listpack.Get(Pack, at));
+        }
     }
 
     private static int Skip(ReadOnlySpan<byte> pack, int at, int count)
     {
         for (; count > 0; count--)
+        {
             at = Listpack.Behind(pack, at);
+        }
+
         return at;
     }
 }

@@ -28,18 +28,27 @@ public readonly unsafe ref struct StreamProducerEditor
     public bool SetLimits(int durationSeconds, int maxSize)
     {
         if (Root != null && Root->DurationSeconds == durationSeconds && Root->MaxSize == maxSize)
+        {
             return false;
+        }
+
         _location.BeginChange();
         if (Root != null && Root->Producers.Count > 0)
         {
             for (var producers = Producers.GetEnumerator(); producers.MoveNext();)
+            {
                 BeforeChange(producers.Current);
+            }
+
             _location.ExpiringProducers.Remove(_location.Block.Key);
         }
 
         var before = Heap.UsedBytes;
         if (Root == null)
+        {
             Stream->Producers = ProducersRoot.Create(Heap);
+        }
+
         var unlimited = int.MaxValue;
         ProducersRoot.FreeProducers(Root, Heap, ref unlimited);
         Root->DurationSeconds = durationSeconds;
@@ -64,24 +73,41 @@ public readonly unsafe ref struct StreamProducerEditor
         var element = Producers.Find(producerName);
         var isNew = element.IsNull;
         if (!isNew)
+        {
             BeforeChange(element);
+        }
+
         var before = Heap.UsedBytes;
         if (isNew)
+        {
             element = ProducerState.Create(Heap, producerName, new StreamId(entryId.Ms, Root->NextSerial++));
+        }
+
         var producer = ProducerState.Of(element);
         var earlier = new ElementTable(&producer->Ids, Heap, _location.Hasher).Find(name);
         if (!earlier.IsNull)
+        {
             Remove(producer, earlier.Address);
+        }
+
         ProducerState.Append(producer, name, entryId, Heap, _location.Hasher);
         if (isNew)
+        {
             ProducersRoot.Insert(Root, element, Heap, _location.Hasher);
+        }
+
         Root->IdCount++;
         Root->Added++;
         if (producer->Ids.Count > Root->MaxSize)
+        {
             Remove(producer, producer->Oldest);
+        }
+
         Stream->Bytes += Heap.UsedBytes - before;
         if (isNew)
+        {
             _location.ExpiringProducers.Set(_location.Block.Key, ProducersRoot.NextExpiryMs(_location.Block));
+        }
     }
 
     /// <summary>Removes some expired ids of the producer that is due first. The stream must be due.</summary>
@@ -94,7 +120,10 @@ public readonly unsafe ref struct StreamProducerEditor
         var before = Heap.UsedBytes;
         var expiredUpToMs = (ulong)(nowMs - (Root->DurationSeconds * 1000L));
         while (budget-- > 0 && producer->Oldest != null && IdempotentIdState.Of(producer->Oldest)->EntryId.Ms <= expiredUpToMs)
+        {
             Remove(producer, producer->Oldest);
+        }
+
         ByExpiry.Remove(producer->ExpiryKey);
         if (producer->Oldest == null)
         {
@@ -109,9 +138,13 @@ public readonly unsafe ref struct StreamProducerEditor
 
         Stream->Bytes += Heap.UsedBytes - before;
         if (Root->Producers.Count == 0)
+        {
             _location.ExpiringProducers.Remove(_location.Block.Key);
+        }
         else
+        {
             _location.ExpiringProducers.Set(_location.Block.Key, ProducersRoot.NextExpiryMs(_location.Block));
+        }
     }
 
     private void Remove(ProducerState* producer, byte* element)
@@ -123,6 +156,8 @@ public readonly unsafe ref struct StreamProducerEditor
     private void BeforeChange(EntryBlock producer)
     {
         if (Stream->SnapshotLink != 0)
+        {
             Heap.Walks.BeforeProducerChange(Stream->SnapshotLink, producer);
+        }
     }
 }

@@ -20,7 +20,10 @@ public ref struct StreamRange
         _backwards = backwards;
         var position = nodes.SeekBack(backwards ? last : first);
         if (!position.Exists && !backwards)
+        {
             position = nodes.First;
+        }
+
         Enter(first > last ? default : position);
     }
 
@@ -49,7 +52,10 @@ public ref struct StreamRange
 
             // A deleted entry cannot end the range: after XSETID, lower ids may follow it.
             if (_entry.IsDeleted)
+            {
                 continue;
+            }
+
             if (_backwards ? _entry.Id < _first : _entry.Id > _last)
             {
                 _position = default;
@@ -57,7 +63,9 @@ public ref struct StreamRange
             }
 
             if (_entry.Id >= _first && _entry.Id <= _last)
+            {
                 return true;
+            }
         }
 
         return false;
@@ -67,12 +75,19 @@ public ref struct StreamRange
     {
         _position = position;
         if (!position.Exists)
+        {
             return;
+        }
+
         _node = StreamNode.Of(position);
         var end = _node.Pack.Length - 1;
         if (_backwards)
+        {
             _next = _node.Before(end);
+        }
         else
+        {
             _next = _node.EntriesAt is var at && at < end ? at : -1;
+        }
     }
 }

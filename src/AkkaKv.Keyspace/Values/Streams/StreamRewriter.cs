@@ -46,7 +46,10 @@ internal sealed class StreamRewriter(ICommandWriter commands) : IPartRewriter
             var place = node.EntryAt(at);
             at = node.Behind(place);
             if (place.IsDeleted)
+            {
                 continue;
+            }
+
             Begin("XADD"u8, key, 3 + (2 * place.FieldCount));
             WriteId(place.Id);
             foreach (var field in new StreamEntry(node, place))
@@ -100,14 +103,19 @@ internal sealed class StreamRewriter(ICommandWriter commands) : IPartRewriter
                 break;
             case StreamGroupPartKind.ConsumerPending:
                 foreach (var delivery in part.Deliveries)
+                {
                     Claim(key, delivery);
+                }
 
                 // A claim updates the consumer's last-seen time, so restore it.
                 output.ConsumerSeen(key, _group, _consumer, _seenAtMs);
                 break;
             case StreamGroupPartKind.Nacked:
                 foreach (var delivery in part.Deliveries)
+                {
                     Nack(key, delivery);
+                }
+
                 break;
         }
     }

@@ -48,7 +48,10 @@ internal unsafe struct StreamRoot
         while (nodes.Count > 0)
         {
             if (budget-- <= 0)
+            {
                 return false;
+            }
+
             var last = nodes.Last;
             new StreamBlock(last.Value).Free(heap);
             nodes.Remove(last.Id);
@@ -57,7 +60,10 @@ internal unsafe struct StreamRoot
         if (root->Producers != null)
         {
             if (!ProducersRoot.FreeProducers(root->Producers, heap, ref budget))
+            {
                 return false;
+            }
+
             ProducersRoot.Free(root->Producers, heap);
             root->Producers = null;
         }
@@ -66,7 +72,9 @@ internal unsafe struct StreamRoot
         for (var groups = new TableEnumerator(&root->Groups); groups.MoveNext();)
         {
             if (!GroupState.FreePending(GroupState.Of(groups.Current), heap, ref budget))
+            {
                 return false;
+            }
         }
 
         var table = new HashTable(&root->Groups, heap, hasher: null);
@@ -83,11 +91,20 @@ internal unsafe struct StreamRoot
         var before = heap.UsedBytes;
         var nodes = new IdTree(&target->Nodes, heap);
         for (var position = new IdTree(&source->Nodes, null).First; position.Exists; position = position.Next)
+        {
             nodes.Insert(position.Id, StreamBlock.Create(heap, new StreamBlock(position.Value).Pack).Address);
+        }
+
         for (var groups = new TableEnumerator(&source->Groups); groups.MoveNext();)
+        {
             GroupState.Copy(groups.Current, &target->Groups, heap, hasher);
+        }
+
         if (source->Producers != null)
+        {
             target->Producers = ProducersRoot.Copy(source->Producers, heap, hasher);
+        }
+
         target->Bytes = heap.UsedBytes - before;
     }
 
@@ -121,12 +138,19 @@ internal unsafe struct StreamRoot
         {
             groups.Current.Mark(bit, marks);
             for (var consumers = new TableEnumerator(&GroupState.Of(groups.Current)->Consumers); consumers.MoveNext();)
+            {
                 consumers.Current.Mark(bit, marks);
+            }
         }
 
         if (root->Producers == null)
+        {
             return;
+        }
+
         for (var producers = new TableEnumerator(&root->Producers->Producers); producers.MoveNext();)
+        {
             producers.Current.Mark(bit, marks);
+        }
     }
 }

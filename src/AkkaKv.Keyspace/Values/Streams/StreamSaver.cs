@@ -16,15 +16,27 @@ internal static class StreamSaver
     {
         output.Number((ulong)stream.NodeCount);
         for (var nodes = stream.Nodes; nodes.MoveNext();)
+        {
             WriteNode(output, nodes.MasterId, nodes.Pack);
+        }
+
         WriteState(output, stream);
         foreach (var group in stream.GroupsByName())
+        {
             WriteGroup(output, group, stream.RdbType);
+        }
+
         if (stream.RdbType < RdbValueType.StreamListpacks4)
+        {
             return;
+        }
+
         BeginProducers(output, stream.Idempotency);
         foreach (var producer in stream.ProducersByName())
+        {
             WriteProducer(output, producer);
+        }
+
         EndProducers(output, stream.Idempotency);
     }
 
@@ -85,7 +97,10 @@ internal static class StreamSaver
                 break;
             case StreamGroupPartKind.Pending:
                 foreach (var delivery in part.Deliveries)
+                {
                     WriteDelivery(output, delivery);
+                }
+
                 break;
             case StreamGroupPartKind.Consumers:
             case StreamGroupPartKind.NackedCount when type >= RdbValueType.StreamListpacks5:
@@ -96,7 +111,10 @@ internal static class StreamSaver
                 break;
             case StreamGroupPartKind.ConsumerPending or StreamGroupPartKind.Nacked:
                 foreach (var delivery in part.Deliveries)
+                {
                     WriteRawId(output, delivery.Id);
+                }
+
                 break;
         }
     }
@@ -105,20 +123,30 @@ internal static class StreamSaver
     {
         BeginGroup(output, group.Name, group.LastId, group.EntriesRead, group.PendingCount);
         for (var pending = group.SeekPending(StreamId.Min); pending.Exists; pending = pending.Next)
+        {
             WriteDelivery(output, new StreamDelivery(pending.Id, pending.DeliveredAtMs, pending.Deliveries));
+        }
+
         output.Number((ulong)group.ConsumerCount);
         foreach (var consumer in group.ConsumersByName())
         {
             BeginConsumer(output, type, consumer.Name, consumer.SeenAtMs, consumer.ActiveAtMs, consumer.PendingCount);
             for (var pending = consumer.SeekPending(StreamId.Min); pending.Exists; pending = pending.Next)
+            {
                 WriteRawId(output, pending.Id);
+            }
         }
 
         if (type < RdbValueType.StreamListpacks5)
+        {
             return;
+        }
+
         output.Number((ulong)group.NackedCount);
         for (var nacked = group.FirstNacked; nacked.Exists; nacked = nacked.Next)
+        {
             WriteRawId(output, nacked.Id);
+        }
     }
 
     private static void BeginGroup(IValueOutput output, ReadOnlySpan<byte> name, StreamId lastId, long entriesRead, long pendingCount)
@@ -141,7 +169,10 @@ internal static class StreamSaver
         output.String(name);
         output.Int64(seenAtMs);
         if (type >= RdbValueType.StreamListpacks3)
+        {
             output.Int64(activeAtMs);
+        }
+
         output.Number((ulong)pendingCount);
     }
 

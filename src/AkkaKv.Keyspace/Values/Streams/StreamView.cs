@@ -78,7 +78,10 @@ public readonly unsafe ref struct StreamView
         {
             var first = new IdTree(&Root->Nodes, null).First;
             if (!first.Exists)
+            {
                 return StreamId.Max;
+            }
+
             var node = StreamNode.Of(first);
             var at = node.EntriesAt;
             return at < node.Pack.Length - 1 ? node.EntryAt(at).Id : node.MasterId;
@@ -93,7 +96,10 @@ public readonly unsafe ref struct StreamView
     {
         var groups = new List<StreamGroup>();
         for (var elements = new TableEnumerator(&Root->Groups); elements.MoveNext();)
+        {
             groups.Add(new StreamGroup(elements.Current, _hasher));
+        }
+
         groups.Sort(static (left, right) => left.Name.SequenceCompareTo(right.Name));
         return [.. groups];
     }
@@ -109,10 +115,16 @@ public readonly unsafe ref struct StreamView
     public StreamProducer[] ProducersByName()
     {
         if (Root->Producers == null)
+        {
             return [];
+        }
+
         var producers = new List<StreamProducer>();
         for (var elements = new TableEnumerator(&Root->Producers->Producers); elements.MoveNext();)
+        {
             producers.Add(new StreamProducer(elements.Current));
+        }
+
         producers.Sort(static (left, right) => left.Name.SequenceCompareTo(right.Name));
         return [.. producers];
     }
@@ -127,15 +139,26 @@ public readonly unsafe ref struct StreamView
     public long AddedUpTo(StreamId id)
     {
         if (EntriesAdded == 0)
+        {
             return 0;
+        }
+
         if ((Length == 0 && id <= LastId) || id == LastId)
+        {
             return EntriesAdded;
+        }
+
         if (id < LastId && (MaxDeletedId == StreamId.Min || MaxDeletedId < FirstId))
         {
             if (id < FirstId)
+            {
                 return EntriesAdded - Length;
+            }
+
             if (id == FirstId)
+            {
                 return EntriesAdded - Length + 1;
+            }
         }
 
         return StreamGroup.UnknownRead;
@@ -146,7 +169,10 @@ public readonly unsafe ref struct StreamView
     {
         lag = 0;
         if (EntriesAdded == 0)
+        {
             return true;
+        }
+
         var read = group.EntriesRead != StreamGroup.UnknownRead && !HasDeletedFrom(group.LastId) ? group.EntriesRead : AddedUpTo(group.LastId);
         lag = EntriesAdded - read;
         return read != StreamGroup.UnknownRead;
@@ -197,7 +223,10 @@ public ref struct StreamNodes
     {
         _current = _next;
         if (_next.Exists)
+        {
             _next = _next.Next;
+        }
+
         return _current.Exists;
     }
 }

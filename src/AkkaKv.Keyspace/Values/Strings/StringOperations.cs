@@ -47,7 +47,10 @@ internal sealed class StringOperations : TypeOperations
         command.Argument(entry.Key);
         command.Argument(entry.StringValue);
         if (!expires)
+        {
             return;
+        }
+
         command.Argument("PXAT"u8);
         command.Argument(entry.ExpireAtMs);
     }

@@ -25,12 +25,19 @@ internal static class CentroidMerge
 
         // A tiny compression with a huge weight can leave more centroids than Redis could load.
         while (count >= head.Capacity - 1)
+        {
             count = Combine(centroids[..count], total, scale /= 2);
+        }
 
         if (count < centroids.Length)
+        {
             (head.Compressions, head.UnmergedCount, head.UnmergedWeight) = (head.Compressions + 1, 0, 0);
+        }
         else
+        {
             (head.UnmergedCount, head.UnmergedWeight) = (head.UnmergedCount + batch.Length, head.UnmergedWeight + added);
+        }
+
         return count;
     }
 
@@ -46,7 +53,10 @@ internal static class CentroidMerge
         {
             var end = remaining;
             while (remaining > 0 && centroids[remaining - 1].Mean > batch[index].Mean)
+            {
                 remaining--;
+            }
+
             centroids[remaining..end].CopyTo(centroids[(remaining + index + 1)..]);
             centroids[remaining + index] = batch[index];
             weight += (long)batch[index].Weight;

@@ -33,7 +33,10 @@ public readonly ref struct TDigestEditor
         {
             var source = new TDigestView(entry);
             if (source.Observations > TDigestView.ObservationsMax - head.Weight)
+            {
                 return false;
+            }
+
             (head.UnmergedCount, head.UnmergedWeight) = (0, 0);
             for (var rest = source.Centroids; !rest.IsEmpty;)
             {
@@ -65,7 +68,10 @@ public readonly ref struct TDigestEditor
             var batch = room.Span[..Math.Min(values.Length, CentroidMerge.BatchLimit(digest.Head, count))];
             values[..batch.Length].Sort();
             for (var index = 0; index < batch.Length; index++)
+            {
                 batch[index] = new Centroid(values[index], Weight: 1);
+            }
+
             count = CentroidMerge.Add(ref digest.Head, digest.Centroids[..(count + batch.Length)], batch);
             values = values[batch.Length..];
         }
@@ -93,7 +99,10 @@ public readonly ref struct TDigestEditor
     {
         var count = 0L;
         foreach (var entry in sources)
+        {
             count += new TDigestView(entry).Centroids.Length;
+        }
+
         return (int)Math.Min(count, TDigestHead.Empty(compression).Capacity);
     }
 
@@ -103,7 +112,10 @@ public readonly ref struct TDigestEditor
         var length = TDigestView.SizeOf(count);
         _location.Block.SetValueLength(length);
         if (ValueLocation.IsWorthKeeping(_location.Block, length))
+        {
             return;
+        }
+
         try
         {
             using var content = new PooledBuffer<byte>(length);

@@ -8,27 +8,46 @@ public static class TDigestEstimates
     {
         var centroids = digest.Centroids;
         if (centroids.Length <= 1)
+        {
             return centroids.IsEmpty ? double.NaN : centroids[0].Mean;
+        }
 
         double total = digest.Observations;
         var rank = fraction * total;
         var (first, last) = (centroids[0], centroids[^1]);
         if (rank < 1)
+        {
             return digest.Min;
+        }
+
         if (rank < first.Middle)
+        {
             return CentroidMerge.Between(digest.Min, first.Mean, (rank - 1) / (first.Middle - 1));
+        }
+
         if (rank >= total - 1)
+        {
             return digest.Max;
+        }
+
         if (rank >= last.Middle)
+        {
             return CentroidMerge.Between(last.Mean, digest.Max, (rank - last.Middle) / (total - 1 - last.Middle));
+        }
 
         var next = CountWhile(centroids, rank, static (centroid, rank) => centroid.Middle <= rank);
         var (left, right) = (centroids[next - 1], centroids[next]);
         var (fromLeft, toRight) = (rank - left.Middle - ExactHalf(left), right.Middle - rank - ExactHalf(right));
         if (fromLeft < 0)
+        {
             return left.Mean;
+        }
+
         if (toRight <= 0)
+        {
             return right.Mean;
+        }
+
         var value = ((left.Mean * toRight) + (right.Mean * fromLeft)) / (toRight + fromLeft);
         return double.IsFinite(value) ? Math.Clamp(value, left.Mean, right.Mean) : CentroidMerge.Between(left.Mean, right.Mean, fromLeft / (toRight + fromLeft));
     }
@@ -38,25 +57,41 @@ public static class TDigestEstimates
     {
         var centroids = digest.Centroids;
         if (centroids.IsEmpty)
+        {
             return double.NaN;
+        }
+
         if (value < digest.Min || value > digest.Max)
+        {
             return value < digest.Min ? 0 : 1;
+        }
+
         if (centroids.Length == 1)
+        {
             return 0.5;
+        }
 
         double total = digest.Observations;
         var (first, last) = (centroids[0], centroids[^1]);
         if (value < first.Mean)
+        {
             return WeightInTail(value, digest.Min, first) / total;
+        }
+
         if (value > last.Mean)
+        {
             return 1 - (WeightInTail(value, digest.Max, last) / total);
+        }
 
         var next = CountWhile(centroids, value, static (centroid, value) => centroid.Mean < value);
         var right = centroids[next];
         if (right.Mean == value)
         {
             if (next == centroids.Length - 1)
+            {
                 return 1 - (0.5 / total);
+            }
+
             var lastEqual = centroids[CountWhile(centroids, value, static (centroid, value) => centroid.Mean <= value) - 1];
             return (right.Before + ((lastEqual.Before + lastEqual.Weight - right.Before) / 2)) / total;
         }
@@ -71,7 +106,9 @@ public static class TDigestEstimates
     {
         var centroids = digest.Centroids;
         if (centroids.Length <= 1)
+        {
             return centroids.IsEmpty ? double.NaN : centroids[0].Mean;
+        }
 
         var (low, high) = (Math.Floor(digest.Observations * lowFraction), Math.Ceiling(digest.Observations * highFraction));
         var (sum, weight) = (0.0, 0.0);
@@ -79,7 +116,9 @@ public static class TDigestEstimates
         {
             var included = Math.Min(centroid.Before + centroid.Weight, high) - Math.Max(centroid.Before, low);
             if (included > 0)
+            {
                 (sum, weight) = (sum + (centroid.Mean * included), weight + included);
+            }
         }
 
         return weight == 0 ? digest.Quantile(lowFraction) : sum / weight;

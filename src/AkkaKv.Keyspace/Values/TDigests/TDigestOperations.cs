@@ -67,9 +67,14 @@ internal sealed class TDigestOperations() : ModuleOperations("TDIS-TYPE", versio
         fields.Double(digest.Observations);
         fields.Double(0);
         foreach (var centroid in digest.Centroids)
+        {
             fields.Double(centroid.Mean);
+        }
+
         foreach (var centroid in digest.Centroids)
+        {
             fields.Double(centroid.Weight);
+        }
     }
 
     /// <summary>Memory grows with the fields that are really there, not with the count that the file claims.</summary>
@@ -98,6 +103,8 @@ internal sealed class TDigestOperations() : ModuleOperations("TDIS-TYPE", versio
     private static void Require(bool condition, string defect)
     {
         if (!condition)
+        {
             throw new InvalidDataException($"a t-digest has {defect}");
+        }
     }
 }

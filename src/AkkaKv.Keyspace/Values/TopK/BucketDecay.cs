@@ -24,12 +24,20 @@ internal struct BucketDecay(double decay, uint additions, uint fingerprint)
         {
             var needed = DrawTries(PortableMath.Power(decay, count), tries);
             if (needed > tries)
+            {
                 return 0;
+            }
+
             tries -= (uint)needed;
             if (--count == 0)
+            {
                 return tries + 1;
+            }
+
             if (tries == 0)
+            {
                 return 0;
+            }
         }
 
         return ApplyExpected(ref count, tries);
@@ -40,9 +48,15 @@ internal struct BucketDecay(double decay, uint additions, uint fingerprint)
     {
         var uniform = NextUniform();
         if (uniform < probability)
+        {
             return 1;
+        }
+
         if (uniform >= probability * available)
+        {
             return double.PositiveInfinity;
+        }
+
         var logOfFailure = probability < TinyProbability ? -probability : PortableMath.Log(1 - probability);
         return Math.Floor(PortableMath.Log(1 - uniform) / logOfFailure) + 1;
     }
@@ -53,13 +67,17 @@ internal struct BucketDecay(double decay, uint additions, uint fingerprint)
         Span<double> sums = stackalloc double[IncrementBits];
         var (sum, power) = (1.0, decay);
         for (var bit = 0; bit < IncrementBits; bit++, sum *= 1 + power, power *= power)
+        {
             sums[bit] = sum;
+        }
 
         for (var bit = IncrementBits - 1; bit >= 0; bit--)
         {
             var needed = 1u << bit <= count ? sums[bit] / PortableMath.Power(decay, count) : double.PositiveInfinity;
             if (needed <= tries)
+            {
                 (count, tries) = (count - (1u << bit), tries - needed);
+            }
         }
 
         return count == 0 ? (uint)tries + 1 : 0;

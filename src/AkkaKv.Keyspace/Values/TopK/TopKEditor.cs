@@ -41,7 +41,9 @@ public readonly ref struct TopKEditor
         var count = CountInBuckets(list, item, fingerprint, increment);
         expelled = default;
         if (count < leaders[0].Count)
+        {
             return false;
+        }
 
         var position = list.Find(item, fingerprint);
         if (position >= 0)
@@ -72,7 +74,9 @@ public readonly ref struct TopKEditor
                 gained = increment == 0 ? 0 : decay.Apply(ref count, increment);
                 bucket.Count = count;
                 if (count != 0)
+                {
                     continue;
+                }
             }
 
             bucket = new TopKBucket(fingerprint, (uint)Math.Min((ulong)count + gained, uint.MaxValue));
@@ -90,9 +94,15 @@ public readonly ref struct TopKEditor
         for (var child = (2 * position) + 1; child < heap.Length; child = (2 * position) + 1)
         {
             if (child + 1 < heap.Length && heap[child + 1].Count < heap[child].Count)
+            {
                 child++;
+            }
+
             if (heap[child].Count > moving.Count || (heap[child].Count == moving.Count && position != start))
+            {
                 break;
+            }
+
             heap[position] = heap[child];
             position = child;
         }
@@ -105,7 +115,9 @@ public readonly ref struct TopKEditor
     {
         var list = View;
         if (bytes <= list.Text.Length - list.Head.TextEnd)
+        {
             return;
+        }
 
         using var kept = new PooledBuffer<byte>(list.ItemBytes);
         var end = 0;

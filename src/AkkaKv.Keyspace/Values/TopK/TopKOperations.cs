@@ -16,11 +16,16 @@ internal sealed class TopKOperations() : ModuleOperations("TopK-TYPE", version: 
     {
         var (k, width, depth, decay) = ((long)fields.TakeNumber(), (long)fields.TakeNumber(), (long)fields.TakeNumber(), fields.TakeDouble());
         if (!TopKView.Allows(k, width, depth) || decay is not (> 0 and <= 1))
+        {
             throw new InvalidDataException("the dimensions or the decay of a top-k list are outside the limits");
+        }
+
         var buckets = fields.TakeString();
         var image = fields.TakeString();
         if (buckets.Length != width * depth * TopKBucket.Size || image.Length != k * SavedLeader.Size)
+        {
             throw new InvalidDataException("the buckets or the heap of a top-k list do not match its dimensions");
+        }
 
         // The lengths in the image are ignored: Redis saves an item only up to its first zero byte.
         var lengths = new int[k];
@@ -30,7 +35,9 @@ internal sealed class TopKOperations() : ModuleOperations("TopK-TYPE", version: 
         buckets.CopyTo(MemoryMarshal.AsBytes(list.Buckets));
         list.Head.Additions = leaders[0].Padding;
         for (var position = 0; position < k; position++)
+        {
             list.Put(position, text.Slice(list.Head.TextEnd, lengths[position]), leaders[position].Fingerprint, leaders[position].Count);
+        }
     }
 
     internal override void Digest(Entry entry, ref ValueDigest digest)
@@ -93,9 +100,15 @@ internal sealed class TopKOperations() : ModuleOperations("TopK-TYPE", version: 
         for (var position = 0; position < lengths.Length; position++)
         {
             if (fields.TakeString() is not [.. var item, 0])
+            {
                 throw new InvalidDataException("an item of a top-k list does not end in a zero byte");
+            }
+
             if (item.Length > TopKView.ItemBytesMax - text.Count)
+            {
                 throw new InvalidDataException($"the items of a top-k list have more than {TopKView.ItemBytesMax} bytes");
+            }
+
             text.AddRange(item);
             lengths[position] = item.Length;
         }

@@ -69,7 +69,9 @@ public readonly ref struct TopKView
         {
             var bucket = BucketOf(item, row);
             if (bucket.Fingerprint == fingerprint)
+            {
                 highest = Math.Max(highest, bucket.Count);
+            }
         }
 
         return highest > 0 && highest < Leaders[0].Count && Find(item, fingerprint) >= 0 ? 0 : highest;
@@ -90,13 +92,18 @@ public readonly ref struct TopKView
         for (var position = 0; position < leaders.Length; position++)
         {
             if (leaders[position].Count != 0)
+            {
                 room[listed++] = (-(long)leaders[position].Count << 31) + position;
+            }
         }
 
         var ranked = room[..listed];
         ranked.Sort();
         foreach (ref var position in ranked)
+        {
             position &= int.MaxValue;
+        }
+
         return ranked;
     }
 
@@ -111,7 +118,9 @@ public readonly ref struct TopKView
         for (var position = 0; position < leaders.Length; position++)
         {
             if (leaders[position].Fingerprint == fingerprint && ItemAt(position).SequenceEqual(item))
+            {
                 return position;
+            }
         }
 
         return -1;

@@ -78,7 +78,10 @@ internal sealed class ModuleFields(int version)
         _lastChunk[_lastLength++] = (byte)(kind == ModuleFieldKind.Signed ? ModuleFieldKind.Unsigned : kind);
         var number = kind == ModuleFieldKind.String ? (ulong)text.Length : bits;
         for (; number >= MoreBit; number >>= 7)
+        {
             _lastChunk[_lastLength++] = (byte)(number | MoreBit);
+        }
+
         _lastChunk[_lastLength++] = (byte)number;
         text.CopyTo(_lastChunk.AsSpan(_lastLength));
         _lastLength += text.Length;
@@ -109,10 +112,15 @@ internal sealed class ModuleFields(int version)
 
         var bytes = _unread.Span;
         if (bytes.IsEmpty || bytes[0] != (byte)kind)
+        {
             throw new InvalidDataException($"a field of the kind {kind} is missing");
+        }
+
         var (number, length) = (0UL, 1);
         do
+        {
             number |= (ulong)(bytes[length] & ~MoreBit) << (7 * (length - 1));
+        }
         while (bytes[length++] >= MoreBit);
         _unread = _unread[length..];
         return number;
@@ -121,7 +129,10 @@ internal sealed class ModuleFields(int version)
     private void EndChunk()
     {
         if (_lastLength > 0)
+        {
             _fullChunks.Enqueue(_lastChunk.AsMemory(0, _lastLength));
+        }
+
         (_lastChunk, _lastLength) = ([], 0);
     }
 }

@@ -12,10 +12,16 @@ internal static class ModuleId
     public static ulong Of(string name, int version)
     {
         if (name.Length != Length || !name.All(Characters.Contains) || version >> VersionBits != 0)
+        {
             throw new ArgumentException($"RDB files cannot name the module type {name}, version {version}.");
+        }
+
         var number = 0UL;
         foreach (var character in name)
+        {
             number = (number << CharacterBits) | (uint)Characters.IndexOf(character);
+        }
+
         return (number << VersionBits) | (uint)version;
     }
 
@@ -26,6 +32,8 @@ internal static class ModuleId
     public static string NameOf(ulong number) => string.Create(Length, number >> VersionBits, static (name, rest) =>
     {
         for (var index = Length - 1; index >= 0; index--, rest >>= CharacterBits)
+        {
             name[index] = Characters[(int)(rest & ((1 << CharacterBits) - 1))];
+        }
     });
 }

@@ -36,7 +36,9 @@ internal abstract unsafe class TableOperations : TypeOperations, IPartOperations
     public void MarkAll(EntryBlock entry, byte bit, byte marks)
     {
         for (var elements = new TableEnumerator(TableOf(entry)); elements.MoveNext();)
+        {
             elements.Current.Mark(bit, marks);
+        }
     }
 
     public ValueWalk BeginWalk(DatabaseContents contents, EntryBlock entry, byte bit, NativeHeap heap) => new TableWalk(contents, entry, bit, heap);

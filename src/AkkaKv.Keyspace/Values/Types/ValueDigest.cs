@@ -21,7 +21,9 @@ internal struct ValueDigest
         Span<byte> hash = stackalloc byte[Size];
         Hash(data, hash);
         for (var index = 0; index < Size; index++)
+        {
             this[index] ^= hash[index];
+        }
     }
 
     /// <summary>Adds data to the digest, dependent on order.</summary>

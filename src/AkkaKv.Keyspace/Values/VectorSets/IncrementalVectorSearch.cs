@@ -40,7 +40,10 @@ public sealed unsafe class IncrementalVectorSearch : INodeLabels
         (_format, _filter, _collector) = (set.Graph->Format, filter, collector);
         _query = new ReadOnlySpan<byte>(GraphSearch.Current.QueryOf(_format, query), sizeof(GraphNode) + _format.Bytes).ToArray();
         if (limits.IsExact || set.Count <= Math.Min(limits.Ef, limits.Effort))
+        {
             return;
+        }
+
         _walk = new GraphWalk();
         _walk.Begin(set.Graph->Entry, layer: 0, limits.Ef, effort: limits.Effort);
     }
@@ -50,17 +53,25 @@ public sealed unsafe class IncrementalVectorSearch : INodeLabels
     {
         var graph = set.Graph;
         if (graph->Format != _format)
+        {
             throw new ArgumentException("The search began in another set.", nameof(set));
+        }
+
         fixed (byte* query = _query)
         {
             if (_walk is not null)
+            {
                 return _walk.Advance(graph, (GraphNode*)query, this, ref comparisons);
+            }
+
             for (_idsLeft = Math.Min(_idsLeft, graph->Count); _idsLeft > 0 && comparisons > 0; comparisons--)
             {
                 var node = graph->Nodes[--_idsLeft];
                 var distance = graph->Distance((GraphNode*)query, node);
                 if (_collector.Wants(GraphCandidate.Of(distance, node->Id)))
+                {
                     TryCollect(graph, node, distance);
+                }
             }
 
             return _idsLeft == 0;
@@ -72,10 +83,16 @@ public sealed unsafe class IncrementalVectorSearch : INodeLabels
     private bool TryCollect(GraphRoot* graph, GraphNode* node, float distance)
     {
         if (_filter is not null && !new VectorSetView.ByAttributes(_filter).Accepts(node))
+        {
             return false;
+        }
+
         var rank = GraphCandidate.Of(distance, node->Id);
         if (_collector.Wants(rank))
+        {
             _collector.Add(new VectorElement(graph, node), distance, rank);
+        }
+
         return true;
     }
 }

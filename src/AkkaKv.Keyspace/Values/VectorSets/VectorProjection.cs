@@ -15,7 +15,10 @@ public static class VectorProjection
         {
             var sum = 0f;
             for (var column = 0; column < input.Length; column++)
+            {
                 sum += Cell(row, column, scale) * input[column];
+            }
+
             output[row] = sum;
         }
     }
@@ -25,7 +28,9 @@ public static class VectorProjection
     {
         var scale = ScaleFor(columns);
         for (var index = 0; index < matrix.Length; index++)
+        {
             matrix[index] = Cell(index / columns, index % columns, scale);
+        }
     }
 
     private static float ScaleFor(int columns) => (float)(1 / Math.Sqrt(columns));

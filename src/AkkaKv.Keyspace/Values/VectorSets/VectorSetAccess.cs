@@ -37,11 +37,17 @@ public static unsafe class VectorSetAccess
     {
         var element = new VectorSetElementRecord(record);
         if (!element.Shape.IsValid)
+        {
             return false;
+        }
+
         var empty = VectorSetRoot.Empty(element.Shape);
         var root = entry.Exists ? VectorSetRoot.Of(entry.Block) : &empty;
         if (!element.Fits(root) || new VectorSetView(root).TryFind(name, out _))
+        {
             return false;
+        }
+
         var editor = entry.Exists ? database.EditVectorSet(entry) : database.CreateVectorSet(key, element.Shape);
         editor.Append(name, attributes, element);
         return true;

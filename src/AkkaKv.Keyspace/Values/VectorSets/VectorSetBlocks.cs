@@ -35,7 +35,9 @@ internal readonly unsafe struct VectorSetBlocks(VectorSetRoot* root, NativeHeap 
         *parts = new VectorSetElementData { Node = old.Node, AttributesStart = start, AttributesLength = attributes.Length, AttributesSizeClass = sizeClass };
         root->AttributeCount += (start != null ? 1 : 0) - (old.AttributesStart != null ? 1 : 0);
         if (old.AttributesStart != null)
+        {
             heap.Free(old.AttributesStart, old.AttributesSizeClass);
+        }
     }
 
     public void Remove(GraphNode* node)
@@ -67,7 +69,9 @@ internal readonly unsafe struct VectorSetBlocks(VectorSetRoot* root, NativeHeap 
             for (var id = 0; id < root->Graph.Count; id++)
             {
                 if (root->Graph.Nodes[id]->Owner == source->Graph.Nodes[id]->Owner)
+                {
                     root->Graph.Nodes[id]->Owner = null;
+                }
             }
 
             Free();
@@ -79,11 +83,16 @@ internal readonly unsafe struct VectorSetBlocks(VectorSetRoot* root, NativeHeap 
     public bool FreeSome(ref int budget)
     {
         if (!Names.FreeSome(ref budget, ownsElements: false))
+        {
             return false;
+        }
+
         for (var id = root->Graph.Count - 1; id >= Math.Max(0, root->Graph.Count - Math.Max(budget, 0)); id--)
         {
             if (root->Graph.Nodes[id]->Owner != null)
+            {
                 FreeElement(new EntryBlock(root->Graph.Nodes[id]->Owner));
+            }
         }
 
         return Graph.FreeSome(ref budget);
@@ -92,7 +101,9 @@ internal readonly unsafe struct VectorSetBlocks(VectorSetRoot* root, NativeHeap 
     public void Free()
     {
         for (var budget = int.MaxValue; !FreeSome(ref budget);)
+        {
             budget = int.MaxValue;
+        }
     }
 
     private void AddElement(GraphNode* node, ReadOnlySpan<byte> name, ReadOnlySpan<byte> attributes, bool isLast)
@@ -103,9 +114,13 @@ internal readonly unsafe struct VectorSetBlocks(VectorSetRoot* root, NativeHeap 
         {
             SetAttributes(VectorSetElementData.Of(element), attributes);
             if (isLast)
+            {
                 Names.Append(0, element);
+            }
             else
+            {
                 Names.Insert(0, element);
+            }
         }
         catch (OutOfMemoryException)
         {

@@ -31,9 +31,14 @@ public readonly unsafe struct VectorSetEditor
         node->Scale = encoded->Scale;
         graph->VectorOf(encoded).CopyTo(graph->VectorOf(node));
         if (exists)
+        {
             Replace(old.Node, node, attributes);
+        }
         else
+        {
             Blocks.AddName(node, name, attributes);
+        }
+
         Blocks.Graph.Insert(node, ef);
         Root->Insertions++;
         return !exists;
@@ -43,7 +48,10 @@ public readonly unsafe struct VectorSetEditor
     public bool SetAttributes(ReadOnlySpan<byte> name, ReadOnlySpan<byte> attributes)
     {
         if (!View.TryFind(name, out var element))
+        {
             return false;
+        }
+
         using var change = new EditScope(_location);
         Blocks.SetAttributes(VectorSetElementData.Of(element.Node), attributes);
         return true;
@@ -53,7 +61,10 @@ public readonly unsafe struct VectorSetEditor
     public bool Remove(ReadOnlySpan<byte> name)
     {
         if (!View.TryFind(name, out var element))
+        {
             return false;
+        }
+
         using var change = new EditScope(_location);
         Blocks.Remove(element.Node);
         return true;
@@ -76,7 +87,9 @@ public readonly unsafe struct VectorSetEditor
         try
         {
             if (!attributes.IsEmpty)
+            {
                 Blocks.SetAttributes(parts, attributes);
+            }
         }
         catch (OutOfMemoryException)
         {

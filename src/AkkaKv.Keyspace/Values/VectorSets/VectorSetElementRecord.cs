@@ -42,7 +42,10 @@ internal readonly unsafe ref struct VectorSetElementRecord(ReadOnlySpan<byte> by
             foreach (var id in node->Links(layer).Ids)
             {
                 if (id > node->Id)
+                {
                     break;
+                }
+
                 MemoryMarshal.Write(record[length..], new RecordLink((byte)layer, id));
                 length += sizeof(RecordLink);
             }
@@ -55,16 +58,25 @@ internal readonly unsafe ref struct VectorSetElementRecord(ReadOnlySpan<byte> by
     public bool Fits(VectorSetRoot* set)
     {
         if (Shape != set->Shape || Head.Id != set->Graph.Count || Head.Level > GraphRoot.LevelMax)
+        {
             return false;
+        }
+
         var linkBytes = _bytes.Length - sizeof(RecordHead) - Format.Bytes;
         if (linkBytes < 0 || linkBytes % sizeof(RecordLink) != 0 || !Format.Accepts(Vector))
+        {
             return false;
+        }
+
         var previous = new RecordLink(0, -1);
         foreach (var link in Links)
         {
             var isInOrder = link.Layer > previous.Layer || (link.Layer == previous.Layer && link.Id > previous.Id);
             if (!isInOrder || link.Layer > Head.Level || (uint)link.Id >= (uint)set->Graph.Count || link.Layer > set->Graph.Nodes[link.Id]->Level)
+            {
                 return false;
+            }
+
             previous = link;
         }
 
@@ -83,7 +95,9 @@ internal readonly unsafe ref struct VectorSetElementRecord(ReadOnlySpan<byte> by
     public void Link(GraphRoot* graph, GraphNode* node)
     {
         foreach (var link in Links)
+        {
             graph->ConnectIfRoom(node, graph->Nodes[link.Id], link.Layer);
+        }
     }
 
     [StructLayout(LayoutKind.Sequential, Pack = 1)]

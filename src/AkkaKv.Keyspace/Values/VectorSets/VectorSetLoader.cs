@@ -33,7 +33,9 @@ internal sealed unsafe class VectorSetLoader(VectorSetRoot* set, VectorSetBlocks
         Expect(shape.IsValid && isProjected == shape.ProjectedFrom > 0, "its dimensions, quantization or M are beyond the limits");
         Expect(count > 0, "it has no elements");
         if (isProjected)
+        {
             CheckMatrix(shape, fields.TakeString());
+        }
 
         var heap = database.Contents.Heap;
         var before = heap.UsedBytes;
@@ -43,7 +45,10 @@ internal sealed unsafe class VectorSetLoader(VectorSetRoot* set, VectorSetBlocks
         {
             var loader = new VectorSetLoader(&root, blocks, fields);
             for (var index = 0; index < count; index++)
+            {
                 loader.LoadElement(parts.HasFlag(SavedVectorSetFields.Attributes));
+            }
+
             loader.Link();
             root.Bytes = heap.UsedBytes - before;
             database.Create(key, DataType.VectorSet, ValueLayout.Structured, new ReadOnlySpan<byte>(&root, sizeof(VectorSetRoot)));
@@ -69,7 +74,9 @@ internal sealed unsafe class VectorSetLoader(VectorSetRoot* set, VectorSetBlocks
     private static void Expect(bool condition, string problem)
     {
         if (!condition)
+        {
             throw new InvalidDataException(problem);
+        }
     }
 
     private void LoadElement(bool hasAttributes)
@@ -97,12 +104,18 @@ internal sealed unsafe class VectorSetLoader(VectorSetRoot* set, VectorSetBlocks
             needed = Math.Max(needed, Math.Max(count, Math.Min(room, 2 * set->Graph.RoomIn(layer))));
             _links.Add((ulong)count);
             for (var index = 0; index < count; index++)
+            {
                 _links.Add(fields.TakeNumber());
+            }
+
             CollectionsMarshal.AsSpan(_links)[^count..].Sort();
 
             // The longest link is not needed: all distances are computed again.
             if (version > 0)
+            {
                 fields.TakeNumber();
+            }
+
             numbers -= 2 + version + count;
         }
 
@@ -146,7 +159,10 @@ internal sealed unsafe class VectorSetLoader(VectorSetRoot* set, VectorSetBlocks
                     Expect(other > previous && other != id && graph->Nodes[other]->Level >= layer, "a link is there twice, or leads to no other node of its layer");
                     Expect(SavedLinks(starts[other], layer).BinarySearch(savedIds[id]) >= 0, "a link goes only one way");
                     if (other < id)
+                    {
                         graph->ConnectIfRoom(graph->Nodes[id], graph->Nodes[other], layer);
+                    }
+
                     previous = other;
                 }
             }
@@ -156,7 +172,10 @@ internal sealed unsafe class VectorSetLoader(VectorSetRoot* set, VectorSetBlocks
     private ReadOnlySpan<ulong> SavedLinks(int start, int layer)
     {
         for (; layer > 0; layer--)
+        {
             start += 1 + (int)_links[start];
+        }
+
         return CollectionsMarshal.AsSpan(_links).Slice(start + 1, (int)_links[start]);
     }
 }

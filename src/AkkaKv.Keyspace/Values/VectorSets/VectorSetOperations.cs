@@ -80,7 +80,10 @@ internal sealed unsafe class VectorSetOperations() : ModuleOperations("vectorset
         }
 
         if (entry.ExpireAtMs == Database.NoExpiry)
+        {
             return;
+        }
+
         Begin(commands, 3, "PEXPIREAT"u8, entry);
         commands.Argument(entry.ExpireAtMs);
     }

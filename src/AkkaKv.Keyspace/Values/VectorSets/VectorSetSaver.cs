@@ -46,11 +46,16 @@ internal static unsafe class VectorSetSaver
 
         // Loading makes the first node of the highest level the entry.
         if (graph->Entry != null)
+        {
             SaveElement(set, graph->Entry, fields);
+        }
+
         for (var id = 0; id < graph->Count; id++)
         {
             if (graph->Nodes[id] != graph->Entry)
+            {
                 SaveElement(set, graph->Nodes[id], fields);
+            }
         }
     }
 
@@ -59,19 +64,28 @@ internal static unsafe class VectorSetSaver
         var element = new VectorElement(&set->Graph, node);
         fields.String(element.Name);
         if (set->AttributeCount > 0)
+        {
             fields.String(element.Attributes);
+        }
+
         fields.String(element.Stored);
 
         var numbers = 3;
         for (var layer = 0; layer <= node->Level; layer++)
+        {
             numbers += 3 + node->Links(layer).Count;
+        }
+
         fields.Number((ulong)numbers);
 
         // Redis's ids start at 1.
         fields.Number((ulong)node->Id + 1);
         fields.Number(node->Level | ((ulong)NodeVersion << NodeVersionShift));
         for (var layer = 0; layer <= node->Level; layer++)
+        {
             SaveLinks(node->Links(layer), fields);
+        }
+
         fields.Number(Pair(node->Scale.Range, BitConverter.SingleToUInt32Bits(node->Scale.Norm)));
     }
 
@@ -84,7 +98,9 @@ internal static unsafe class VectorSetSaver
         {
             fields.Number((ulong)links.Ids[index] + 1);
             if (links.Distances[index] > links.Distances[longest])
+            {
                 longest = index;
+            }
         }
 
         fields.Number(links.Count == 0 ? 0 : Pair(links.Distances[longest], (uint)longest));

@@ -49,7 +49,10 @@ internal sealed class AofBlockWriter(ReplicationCursor scout)
     private void CutOffInvalid(IAofFile file)
     {
         if (_validLength is { } length)
+        {
             file.Truncate(length);
+        }
+
         _validLength = null;
     }
 

@@ -57,7 +57,10 @@ internal sealed class AofFeed
     {
         _policy = policy;
         if (Stream is not { } stream)
+        {
             return;
+        }
+
         stream.Writer.Policy = policy;
         stream.Writer.Wake();
     }
@@ -67,7 +70,9 @@ internal sealed class AofFeed
     {
         _hasTimestamps = hasTimestamps;
         if (Stream is { } stream)
+        {
             stream.HasTimestamps = hasTimestamps;
+        }
     }
 
     /// <summary>Ends the open stream and begins one in this file. No reply waits for it before <see cref="CommitGate.Use"/>.</summary>
@@ -105,7 +110,10 @@ internal sealed class AofFeed
     public void Cron(long nowMs, bool isFsyncSuspended)
     {
         if (Stream is not { } stream)
+        {
             return;
+        }
+
         stream.Writer.IsFsyncSuspended = isFsyncSuspended;
         AofMonitor.ObserveLatency(stream, _host.Engine, nowMs);
         OnProgress();
@@ -117,7 +125,10 @@ internal sealed class AofFeed
     public void EndTurn(long replicationOffset, bool isComplete)
     {
         if (Stream is not { } stream)
+        {
             return;
+        }
+
         if (_host.GetAofPosition() is { } position)
         {
             stream.AppendPosition(position);
@@ -125,42 +136,59 @@ internal sealed class AofFeed
 
             // Bytes written before appendfsync became "always" may not be fsynced yet.
             if (stream.IsAlways && !_keepsByFsync)
+            {
                 _keptOffsets.Reset();
+            }
+
             _keepsByFsync = stream.IsAlways;
             _keptOffsets.Note(stream.EndOffset, replicationOffset, stream.AnswerableOffset);
             if (_keptOffsets.Reached < replicationOffset)
+            {
                 stream.Writer.Await();
+            }
         }
 
         if (isComplete)
         {
             // Await comes first, so that any progress after the reading of the offset is reported.
             if (_host.AwaitsFsync)
+            {
                 stream.Writer.Await();
+            }
+
             _fsyncedOffsets.Note(stream.EndOffset, replicationOffset, stream.DurableOffset);
         }
 
         // A replica leaves the fsync to the writer, so that it can keep applying the stream meanwhile.
         if (_host.Engine.Replication.IsReplica || !_atRoundEnd.Takes(stream))
+        {
             stream.EndTurn();
+        }
 
         // The writer reports an error only once, and it may have failed since the turn began.
         if (!_commits.IsEmpty && stream.Writer.Error is not null)
+        {
             _commits.ReleaseReady();
+        }
     }
 
     /// <summary>With a quorum, appends the current replication position to the file's stream.</summary>
     public void AppendPosition()
     {
         if (Stream is { } stream && _host.GetAofPosition() is { } position)
+        {
             stream.AppendPosition(position);
+        }
     }
 
     /// <summary>Blocks until the whole stream is fsynced. Returns the error, or null.</summary>
     public string? Flush()
     {
         if (Stream is not { } stream)
+        {
             return null;
+        }
+
         AppendPosition();
         var error = stream.Writer.Flush(stream.EndOffset, FlushTimeMax);
         _commits.ReleaseReady();
@@ -171,22 +199,37 @@ internal sealed class AofFeed
     private void Fsync()
     {
         if (Stream is not { } stream)
+        {
             return;
+        }
+
         if (stream.Writer.TryFsyncHere())
+        {
             OnProgress();
+        }
         else
+        {
             _atRoundEnd.Leave(stream);
+        }
     }
 
     private void OnProgress()
     {
         if (Stream is not { } stream)
+        {
             return;
+        }
+
         if (_monitor.Observe(stream) && stream.HasUnrepairedFsyncFailure)
+        {
             _needsRewrite();
+        }
+
         _commits.ReleaseReady();
         _host.Engine.Events.FsyncProgressed(_context.UnixMs);
         if (_commits.IsEmpty && !_host.AwaitsFsync)
+        {
             stream.Writer.AwaitNothing();
+        }
     }
 }

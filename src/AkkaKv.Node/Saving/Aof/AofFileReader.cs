@@ -22,7 +22,9 @@ internal sealed class AofFileReader
             var last = Read(start, End - start).LastIndexOfAnyExcept((byte)0);
             End = start + last + 1;
             if (last >= 0)
+            {
                 break;
+            }
         }
     }
 
@@ -47,7 +49,10 @@ internal sealed class AofFileReader
     {
         var checksum = default(AofChecksum).With(known[..(int)Math.Min(known.Length, length)]);
         while (checksum.Length < length && Read(offset + checksum.Length, length - checksum.Length) is { IsEmpty: false } piece)
+        {
             checksum = checksum.With(piece);
+        }
+
         return checksum;
     }
 

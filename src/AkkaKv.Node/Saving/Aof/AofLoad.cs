@@ -46,7 +46,10 @@ internal sealed class AofLoad(
         {
             var keys = 0L;
             for (var index = 0; index < store.DatabaseCount; index++)
+            {
                 keys += store[index].Count;
+            }
+
             return keys;
         }
     }
@@ -91,7 +94,10 @@ internal sealed class AofLoad(
             }
 
             if (directory.Manifest.IsEmpty)
+            {
                 return LoadWithoutFiles(cancellation);
+            }
+
             using (var replay = new AofReplay(machine.Clock, store, replaySettings, log) { VerifiesChecksums = settings.Get(Setting.RdbChecksum) })
             {
                 var files = directory.Manifest.Loaded.ToList();
@@ -110,10 +116,15 @@ internal sealed class AofLoad(
                 }
 
                 if (replay.Position is { } position && ReplicationId.TryParse(Encoding.ASCII.GetBytes(position.History), out var id))
+                {
                     History = (id, position.Offset, position.Database);
+                }
+
                 (_functions, Indexes) = (replay.FunctionLibraries, replay.Indexes);
                 if (replay.FailedCount > 0)
+                {
                     log.Warning("{0} commands of the append-only file returned errors and changed nothing", replay.FailedCount);
+                }
             }
 
             path = directory.DirectoryPath;
@@ -150,7 +161,10 @@ internal sealed class AofLoad(
         {
             log.Info("There is no append-only file yet: it begins with the data of the RDB file");
             if (rdb.Load(cancellation) is { } error)
+            {
                 return error;
+            }
+
             (_functions, Indexes) = (rdb.FunctionLibraries, rdb.Indexes);
         }
 
@@ -188,17 +202,32 @@ internal sealed class AofLoad(
 
         // Without this check, an empty or zeroed base would be read as a file without commands.
         if (!isRdb && path.EndsWith(".base.rdb", StringComparison.Ordinal))
+        {
             throw new AofFormatException("the base does not begin like an RDB file");
+        }
+
         var from = isRdb ? LoadRdb(replay, handle, cancellation) : 0;
         var end = replay.Run(handle, from, size, beginsWithBlock, bytes => Interlocked.Add(ref _loadedBytes, bytes), cancellation);
         if (end == size)
+        {
             return;
+        }
+
         if (!isLast)
+        {
             throw new AofFormatException($"the file ends inside a command, or inside a transaction, at offset {end}, and is not the last one: the commands of the next files do not follow it");
+        }
+
         if (IsSameBoot && AofTailCheck.IsZeroed(handle, end))
+        {
             throw new AofFormatException($"zeros have replaced the data from offset {end} on, although the machine has not restarted: acknowledged writes may be missing");
+        }
+
         if (!settings.Get(Setting.AofLoadTruncated))
+        {
             throw new AofFormatException($"the file ends inside a command, a transaction or a checksummed block that begins at offset {end}; with aof-load-truncated = on it is cut off there");
+        }
+
         log.Warning("{0} ends with an interrupted write: {1} bytes from offset {2} on are cut off (aof-load-truncated)", path, size - end, end);
         handle.SetLength(end);
         handle.Sync();
@@ -215,17 +244,25 @@ internal sealed class AofLoad(
             cancellation.ThrowIfCancellationRequested();
             var length = handle.Read(chunk, at);
             if (length == 0)
+            {
                 break;
+            }
+
             var used = reader.Feed(chunk.AsSpan(0, length));
             at += used;
             Interlocked.Add(ref _loadedBytes, used);
             if (used < length || reader.IsFinished)
+            {
                 break;
+            }
         }
 
         reader.Complete();
         if (replay.LoadFunctions(_loader.FunctionLibraries) is { } error)
+        {
             throw new AofFormatException($"a library of functions: {error}");
+        }
+
         replay.LoadIndexes(IndexSet.Of(_loader.Indexes));
         return reader.Position;
     }

@@ -18,7 +18,9 @@ internal sealed class AofMonitor(ILog log)
         var (write, fsync) = stream.Writer.TakeLongest();
         engine.ObserveLatency("aof-write", write, nowMs);
         if (stream.Writer.Policy == FsyncPolicy.Always)
+        {
             engine.ObserveLatency("aof-fsync-always", fsync, nowMs);
+        }
     }
 
     /// <summary>Forgets the last error when a new stream begins.</summary>
@@ -31,9 +33,14 @@ internal sealed class AofMonitor(ILog log)
         if (error != _shownError)
         {
             if (error is not null)
+            {
                 log.Error("Error writing to the AOF file: {0}. Writes of clients are refused until it succeeds again.", error);
+            }
             else
+            {
                 log.Warning("AOF write error looks solved, client writes are accepted again.");
+            }
+
             _shownError = error;
         }
 

@@ -68,7 +68,10 @@ internal sealed class AofOutput
         _blocks.Write(_file, _next, length);
         Volatile.Write(ref _written, _next.Offset);
         if (!keepsUntilFsync)
+        {
             _unsynced.GoTo(_next);
+        }
+
         Remember(ref _writeNanosecondsMax, start);
     }
 
@@ -144,6 +147,8 @@ internal sealed class AofOutput
     {
         var nanoseconds = _clock.Nanoseconds - start;
         if (nanoseconds > Volatile.Read(ref max))
+        {
             Interlocked.Exchange(ref max, nanoseconds);
+        }
     }
 }

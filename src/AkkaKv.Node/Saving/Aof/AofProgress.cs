@@ -13,7 +13,9 @@ internal sealed class AofProgress(IMailbox keyspace, Action look) : IKeyspaceWor
     public void Notify()
     {
         if (Interlocked.Exchange(ref _isPosted, 1) == 0)
+        {
             keyspace.Post(this);
+        }
     }
 
     /// <summary>Clears the pending flag for a new writer.</summary>

@@ -88,17 +88,28 @@ internal sealed class AofReplay : IDisposable
             var done = Consume(session, reader, _buffer.AsSpan(0, length), bufferAt, ref wholeUntil, out var needed, out var isTorn);
             progressed?.Invoke(done);
             if (isTorn)
+            {
                 return End(session, bufferAt + done, wholeUntil);
+            }
+
             if (isEnd)
+            {
                 return EndAtIncomplete(session, file, bufferAt + done, size, wholeUntil);
+            }
+
             _buffer.AsSpan(done, length - done).CopyTo(_buffer);
             (bufferAt, length) = (bufferAt + done, length - done);
 
             // Allocate for a declared length only if the file really has that many bytes left.
             if (needed > size - bufferAt)
+            {
                 return EndAtIncomplete(session, file, bufferAt, size, wholeUntil);
+            }
+
             if (needed > _buffer.Length)
+            {
                 Array.Resize(ref _buffer, checked((int)Math.Max(needed, Math.Min(Array.MaxLength, _buffer.Length * 2L))));
+            }
         }
     }
 
@@ -134,16 +145,25 @@ internal sealed class AofReplay : IDisposable
 
             isTorn = BeginsTornBlock(reader, bytes[position..], (int)length, bufferAt + position);
             if (isTorn)
+            {
                 break;
+            }
+
             Execute(session, start, position, bufferAt, ref wholeUntil);
             if (session.Transaction is null && AofPosition.TryRead(bytes.Slice(position, (int)length), _position, out var place))
+            {
                 (_position, _hasRest) = (place, false);
+            }
+
             start = position += (int)length;
         }
 
         Execute(session, start, position, bufferAt, ref wholeUntil);
         if (session.Transaction is null)
+        {
             wholeUntil = bufferAt + position;
+        }
+
         return position;
     }
 
@@ -151,14 +171,26 @@ internal sealed class AofReplay : IDisposable
     private bool BeginsTornBlock(AofFileReader reader, ReadOnlySpan<byte> bytes, int lineLength, long offset)
     {
         if (!AofChecksum.Begins(bytes))
+        {
             return false;
+        }
+
         reader.NextBlockAt = offset;
         if (!AofChecksum.TryRead(bytes[..lineLength], offset, out var expected))
+        {
             return VerifiesChecksums ? throw At(offset, "a checksum line is damaged, or bytes before it were added or removed,") : false;
+        }
+
         if (expected.Length > reader.End - offset - lineLength)
+        {
             return true;
+        }
+
         if (VerifiesChecksums && reader.Sum(offset + lineLength, expected.Length, bytes[lineLength..]) != expected)
+        {
             return reader.IsTornAt(offset) ? true : throw At(offset, "wrong checksum of the commands");
+        }
+
         reader.NextBlockAt = offset + lineLength + expected.Length;
         return false;
     }
@@ -180,24 +212,41 @@ internal sealed class AofReplay : IDisposable
     private void Execute(ClientSession session, int start, int end, long bufferAt, ref long wholeUntil)
     {
         if (start == end)
+        {
             return;
+        }
+
         _batch.Clear();
         var status = new RequestParser { BulkLengthMax = long.MaxValue }.Parse(_buffer, start, end, _batch, out var consumed);
         if (status != ParseStatus.Ok || consumed != end)
+        {
             throw At(bufferAt + consumed, "it cannot be read");
+        }
+
         var now = NowMs;
         for (var (index, offset) = (0, bufferAt + start); index < _batch.Count; index++)
         {
             var request = _batch[index];
             if (session.Transaction is null)
+            {
                 wholeUntil = offset;
+            }
+
             if (_engine.Table.FindForCall(request) is null && !ReplicatedSearchCommands.IsCommand(request[0]))
+            {
                 throw At(offset, $"unknown command '{Encoding.Latin1.GetString(request[0][..Math.Min(64, request[0].Length)])}'");
+            }
+
             var errors = session.Reply.ErrorCount;
             if (_engine.Execute(session, request, now) != ExecutionResult.Continue)
+            {
                 throw At(offset, $"the command '{Encoding.Latin1.GetString(request[0])}' cannot be replayed");
+            }
+
             if (session.Reply.ErrorCount != errors)
+            {
                 FailedCount++;
+            }
 
             // Neither SELECT nor a transaction that is still open has changed the data.
             _hasRest = _hasRest || (session.Transaction is null && !Ascii.EqualsIgnoreCase(request[0], "SELECT"u8));
@@ -215,7 +264,9 @@ internal sealed class AofReplay : IDisposable
             var rest = new byte[(int)Math.Min(size - at, 64 * ChunkSize)];
             var length = file.Read(rest, at);
             if (!AofCommandScanner.LooksTorn(rest.AsSpan(0, length)))
+            {
                 throw At(at, "a length is damaged: other commands follow where its argument should be");
+            }
         }
 
         return End(session, at, wholeUntil);

@@ -52,7 +52,10 @@ internal sealed class AofRewrite(
         if (context.Engine.Store.TryBeginSnapshot(inParts: true) is not { } snapshot)
         {
             if (!schedule.IsScheduled)
+            {
                 context.Log.Warning("The append-only file cannot be rewritten yet: too many snapshots are being taken at this moment");
+            }
+
             schedule.IsScheduled = true;
             return false;
         }
@@ -87,7 +90,10 @@ internal sealed class AofRewrite(
     public void Cancel()
     {
         if (Running is not { } running)
+        {
             return;
+        }
+
         Running = null;
         running.Cancel();
         context.Log.Info("The rewriting of the append-only file was cancelled");
@@ -96,7 +102,9 @@ internal sealed class AofRewrite(
     private void OnFinished(BackgroundSave save, string? error)
     {
         if (save == Running)
+        {
             End(save, error);
+        }
     }
 
     private void End(BackgroundSave save, string? error)
@@ -122,7 +130,10 @@ internal sealed class AofRewrite(
     {
         switched();
         if (Running != save)
+        {
             return;
+        }
+
         if (error is null)
         {
             save.Start();

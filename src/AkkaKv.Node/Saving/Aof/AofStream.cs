@@ -79,7 +79,9 @@ internal sealed class AofStream
         {
             _isInsideCommand = true;
             if (HasTimestamps && nowMs / 1000 != _annotatedSecond)
+            {
                 Annotate(nowMs / 1000);
+            }
         }
 
         _queue.Append(bytes);
@@ -90,14 +92,19 @@ internal sealed class AofStream
     {
         _isInsideCommand = false;
         if (_notedAt == 0)
+        {
             _writer.Release(_queue.EndOffset);
+        }
     }
 
     /// <summary>Appends the replication position of the data so far. Later commands are not written before the next position, so that the file always ends with one.</summary>
     public void AppendPosition(in AofPosition position)
     {
         if (position == _position && _notedAt == _queue.EndOffset)
+        {
             return;
+        }
+
         Span<byte> line = stackalloc byte[AofPosition.LineLengthMax];
         var isShort = _position is { } before && before.History == position.History && before.Database == position.Database;
         _queue.Append(line[..position.Write(line, isShort)]);
@@ -110,7 +117,10 @@ internal sealed class AofStream
     public void EndTurn()
     {
         if (_wokenAt == _queue.EndOffset || _writer.Written == _queue.EndOffset)
+        {
             return;
+        }
+
         _wokenAt = _queue.EndOffset;
         _writer.Wake();
     }
@@ -127,7 +137,10 @@ internal sealed class AofStream
         string? problem = null;
         _writer.Add(new AofWriterAction.Switch(EndOffset, open, error => problem = error));
         if (last is { } position)
+        {
             AppendPosition(position);
+        }
+
         _writer.Add(new AofWriterAction.Report(EndOffset, () => done(problem)));
     }
 

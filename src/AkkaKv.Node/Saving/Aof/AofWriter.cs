@@ -98,7 +98,10 @@ internal sealed class AofWriter
         set
         {
             if (value == _isFsyncSuspended)
+            {
                 return;
+            }
+
             Volatile.Write(ref _isFsyncSuspended, value);
 
             // A client may be waiting for the fsync of bytes written during the suspension.
@@ -118,27 +121,40 @@ internal sealed class AofWriter
     {
         Interlocked.MemoryBarrier();
         if (Volatile.Read(ref _state) == Idle)
+        {
             _worker.Wake();
+        }
     }
 
     /// <summary>Writes the pending bytes on the appending thread. Leaves them to the worker if they need an fsync at once or the write could take long.</summary>
     public void TryWriteHere()
     {
         if (Policy == FsyncPolicy.Always && !IsFsyncSuspended)
+        {
             return;
+        }
+
         var now = _clock.MonotonicMs;
         if (now < _spareUntilMs || _background.IsRunning || Error is not null || !_work.TryEnter())
+        {
             return;
+        }
+
         var isFirst = false;
         try
         {
             var waiting = CountReleased();
             if (waiting is 0 or > HereBytesMax || !IsFileFree)
+            {
                 return;
+            }
+
             isFirst = !_output.HasUnsynced;
             Try(AofStep.Write, waiting);
             if (_clock.MonotonicMs - now >= SlowWriteMs)
+            {
                 _spareUntilMs = now + SpareMs;
+            }
         }
         finally
         {
@@ -147,7 +163,9 @@ internal sealed class AofWriter
 
         // The worker sleeps while there is nothing to fsync, so wake it for the first unsynced bytes.
         if (isFirst)
+        {
             _worker.Wake();
+        }
     }
 
     /// <summary>With <c>always</c> and a fast disk, writes and fsyncs the pending bytes on the appending thread. Returns false if that is left to the worker.</summary>
@@ -156,24 +174,42 @@ internal sealed class AofWriter
     {
         var now = _clock.MonotonicMs;
         if (Policy != FsyncPolicy.Always || IsFsyncSuspended || now < _spareUntilMs || Error is not null || !_work.TryEnter())
+        {
             return false;
+        }
+
         try
         {
             var waiting = CountReleased();
             if (waiting > HereBytesMax || !IsFileFree)
+            {
                 return false;
+            }
+
             (_pacing.Policy, _pacing.IsFsyncSuspended) = (FsyncPolicy.Always, false);
 
             // The caller checks the progress itself. It needs notices again only if this fails.
             var isAwaited = Interlocked.Exchange(ref _isAwaited, 0);
             if (waiting > 0)
+            {
                 Try(AofStep.Write, waiting);
+            }
+
             if (Error is null && _output.HasUnsynced)
+            {
                 Try(AofStep.Fsync, 0);
+            }
+
             if (_clock.MonotonicMs - now >= SlowFsyncMs)
+            {
                 _spareUntilMs = now + SpareMs;
+            }
+
             if (Error is null)
+            {
                 return true;
+            }
+
             Volatile.Write(ref _isAwaited, isAwaited);
             return false;
         }
@@ -187,7 +223,9 @@ internal sealed class AofWriter
     public void Await()
     {
         if (Interlocked.Exchange(ref _isAwaited, 1) == 0 && Volatile.Read(ref _state) == Gathering)
+        {
             _worker.Wake();
+        }
     }
 
     /// <summary>Ends <see cref="Await"/>, because no reply or confirmation waits for the file any more.</summary>
@@ -207,7 +245,10 @@ internal sealed class AofWriter
         Interlocked.Exchange(ref _urgentUntil, offset);
         _worker.Wake();
         if (!_workers.WaitUntil(() => Fsynced >= offset || Volatile.Read(ref _failures) != failures, timeMax))
+        {
             return $"the disk takes longer than {timeMax.TotalSeconds:0} seconds";
+        }
+
         return Fsynced >= offset ? null : Error ?? "the disk failed";
     }
 
@@ -253,7 +294,10 @@ internal sealed class AofWriter
         Interlocked.Exchange(ref _state, waiting > 0 ? Gathering : Idle);
         var hasNews = waiting > 0 ? !_pacing.IsAwaited && Volatile.Read(ref _isAwaited) == 1 : awaitsBytes && CountReleased() > 0;
         if (hasNews)
+        {
             return WorkerNextStep.Now;
+        }
+
         _workerHasFile = false;
         return waitMs < 0 ? WorkerNextStep.WhenWoken : new WorkerNextStep((int)Math.Max(1, waitMs));
     }
@@ -269,14 +313,20 @@ internal sealed class AofWriter
         }
 
         if (next != _output.File)
+        {
             _output.SwitchTo(next);
+        }
+
         return WorkerNextStep.Now;
     }
 
     private void EndBackgroundFsync()
     {
         if (!_background.TryTake(out var fsync))
+        {
             return;
+        }
+
         _output.Apply(fsync);
         if (fsync.Failure is { } failure)
         {
@@ -330,6 +380,8 @@ internal sealed class AofWriter
     {
         Interlocked.MemoryBarrier();
         if (isNews || (isProgress && Volatile.Read(ref _isAwaited) == 1))
+        {
             _changed();
+        }
     }
 }

@@ -12,7 +12,9 @@ internal sealed class AofWriterActionQueue
         get
         {
             lock (_gate)
+            {
                 return _orders.TryPeek(out var order) ? order : null;
+            }
         }
     }
 
@@ -20,13 +22,17 @@ internal sealed class AofWriterActionQueue
     public void Add(AofWriterAction order)
     {
         lock (_gate)
+        {
             _orders.Enqueue(order);
+        }
     }
 
     /// <summary>Removes <see cref="First"/>.</summary>
     public void RemoveFirst()
     {
         lock (_gate)
+        {
             _orders.Dequeue();
+        }
     }
 }

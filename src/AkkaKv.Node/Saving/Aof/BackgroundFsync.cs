@@ -60,7 +60,10 @@ internal sealed class BackgroundFsync(IWorkers workers, Action ended)
     {
         var state = Volatile.Read(ref _state);
         if (state != Running)
+        {
             return state == Stopped ? WorkerNextStep.Never : WorkerNextStep.WhenWoken;
+        }
+
         try
         {
             _file!.Fsync();

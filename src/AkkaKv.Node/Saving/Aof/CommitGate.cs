@@ -58,7 +58,10 @@ internal sealed class CommitGate(IClock clock, IReplyQuorum? quorum)
         var waitsForOthers = isAboutData && Quorum is { HoldsReplies: true };
         var checkpoint = isAboutData ? Checkpoints.Newest : 0;
         if (!waitsForFile && !waitsForOthers && checkpoint == 0)
+        {
             return false;
+        }
+
         (waitsForOthers ? _held : _heldForFile).Enqueue(new HeldReply(
             connection,
             waitsForFile ? Stream!.EndOffset : 0,
@@ -83,16 +86,23 @@ internal sealed class CommitGate(IClock clock, IReplyQuorum? quorum)
     public void EndCheckpoints()
     {
         if (Checkpoints.EndAll())
+        {
             ReleaseReady();
+        }
     }
 
     /// <summary>Releases or fails the held replies that are due. Call it when the file or the quorum has made progress, the file has failed, or time has passed.</summary>
     public void ReleaseReady()
     {
         if (_heldForFile.Count > 0)
+        {
             Release(_heldForFile, elsewhere: long.MaxValue);
+        }
+
         if (_held.Count > 0)
+        {
             Release(_held, Quorum?.AnswerableOffset ?? long.MaxValue);
+        }
     }
 
     /// <summary>This node is no longer the master: replies that still wait for a majority fail with an unknown outcome.</summary>
@@ -114,7 +124,9 @@ internal sealed class CommitGate(IClock clock, IReplyQuorum? quorum)
     private static void StopWaitingForFile(Queue<HeldReply> queue)
     {
         for (var count = queue.Count; count > 0; count--)
+        {
             queue.Enqueue(queue.Dequeue() with { InFile = 0 });
+        }
     }
 
     private void Release(Queue<HeldReply> queue, long elsewhere)
@@ -124,7 +136,10 @@ internal sealed class CommitGate(IClock clock, IReplyQuorum? quorum)
         while (queue.TryPeek(out var held))
         {
             if (Checkpoints.LastsUpTo(held.Checkpoint))
+            {
                 return;
+            }
+
             if (held.IsInDoubt)
             {
                 held.Connection.FailHeldUnknown(endsAnyway: true);
@@ -132,7 +147,9 @@ internal sealed class CommitGate(IClock clock, IReplyQuorum? quorum)
             else if (held.InFile > inFile)
             {
                 if (error is null)
+                {
                     return;
+                }
 
                 // The writes behind these replies were executed, but are not in the file.
                 held.Connection.FailHeld($"MISCONF The command was executed, but the AOF file does not have it yet: {error}");
@@ -140,7 +157,10 @@ internal sealed class CommitGate(IClock clock, IReplyQuorum? quorum)
             else if (held.Elsewhere > elsewhere)
             {
                 if (Now < held.Until)
+                {
                     return;
+                }
+
                 held.Connection.FailHeldUnknown(endsAnyway: false);
             }
 
@@ -152,10 +172,15 @@ internal sealed class CommitGate(IClock clock, IReplyQuorum? quorum)
     private bool WaitsForFile(bool isAfterWrite)
     {
         if (Stream is not { } stream || !stream.HoldsReplies(isAfterWrite))
+        {
             return false;
+        }
+
         stream.Writer.TryWriteHere();
         if (!stream.HoldsReplies(isAfterWrite))
+        {
             return false;
+        }
 
         // The writer reports progress only after Await, so check once more for progress made before that.
         stream.Writer.Await();

@@ -20,7 +20,10 @@ internal sealed class FsyncAtRoundEnd(INetwork network, IMailbox keyspace, Actio
     public bool Takes(AofStream stream)
     {
         if (_isComing || stream is not { IsAlways: true, WaitingBytes: > 0 } || stream.EndOffset == _leftAt)
+        {
             return _isComing;
+        }
+
         _isComing = network.TryAtEndOfRound(_post ??= () => keyspace.Post(this));
         return _isComing;
     }

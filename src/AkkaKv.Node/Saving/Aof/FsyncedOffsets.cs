@@ -24,12 +24,19 @@ internal sealed class FsyncedOffsets
         }
 
         if (_last.File <= fsynced && _pairs.Count == 0)
+        {
             Reached = Math.Max(Reached, _last.Replication);
+        }
+
         _last = (file, replication);
         if (file <= fsynced)
+        {
             Reached = replication;
+        }
         else if (_pairs.Count < PairsMax)
+        {
             _pairs.Enqueue(_last);
+        }
     }
 
     /// <summary>Another file begins.</summary>

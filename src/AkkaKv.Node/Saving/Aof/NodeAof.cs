@@ -75,7 +75,10 @@ internal sealed class NodeAof
     public SaveResult Rewrite()
     {
         if (_rewrite.IsRunning)
+        {
             return SaveResult.Failed("ERR Background append only file rewriting already in progress");
+        }
+
         if (IsSaving || _context.Engine.Propagation.IsInGroup)
         {
             _schedule.IsScheduled = true;
@@ -83,7 +86,10 @@ internal sealed class NodeAof
         }
 
         if (!BeginRewrite())
+        {
             return SaveResult.Failed("ERR Can't execute an AOF background rewriting. Please check the server logs for more information.");
+        }
+
         return _rewrite.IsRunning ? SaveResult.Done : SaveResult.Scheduled;
     }
 
@@ -102,13 +108,18 @@ internal sealed class NodeAof
     public void DataReplaced()
     {
         if (_state == AofState.Off)
+        {
             return;
+        }
+
         _rewrite.Cancel();
         _feed.Close();
         _state = AofState.AwaitsBase;
         _schedule.IsScheduled = true;
         if (!IsSaving)
+        {
             BeginRewrite();
+        }
     }
 
     /// <summary>To be called several times a second: rewrites when it is time to, and looks after the writer.</summary>
@@ -118,7 +129,10 @@ internal sealed class NodeAof
         if (!_rewrite.IsRunning && !IsSaving && _schedule.IsDue(MonotonicMs, _state == AofState.On ? CurrentSize : 0, _baseSize))
         {
             if (!_schedule.IsScheduled)
+            {
                 _log.Info("Starting automatic rewriting of AOF on {0}% growth", (CurrentSize - Math.Max(1, _baseSize)) * 100 / Math.Max(1, _baseSize));
+            }
+
             BeginRewrite();
         }
     }
@@ -144,12 +158,21 @@ internal sealed class NodeAof
     {
         // This error may abort the shutdown, so the rewrite of the base must not be cancelled.
         if (_state == AofState.AwaitsBase)
+        {
             return "the append-only file is not written yet";
+        }
+
         if (Stream is { HasUnrepairedFsyncFailure: true })
+        {
             return "an fsync of the append-only file has failed, and the file is not rewritten yet";
+        }
+
         _rewrite.Cancel();
         if (Stream is not null)
+        {
             _log.Info("Calling fsync() on the AOF file.");
+        }
+
         return Flush();
     }
 
@@ -194,7 +217,9 @@ internal sealed class NodeAof
     private string? TurnOn()
     {
         if (_state != AofState.Off)
+        {
             return null;
+        }
 
         // A running rewrite without an increment would otherwise replace the base that begins here.
         _rewrite.Cancel();
@@ -207,7 +232,10 @@ internal sealed class NodeAof
         }
 
         if (BeginRewrite())
+        {
             return null;
+        }
+
         _state = AofState.Off;
         _schedule.IsScheduled = false;
         return "Unable to turn on AOF. Check server logs.";
@@ -216,11 +244,17 @@ internal sealed class NodeAof
     private string? TurnOff()
     {
         if (_state == AofState.Off)
+        {
             return null;
+        }
+
         _rewrite.Cancel();
         _schedule.IsScheduled = false;
         if (_state == AofState.On && Flush() is { } error)
+        {
             _log.Warning("The append-only file ends without the last commands: {0}", error);
+        }
+
         _feed.Close();
         _directory.DropFresh();
         _state = AofState.Off;
@@ -240,7 +274,9 @@ internal sealed class NodeAof
         try
         {
             if (kind == RewriteKind.Fresh)
+            {
                 fresh = _directory.BeginFresh();
+            }
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -251,7 +287,10 @@ internal sealed class NodeAof
 
         // The old increment must also end with a replication position.
         if (kind == RewriteKind.Continued)
+        {
             _feed.AppendPosition();
+        }
+
         if (!_rewrite.TryBegin(kind, Stream))
         {
             fresh?.Dispose();
@@ -260,7 +299,9 @@ internal sealed class NodeAof
         }
 
         if (fresh is not null)
+        {
             Open(fresh);
+        }
 
         // The new increment begins with no database selected.
         _context.Engine.Propagation.ForgetSelectedDatabase();
@@ -271,7 +312,9 @@ internal sealed class NodeAof
     {
         _feed.Open(file);
         if (_state == AofState.On)
+        {
             Commits.Use(Stream);
+        }
     }
 
     private void OnRewriteFinished(RewriteKind kind, bool succeeded)
@@ -284,7 +327,10 @@ internal sealed class NodeAof
         }
 
         if (succeeded && kind == RewriteKind.Continued)
+        {
             Stream?.Rewritten();
+        }
+
         if (!succeeded && kind == RewriteKind.Fresh)
         {
             // An increment without its base is useless. The next attempt begins a new one.
@@ -295,13 +341,18 @@ internal sealed class NodeAof
 
         _otherFilesSize = _state == AofState.Off ? 0 : _directory.SizeWithoutLast();
         if (succeeded)
+        {
             _baseSize = CurrentSize;
+        }
     }
 
     private void ScheduleRepair()
     {
         if (_schedule.IsScheduled || _rewrite.IsRunning)
+        {
             return;
+        }
+
         _schedule.IsScheduled = true;
         _log.Warning("An fsync of already acknowledged writes in the AOF file has failed, so the file is rewritten. Check the disk");
     }

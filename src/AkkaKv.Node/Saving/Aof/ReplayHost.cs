@@ -78,7 +78,9 @@ internal sealed class ReplayHost(IClock clock, ILog? log = null) : IServerContro
     public void Log(int level, string message)
     {
         if (level >= WarningLevel)
+        {
             log?.Warning("{0}", message);
+        }
     }
 
     /// <inheritdoc/>

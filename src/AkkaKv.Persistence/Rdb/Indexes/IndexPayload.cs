@@ -11,7 +11,10 @@ public static class IndexPayload
     {
         var output = new ArrayBufferWriter<byte>();
         foreach (var request in requests)
+        {
             RequestWriter.Write(output, new OwnedArguments(request).View);
+        }
+
         return output.WrittenSpan.ToArray();
     }
 
@@ -20,16 +23,25 @@ public static class IndexPayload
     {
         var batch = new RequestBatch();
         if (new RequestParser().Parse(payload.ToArray(), 0, payload.Length, batch, out var consumed) == ParseStatus.Error || consumed != payload.Length)
+        {
             return null;
+        }
+
         var requests = new List<byte[][]>();
         for (var index = 0; index < batch.Count; index++)
         {
             var request = batch[index];
             if (request.Count < 2)
+            {
                 return null;
+            }
+
             var words = new byte[request.Count][];
             for (var word = 0; word < words.Length; word++)
+            {
                 words[word] = request[word].ToArray();
+            }
+
             requests.Add(words);
         }
 

@@ -55,7 +55,10 @@ internal static class RedisFieldReader
     {
         var name = fields.TakeText();
         if (fields.Version >= PathVersion && fields.TakeNumber() == 1)
+        {
             words.Add(fields.TakeText()).Add("AS");
+        }
+
         words.Add(name);
         var (kind, options) = ((Kind)fields.TakeNumber(), fields.TakeNumber());
 
@@ -81,7 +84,10 @@ internal static class RedisFieldReader
             case Kind.Tag:
                 words.Add("TAG").AddIf((fields.TakeNumber() & CaseSensitive) != 0, "CASESENSITIVE");
                 if (fields.TakeString() is [not 0] separator)
+                {
                     words.Add("SEPARATOR").Add(separator.ToArray());
+                }
+
                 break;
             case Kind.Numeric or Kind.Geo:
                 words.Add(kind == Kind.Geo ? "GEO" : "NUMERIC");
@@ -126,7 +132,10 @@ internal static class RedisFieldReader
                 Skip(fields, version < EpsilonVersion ? 1 : 0);
                 attributes.Add("M").Add(fields.TakeNumber()).Add("EF_CONSTRUCTION").Add(fields.TakeNumber()).Add("EF_RUNTIME").Add(fields.TakeNumber());
                 if (version >= EpsilonVersion && fields.TakeDouble() is > 0 and var epsilon)
+                {
                     attributes.Add("EPSILON").Add(epsilon);
+                }
+
                 Skip(fields, version >= RerankVersion ? 1 : 0);
                 words.Add("HNSW");
                 break;
@@ -149,6 +158,8 @@ internal static class RedisFieldReader
     private static void Skip(ModuleFields fields, int numbers)
     {
         for (; numbers > 0; numbers--)
+        {
             fields.TakeNumber();
+        }
     }
 }

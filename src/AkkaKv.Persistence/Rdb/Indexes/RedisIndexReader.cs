@@ -36,11 +36,16 @@ internal sealed class RedisIndexReader(ModuleFields fields)
     {
         _name = fields.TakeText();
         if (fields.Version < OldestVersion)
+        {
             throw new InvalidDataException("the encoding is too old");
+        }
+
         var flags = fields.TakeNumber();
         var schema = new RequestArgumentList();
         for (var left = fields.TakeNumber(); left > 0; left--)
+        {
             RedisFieldReader.Read(fields, schema);
+        }
 
         var create = new RequestArgumentList().Add("FT.CREATE").Add(_name);
         var isEnglish = ReadRule(create);
@@ -49,12 +54,21 @@ internal sealed class RedisIndexReader(ModuleFields fields)
 
         // Unlike all other strings, these are saved without a zero at the end.
         if ((flags & HasStopWords) != 0)
+        {
             create.Add("STOPWORDS").AddCounted(TakeList(() => fields.TakeString().ToArray()));
+        }
+
         if ((flags & HasSynonyms) != 0 && SkipSynonyms())
+        {
             Losses.Add($"The synonyms of the search index {QuotedName} are left out, because they are not served");
+        }
+
         var timeoutMs = fields.TakeNumber();
         if ((flags & IsTemporary) != 0)
+        {
             create.Add("TEMPORARY").Add(timeoutMs / 1000);
+        }
+
         var aliases = TakeList(fields.TakeText);
 
         // The numbers of the other languages differ between versions.
@@ -73,12 +87,17 @@ internal sealed class RedisIndexReader(ModuleFields fields)
     {
         create.Add("ON").Add(fields.TakeText());
         if (TakeList(fields.TakeText) is { Count: > 0 } prefixes)
+        {
             create.Add("PREFIX").AddCounted(prefixes);
+        }
+
         foreach (var option in (string[])["FILTER", "LANGUAGE_FIELD", "SCORE_FIELD", "PAYLOAD_FIELD"])
         {
             // Older versions save default names such as __score for the three fields when the user has set none.
             if (fields.TakeNumber() != 0 && fields.TakeText() is var text && !IsDefaultField(text))
+            {
                 create.Add(option).Add(text);
+            }
         }
 
         create.Add("SCORE").Add(fields.TakeDouble());
@@ -86,7 +105,10 @@ internal sealed class RedisIndexReader(ModuleFields fields)
 
         // INDEXALL only makes the query * faster.
         if (fields.Version >= IndexAllVersion)
+        {
             fields.TakeNumber();
+        }
+
         return language == 0;
     }
 
@@ -109,7 +131,10 @@ internal sealed class RedisIndexReader(ModuleFields fields)
     {
         var items = new List<byte[]>();
         for (var left = fields.TakeNumber(); left > 0; left--)
+        {
             items.Add(take());
+        }
+
         return items;
     }
 }

@@ -37,7 +37,10 @@ public sealed class SavedIndexes
     {
         fields = type is IndexesType or DictionariesType ? new ModuleFields(version) : null;
         if (type == ValkeyType)
+        {
             _losses.Add($"The search indexes of Valkey ({ValkeyType}) are left out, if there are any. Create them again with FT.CREATE");
+        }
+
         return fields is not null || type == ValkeyType;
     }
 
@@ -48,9 +51,13 @@ public sealed class SavedIndexes
             // Some versions save the type with nothing in it.
             var count = fields.IsEmpty ? 0 : fields.TakeNumber();
             if (count > 0 && type == DictionariesType)
+            {
                 _losses.Add($"The spelling dictionaries of FT.DICTADD ({count} in all) are left out, because they are not served");
+            }
             else if (count > 0)
+            {
                 ReadIndexes(fields, count);
+            }
         }
         catch (InvalidDataException)
         {
@@ -61,7 +68,9 @@ public sealed class SavedIndexes
     internal void SkipSuggestions(ReadOnlySpan<byte> key)
     {
         if (++_suggestionKeys <= NamedKeysMax)
+        {
             _losses.Add($"The key {IncompatibleKey.Quote(key)} is left out, because the suggestions of FT.SUGADD are not served");
+        }
     }
 
     private void ReadIndexes(ModuleFields fields, ulong count)

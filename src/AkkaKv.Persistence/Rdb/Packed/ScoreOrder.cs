@@ -21,7 +21,9 @@ internal static class ScoreOrder
             {
                 var previous = Listpack.Get(pack, previousAt).AsBytes(previousScratch);
                 if (score < previousScore || Listpack.Get(pack, memberAt).AsBytes(scratch).SequenceCompareTo(previous) <= 0)
+                {
                     return false;
+                }
             }
 
             (previousAt, previousScore) = (memberAt, score);

@@ -25,7 +25,10 @@ internal static class ScoreText
     public static bool TryRead(Element element, out double score)
     {
         if (!element.IsInteger)
+        {
             return TryParse(element.Text, out score);
+        }
+
         score = element.Integer;
         return true;
     }

@@ -33,16 +33,26 @@ internal ref struct StreamNode
     {
         if (!TryNumber(out var live) || !TryNumber(out var deleted) || !TryNumber(out var masterFields) || !TrySkip(masterFields)
             || !TryNumber(out var terminator) || terminator != 0 || live < 0 || deleted < 0)
+        {
             return -1;
+        }
+
         var (liveSeen, deletedSeen) = (0L, 0L);
         while (_at >= 0)
         {
             if (!TryEntry(masterFields, master, out var id, out var isDeleted) || (last is { } before && id.CompareTo(before) <= 0))
+            {
                 return -1;
+            }
+
             if (isDeleted)
+            {
                 deletedSeen++;
+            }
             else
+            {
                 (last, liveSeen) = (id, liveSeen + 1);
+            }
         }
 
         return live == liveSeen && deleted == deletedSeen ? (int)live : -1;
@@ -53,7 +63,10 @@ internal ref struct StreamNode
         id = default;
         isDeleted = false;
         if (!TryNumber(out var flags) || !TryNumber(out var ms) || !TryNumber(out var sequence))
+        {
             return false;
+        }
+
         isDeleted = (flags & DeletedFlag) != 0;
 
         // The halves of an id are unsigned, and their differences wrap around, as they did when they were computed.
@@ -62,7 +75,10 @@ internal ref struct StreamNode
         if ((flags & SameFieldsFlag) == 0)
         {
             if (!TryNumber(out fields) || fields is < 0 or > int.MaxValue)
+            {
                 return false;
+            }
+
             fields *= 2;
             parts = fields + 4;
         }
@@ -74,7 +90,10 @@ internal ref struct StreamNode
     {
         number = 0;
         if (_at < 0)
+        {
             return false;
+        }
+
         var element = Listpack.Get(_listpack, _at);
         _at = Listpack.Next(_listpack, _at);
         return element.TryGetInteger(out number);
@@ -83,11 +102,17 @@ internal ref struct StreamNode
     private bool TrySkip(long count)
     {
         if (count < 0)
+        {
             return false;
+        }
+
         for (; count > 0; count--)
         {
             if (_at < 0)
+            {
                 return false;
+            }
+
             _at = Listpack.Next(_listpack, _at);
         }
 

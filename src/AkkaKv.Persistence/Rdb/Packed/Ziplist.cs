@@ -27,7 +27,10 @@ internal static class Ziplist
     public static int Check(ReadOnlySpan<byte> bytes)
     {
         if (bytes.Length < HeadSize + 1 || BinaryPrimitives.ReadUInt32LittleEndian(bytes) != (uint)bytes.Length || bytes[^1] != End)
+        {
             return -1;
+        }
+
         var last = BinaryPrimitives.ReadUInt32LittleEndian(bytes[4..]);
         var count = 0;
         var at = HeadSize;
@@ -36,7 +39,10 @@ internal static class Ziplist
         while (at < bytes.Length - 1)
         {
             if (!TryCheckEntry(bytes[at..^1], previous, out var length))
+            {
                 return -1;
+            }
+
             lastSeen = at;
             previous = length;
             at += length;
@@ -56,7 +62,10 @@ internal static class Ziplist
         var (head, length) = Shape(entry);
         at += PreviousSize(ziplist[at]) + head + length;
         if (entry[0] < 0b1100_0000)
+        {
             return entry.Slice(head, length);
+        }
+
         Utf8Formatter.TryFormat(Integer(entry), scratch, out var written);
         return scratch[..written];
     }
@@ -69,10 +78,16 @@ internal static class Ziplist
         length = 0;
         var skip = PreviousSize(rest[0]);
         if (rest[0] == End || rest.Length <= skip)
+        {
             return false;
+        }
+
         var declared = skip == 1 ? rest[0] : BinaryPrimitives.ReadUInt32LittleEndian(rest[1..]);
         if (declared != (uint)previous || !IsWhole(rest[skip..], out var size))
+        {
             return false;
+        }
+
         length = skip + size;
         return true;
     }
@@ -89,10 +104,16 @@ internal static class Ziplist
             _ => 0,
         };
         if (headSize == 0 || entry.Length < headSize)
+        {
             return false;
+        }
+
         var (head, length) = Shape(entry);
         if (length < 0 || length > entry.Length - head)
+        {
             return false;
+        }
+
         size = head + length;
         return true;
     }

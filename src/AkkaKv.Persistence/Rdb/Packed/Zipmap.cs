@@ -22,13 +22,19 @@ internal static class Zipmap
     public static int Check(ReadOnlySpan<byte> bytes)
     {
         if (bytes.Length < 2 || bytes[^1] != End)
+        {
             return -1;
+        }
+
         var count = 0;
         var at = HeadSize;
         while (at < bytes.Length - 1)
         {
             if (!TrySkip(bytes, ref at, isValue: false) || !TrySkip(bytes, ref at, isValue: true))
+            {
                 return -1;
+            }
+
             count++;
         }
 
@@ -52,13 +58,22 @@ internal static class Zipmap
         // The last byte is the end mark, and no part of a pair.
         var rest = bytes[at..^1];
         if (rest.IsEmpty || rest[0] == End || (rest[0] == LongLength && rest.Length < 5))
+        {
             return false;
+        }
+
         long length = Length(rest, out var size);
         length += size;
         if (isValue)
+        {
             length += 1 + (size < rest.Length ? rest[size] : 0);
+        }
+
         if (length > rest.Length)
+        {
             return false;
+        }
+
         at += (int)length;
         return true;
     }

@@ -25,7 +25,10 @@ internal sealed unsafe class BranchMap
     public static BranchMap? Attach()
     {
         if (!Array.Exists(typeof(RequestParser).Assembly.GetReferencedAssemblies(), name => name.Name == "SharpFuzz.Common"))
+        {
             return null;
+        }
+
         var map = new BranchMap();
         SharpFuzz.Common.Trace.SharedMem = map._taken;
         return map;
@@ -42,9 +45,14 @@ internal sealed unsafe class BranchMap
         for (var word = 0; word < words.Length; word++)
         {
             if (words[word] == 0)
+            {
                 continue;
+            }
+
             for (var index = word * sizeof(ulong); index < (word + 1) * sizeof(ulong); index++)
+            {
                 isNew |= _taken[index] != 0 && Note(index, (byte)(1 << BitOperations.Log2(_taken[index])));
+            }
         }
         return isNew;
     }
@@ -52,9 +60,15 @@ internal sealed unsafe class BranchMap
     private bool Note(int branch, byte times)
     {
         if ((_seen[branch] & times) != 0)
+        {
             return false;
+        }
+
         if (_seen[branch] == 0)
+        {
             Count++;
+        }
+
         _seen[branch] |= times;
         return true;
     }

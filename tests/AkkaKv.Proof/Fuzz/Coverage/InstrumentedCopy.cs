@@ -19,7 +19,10 @@ internal sealed class InstrumentedCopy : IDisposable
             File.Copy(file, copy);
         }
         foreach (var name in Instrumented)
+        {
             Fuzzer.Instrument(Path.Combine(_directory.FullName, $"{name}.dll"), _ => true, Options.Value);
+        }
+
         Fuzzer.Instrument(Path.Combine(_directory.FullName, "AkkaKv.Keyspace.dll"), type => type.Contains("AkkaKv.Keyspace.Values.", StringComparison.Ordinal), Options.Value);
     }
 

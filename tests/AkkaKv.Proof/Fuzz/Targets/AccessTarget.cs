@@ -34,17 +34,28 @@ internal sealed class AccessTarget : IFuzzTarget
         AclUser user = new("someone", CommandTable.Default);
         string[] words = rules.Split(' ', StringSplitOptions.RemoveEmptyEntries);
         if (UserRules.ApplyAll(user, words, out _) is not null)
+        {
             return;
+        }
+
         // A pattern that ends with a parenthesis cannot be written in a selector, because it would close the selector. Redis has the same limit.
         if (user.Selectors.SelectMany(selector => selector.Keys.Select(keys => keys.Pattern).Concat(selector.Channels)).Any(pattern => pattern is [.., (byte)')']))
+        {
             return;
+        }
+
         string described = UserRules.Describe(user);
         AclUser again = new("someone", CommandTable.Default);
         if (UserRules.ApplyAll(again, described.Split(' ', StringSplitOptions.RemoveEmptyEntries), out string invalid) is { } error)
+        {
             throw new FuzzFindingException($"described as '{described}', of which '{invalid}' is refused: {error}");
+        }
+
         string second = UserRules.Describe(again);
         if (second != described)
+        {
             throw new FuzzFindingException($"described as '{described}', which makes '{second}'");
+        }
     }
 
     /// <inheritdoc/>

@@ -76,17 +76,28 @@ internal sealed class AggregateTarget : IFuzzTarget
         AggregateRequest Parse() => AggregateRequest.Parse(arguments, _index.Definition, 2, new CursorTable(randomSeed: 0), "default");
 
         if (ReplyOf(scope => Parse().Answer(_index, scope)) is not { } whole)
+        {
             return;
+        }
+
         var part = new ArrayBufferWriter<byte>();
         byte[]? merged = ReplyOf(scope => Parse().AnswerPart(_index, scope, part).Concat(Lazily(() => Parse().Merge([part.WrittenMemory], scope))));
         if (merged is null || !merged.SequenceEqual(whole))
+        {
             throw new FuzzFindingException("the merged part differs from the answer");
+        }
 
         if (part.WrittenCount <= 2 * RecordWriter.HeaderBytes)
+        {
             return;
+        }
+
         byte[] records = part.WrittenSpan[RecordWriter.HeaderBytes..^RecordWriter.HeaderBytes].ToArray();
         for (int i = end + 1, position = 0; i + 1 < input.Length; i += 2)
+        {
             records[position = (position + input[i]) % records.Length] = input[i + 1];
+        }
+
         var changed = new ArrayBufferWriter<byte>();
         var writer = new RecordWriter(changed, PipelineRun.ShapeOf(Parse().Pipeline), new StepMeter());
         writer.Record.Append(records);

@@ -30,10 +30,16 @@ internal sealed class AofTarget : IFuzzTarget
     public byte[] Generate(Random random)
     {
         if (random.Next(8) == 0)
+        {
             return Encoding.Latin1.GetBytes($"file appendonly.aof.{random.Next(5)}.base.rdb seq {random.Next(5)} type b\nfile appendonly.aof.{random.Next(5)}.incr.aof seq {random.Next(5)} type i\n");
+        }
+
         var text = new StringBuilder();
         for (int commands = random.Next(1, 12); commands > 0; commands--)
+        {
             Append(text, Command(random));
+        }
+
         return Encoding.Latin1.GetBytes(text.ToString());
     }
 
@@ -42,10 +48,15 @@ internal sealed class AofTarget : IFuzzTarget
     {
         CheckManifest(input);
         if (Replay(input) is not { } whole)
+        {
             return;
+        }
+
         var cut = Replay(input.AsSpan(0, (int)whole.End));
         if (cut != whole)
+        {
             throw new FuzzFindingException($"{whole} of {input.Length} bytes, and cut off there {cut?.ToString() ?? "refused"}");
+        }
     }
 
     /// <inheritdoc/>
@@ -74,7 +85,9 @@ internal sealed class AofTarget : IFuzzTarget
     {
         text.Append(CultureInfo.InvariantCulture, $"*{command.Length}\r\n");
         foreach (string argument in command)
+        {
             text.Append(CultureInfo.InvariantCulture, $"${argument.Length}\r\n{argument}\r\n");
+        }
     }
 
     private static void CheckManifest(byte[] input)
@@ -83,7 +96,9 @@ internal sealed class AofTarget : IFuzzTarget
         {
             string text = AofManifest.Parse(input).ToText();
             if (text.Length > 0 && AofManifest.Parse(Encoding.UTF8.GetBytes(text)).ToText() != text)
+            {
                 throw new FuzzFindingException($"written and read again the manifest is another one:\n{text}");
+            }
         }
         catch (AofFormatException)
         {

@@ -44,11 +44,15 @@ internal sealed class ArchiveTarget : IFuzzTarget
         {
             StoredFile[] files = [chain.Base, .. chain.Log.Items.Select(segment => segment.File), .. chain.Log.Pages.Select(page => page.File)];
             if (files.Any(file => $"{ArchiveNames.FolderOf(chain.Id)}/{file.Name}".Split('/', '\\') is not [not ("" or ".."), "chains", not "..", not ".."]))
+            {
                 throw new FuzzFindingException($"a file of {chain.Id} lies outside of its folder");
+            }
         }
         byte[] written = ManifestJson.Write(manifest);
         if (!written.AsSpan().SequenceEqual(ManifestJson.Write(Read(written))))
+        {
             throw new FuzzFindingException("the manifest changes when it is written and read");
+        }
     }
 
     /// <inheritdoc/>

@@ -36,11 +36,17 @@ internal sealed class DumpTarget : IFuzzTarget
         DumpPayload.IsIntact(input);
         // RESTORE asks for an intact payload first; the checksum is not what protects here.
         if (input.Length < 10)
+        {
             return;
+        }
+
         if (!DumpPayload.TryLoad(input, _store[0], "key"u8))
         {
             if (_store[0].Count != 0)
+            {
                 throw new FuzzFindingException("refused, and a key is left");
+            }
+
             return;
         }
         Entry entry = _store[0].Find("key"u8);
@@ -48,15 +54,26 @@ internal sealed class DumpTarget : IFuzzTarget
         byte[] again = DumpPayload.Create(entry, compress: true).ToArray();
         _store[0].Remove("key"u8);
         if (!DumpPayload.IsIntact(again) || !DumpPayload.TryLoad(again, _store[0], "key"u8))
+        {
             throw new FuzzFindingException("what was restored and dumped is refused");
+        }
+
         string second = DataDigest.OfValue(_store[0].Find("key"u8));
         _store[0].Remove("key"u8);
         if (second != digest)
+        {
             throw new FuzzFindingException("what was restored, dumped and restored is another value");
+        }
+
         while (_store.ReclaimCount > 0)
+        {
             _store.ReclaimSome(1_000_000);
+        }
+
         if (_store.UsedMemory > _emptyMemory + LeftMax)
+        {
             throw new FuzzFindingException($"{_store.UsedMemory - _emptyMemory} bytes are left after all keys are gone");
+        }
     }
 
     /// <inheritdoc/>

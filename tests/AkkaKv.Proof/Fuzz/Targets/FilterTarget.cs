@@ -39,9 +39,14 @@ internal sealed class FilterTarget : IFuzzTarget
     {
         byte[] input = new byte[BloomAccess.NewHeaderLength];
         if (random.Next(2) == 0)
+        {
             BloomAccess.WriteNewHeader(input, random.Next(1, 100), Math.Pow(0.5, random.Next(2, 30)), random.Next(1, 4), isScaling: random.Next(4) > 0);
+        }
         else
+        {
             input = MemoryMarshal.AsBytes([CuckooHeader.For(random.Next(8, 100), random.Next(1, 5), random.Next(1, 30), random.Next(4))]).ToArray();
+        }
+
         if (random.Next(2) == 0 && TryCreate(input))
         {
             Use(Database.Find(Key));
@@ -56,7 +61,10 @@ internal sealed class FilterTarget : IFuzzTarget
     public void Run(byte[] input)
     {
         if (!TryCreate(input) && (input.Length < PayloadLengthMin || !DumpPayload.TryLoad(input, Database, Key)))
+        {
             return;
+        }
+
         try
         {
             Use(Database.Find(Key));
@@ -64,13 +72,17 @@ internal sealed class FilterTarget : IFuzzTarget
             byte[] payload = DumpPayload.Create(Database.Find(Key), compress: true).ToArray();
             Database.Remove(Key);
             if (!DumpPayload.TryLoad(payload, Database, Key) || DataDigest.OfValue(Database.Find(Key)) != digest)
+            {
                 throw new FuzzFindingException("a filter that was accepted and used is not restored from its dump");
+            }
         }
         finally
         {
             Database.Remove(Key);
             while (_store.ReclaimCount > 0)
+            {
                 _store.ReclaimSome(1_000_000);
+            }
         }
     }
 
@@ -83,7 +95,10 @@ internal sealed class FilterTarget : IFuzzTarget
         {
             byte[] item = BitConverter.GetBytes(number);
             if (filter.Add(item) == FilterInsertResult.NeedsLayer && filter.NextLayerBytes is > 0 and <= BytesMax)
+            {
                 filter.Grow();
+            }
+
             Expect(filter.Add(item) is FilterInsertResult.Full or FilterInsertResult.NeedsLayer || filter.View.Contains(item));
         }
     }
@@ -96,39 +111,59 @@ internal sealed class FilterTarget : IFuzzTarget
             byte[] item = BitConverter.GetBytes(number);
             FilterInsertResult outcome = filter.Add(item, onlyIfAbsent: false);
             if (outcome == FilterInsertResult.Added)
+            {
                 added.Add(item);
+            }
             else if (outcome == FilterInsertResult.NeedsLayer && filter.NextLayerBytes is > 0 and <= BytesMax)
+            {
                 filter.Grow();
+            }
         }
 
         filter.Compact(allLayers: true);
         foreach (byte[] item in added)
+        {
             Expect(filter.View.Contains(item));
+        }
+
         foreach (byte[] item in added.Take(Items / 4))
+        {
             filter.Delete(item);
+        }
     }
 
     private static void Expect(bool isFound)
     {
         if (!isFound)
+        {
             throw new FuzzFindingException("a filter misses an item that it has taken");
+        }
     }
 
     /// <summary>The input is the header, and its first byte is also a chunk at the filter's end.</summary>
     private bool TryCreate(byte[] input)
     {
         if (BloomAccess.Measure(input) is > 0 and <= BytesMax and var bits)
+        {
             Database.CreateBloom(Key, input).Overwrite(bits - 1, input.AsSpan(0, 1));
+        }
         else if (input.Length == CuckooHeader.Length && MemoryMarshal.Read<CuckooHeader>(input) is var header && header.Measure() is > 0 and <= BytesMax and var slots)
+        {
             Database.CreateCuckoo(Key, header).Overwrite(slots - 1, input.AsSpan(0, 1));
+        }
+
         return Database.Find(Key).Exists;
     }
 
     private void Use(Entry entry)
     {
         if (entry.Type == DataType.Bloom)
+        {
             UseBloom(Database.EditBloom(entry));
+        }
         else if (entry.Type == DataType.Cuckoo)
+        {
             UseCuckoo(Database.EditCuckoo(entry));
+        }
     }
 }

@@ -39,7 +39,10 @@ internal sealed class HelloTarget : IFuzzTarget
     public void Run(byte[] input)
     {
         if (input.Length == 0)
+        {
             return;
+        }
+
         int choice = input[0] % (Manifests.Length + 1);
         if (choice == Manifests.Length)
         {
@@ -58,15 +61,22 @@ internal sealed class HelloTarget : IFuzzTarget
         }
         object again = _serializer.FromBinary(_serializer.ToBinary(message), manifest);
         if (!again.Equals(message))
+        {
             throw new FuzzFindingException($"{message} was encoded and decoded to {again}");
+        }
     }
 
     private static void Greet(string payload)
     {
         if (RedisSentinelHello.Parse(payload) is not { } greeting)
+        {
             return;
+        }
+
         if (RedisSentinelHello.Parse(greeting.ToString()) != greeting)
+        {
             throw new FuzzFindingException($"'{payload}' was read as '{greeting}', which is read as something else");
+        }
     }
 
     /// <inheritdoc/>

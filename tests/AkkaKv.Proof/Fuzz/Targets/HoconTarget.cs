@@ -35,7 +35,9 @@ internal sealed class HoconTarget : IFuzzTarget
         {
             HoconValue document = HoconParser.Parse(Encoding.UTF8.GetString(input)).Value;
             foreach (string path in (string[])["a", "a.b", "b", "c.b"])
+            {
                 document.Find(path)?.ToString();
+            }
         }
         catch (Exception e) when (e is HoconException or FormatException)
         {

@@ -25,7 +25,10 @@ internal sealed class JsonPathTarget : IFuzzTarget
         string text = $$"""{"a":[1,-2.5,{"a":[[],{},null],"b":true}],"b":{"a":18446744073709551615,"s":"x"},"q\"":"é","s":"{{new string(')', 5000)}}"}""";
         var parser = new JsonParser();
         if (!parser.TryParse(Encoding.UTF8.GetBytes(text), out JsonValue document, out string? error))
+        {
             throw new InvalidOperationException(error);
+        }
+
         _store[0].CreateJson("key"u8, document);
         parser.Reset();
     }
@@ -45,17 +48,26 @@ internal sealed class JsonPathTarget : IFuzzTarget
         if (!_path.TryParse(input))
         {
             if (!_path.DescribeError(input).StartsWith("Error occurred on position ", StringComparison.Ordinal))
+            {
                 throw new FuzzFindingException("refused without a position");
+            }
+
             return;
         }
 
         JsonEditor editor = _store[0].EditJson(_store[0].Find("key"u8));
         _evaluator.Begin(editor.Root);
         if (!_evaluator.TrySelect(_path, withLocations: true))
+        {
             return;
+        }
+
         JsonMatches matches = _evaluator.Matches;
         if (_path.IsDefinite && matches.Count > 1)
+        {
             throw new FuzzFindingException("a definite path has several matches");
+        }
+
         Span<int> found = stackalloc int[JsonLimits.DepthMax];
         foreach (int match in matches.InEditOrder())
         {
@@ -63,7 +75,9 @@ internal sealed class JsonPathTarget : IFuzzTarget
             _named.Clear();
             _named.Add(editor.Root, location);
             if (!editor.At(location).DeepEquals(matches[match]) || !_named.TryFind(0, editor.Root, found, out int depth) || !location.SequenceEqual(found[..depth]))
+            {
                 throw new FuzzFindingException($"the location of match {match} leads elsewhere");
+            }
         }
     }
 

@@ -34,7 +34,10 @@ internal sealed class JsonTextTarget : IFuzzTarget
     {
         JsonNode? value = RandomJson.Value(random, random.Next(20));
         if (random.Next(3) > 0)
+        {
             return Encoding.UTF8.GetBytes(value?.ToJsonString() ?? "null");
+        }
+
         var cbor = new CborWriter();
         WriteCbor(JsonSerializer.SerializeToElement(value), cbor);
         return cbor.Encode();
@@ -46,13 +49,19 @@ internal sealed class JsonTextTarget : IFuzzTarget
         Compare(input);
         byte[] payload = [.. CborHead, (byte)(input.Length >> 24), (byte)(input.Length >> 16), (byte)(input.Length >> 8), (byte)input.Length, .. input, 0, 10, .. new byte[9]];
         if (!DumpPayload.TryLoad(payload, _store[0], "key"u8))
+        {
             return;
+        }
+
         _writer.Reset();
         _writer.Write(_store[0].ReadJson(_store[0].Find("key"u8)));
         byte[] text = _writer.Written.ToArray();
         _store[0].Clear();
         if (!_parser.TryParse(text, out _, out string? error))
+        {
             throw new FuzzFindingException($"a document from CBOR cannot be loaded again: {error}");
+        }
+
         Compare(text);
     }
 
@@ -71,7 +80,10 @@ internal sealed class JsonTextTarget : IFuzzTarget
             case JsonValueKind.Array:
                 cbor.WriteStartArray(value.GetArrayLength());
                 foreach (JsonElement element in value.EnumerateArray())
+                {
                     WriteCbor(element, cbor);
+                }
+
                 cbor.WriteEndArray();
                 break;
             case JsonValueKind.Object:
@@ -99,6 +111,8 @@ internal sealed class JsonTextTarget : IFuzzTarget
     private void Compare(byte[] text)
     {
         if (JsonReference.Compare(text, _parser, _writer) is { } difference)
+        {
             throw new FuzzFindingException($"differs from System.Text.Json: {difference}");
+        }
     }
 }

@@ -79,12 +79,20 @@ internal sealed class LuaTarget : IFuzzTarget, IScriptHost
     public void Run(byte[] input)
     {
         if (++_scripts >= ScriptsPerState)
+        {
             Renew();
+        }
+
         Execute(input);
         if (_lua.UsedMemory > 2 * MemoryMax)
+        {
             throw new FuzzFindingException($"the state takes {_lua.UsedMemory} bytes, the limit is {MemoryMax}");
+        }
+
         if (Value(Check) is { } globals && globals != _globals)
+        {
             throw new FuzzFindingException($"the globals were\n{_globals}\nand are\n{globals}");
+        }
     }
 
     /// <inheritdoc/>
@@ -136,10 +144,16 @@ internal sealed class LuaTarget : IFuzzTarget, IScriptHost
         _ticks = 0;
         int reference = _lua.Compile(script, "@user_script", out _, out _);
         if (reference == 0)
+        {
             return null;
+        }
+
         var request = new RequestBuilder();
         foreach (string word in (string[])["EVAL", "", "1", "key", "argument"])
+        {
             request.Add(Encoding.Latin1.GetBytes(word));
+        }
+
         ScriptResult result = _lua.RunScript(reference, request.Build(), firstKey: 3, keyCount: 1, isWatched: true);
         _lua.Release(reference);
         if (result.Error is not null)

@@ -81,7 +81,9 @@ internal sealed class QueryTarget : IFuzzTarget
         {
             TermMatcher.Matches(pattern, input.AsSpan(0, Math.Min(input.Length, Tokenizer.WordLengthMax)));
             if (pattern.Kind != PatternKind.Wildcard && pattern.Text.Length > 0 && !TermMatcher.Matches(pattern, pattern.Text))
+            {
                 throw new FuzzFindingException("a pattern does not match its own text");
+            }
         }
 
         foreach (QueryNode child in children)

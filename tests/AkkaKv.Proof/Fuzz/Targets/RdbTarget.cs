@@ -33,12 +33,20 @@ internal sealed class RdbTarget : IFuzzTarget
         string? whole = Load(input, input.Length, out byte[]? again);
         string? parts = Load(input, input.Length / 3, out _);
         if (whole != parts)
+        {
             throw new FuzzFindingException($"whole it is {whole ?? "refused"}, in two parts {parts ?? "refused"}");
+        }
+
         if (again is null)
+        {
             return;
+        }
+
         string? second = Load(again, again.Length, out _);
         if (second != whole)
+        {
             throw new FuzzFindingException($"loaded it is {whole}, written and loaded again {second ?? "refused"}");
+        }
     }
 
     /// <inheritdoc/>
@@ -56,7 +64,10 @@ internal sealed class RdbTarget : IFuzzTarget
             var reader = new RdbReader(new StoreLoader(store), Limits);
             int used = reader.Feed(input.AsSpan(0, split));
             if (used == split)
+            {
                 reader.Feed(input.AsSpan(split));
+            }
+
             reader.Complete();
         }
         catch (Exception e) when (e is RdbFormatException or RdbRefusedException)

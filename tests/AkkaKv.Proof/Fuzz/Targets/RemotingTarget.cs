@@ -35,7 +35,10 @@ internal sealed class RemotingTarget : IFuzzTarget
             // A length-prefixed frame. A connection's first frame names both ends, and the second proves knowledge of the secret.
             byte[] hello = NodeHandshake.EncodeHello($"tcp://fuzz@127.0.0.1:{random.Next(10)}", $"tcp://fuzz@127.0.0.1:{(random.Next(2) == 0 ? _port : 1)}", new byte[32]);
             if (random.Next(2) == 0)
+            {
                 hello = hello[..random.Next(1, hello.Length)];
+            }
+
             byte[] proof = [3, .. new byte[random.Next(40)]];
             return [(byte)layout, .. BitConverter.GetBytes(hello.Length), .. hello, .. BitConverter.GetBytes(proof.Length), .. proof];
         }
@@ -56,12 +59,19 @@ internal sealed class RemotingTarget : IFuzzTarget
     public void Run(byte[] input)
     {
         if (input.Length == 0)
+        {
             return;
+        }
+
         int choice = input[0] % (WireMessages.Layouts.Count + 1);
         if (choice == WireMessages.Layouts.Count)
+        {
             Call(input.AsSpan(1));
+        }
         else
+        {
             Decode(input[1..], WireMessages.Layouts[choice]);
+        }
     }
 
     /// <inheritdoc/>
@@ -73,7 +83,9 @@ internal sealed class RemotingTarget : IFuzzTarget
         {
             // The status page must be able to render whatever Hyperion decoded.
             if (_system.Serialization.Deserialize(bytes, layout.Serializer, layout.Manifest) is SentinelOutlook outlook)
+            {
                 SentinelViewWriter.Write(outlook);
+            }
         }
         catch (Exception e) when (e is SerializationException or ArgumentException or IOException or InvalidDataException or FormatException)
         {

@@ -38,7 +38,9 @@ internal sealed class ReplicationTarget : IFuzzTarget
         foreach (int piece in (int[])[1, 2, 3, 7, 41])
         {
             if (Feed(input, piece) is { } parts && parts != whole)
+            {
                 throw new FuzzFindingException($"whole:\n{whole}\nin pieces of {piece}:\n{parts}");
+            }
         }
     }
 
@@ -65,7 +67,10 @@ internal sealed class ReplicationTarget : IFuzzTarget
             {
                 int used = link.Receive(0, input.AsMemory(at, end - at), outbox);
                 if (used < 0 || used > end - at)
+                {
                     throw new FuzzFindingException($"used {used} of {end - at} bytes");
+                }
+
                 Describe(outbox, seen, loaded);
                 if (link.State == UpstreamState.Loading)
                 {
@@ -79,7 +84,9 @@ internal sealed class ReplicationTarget : IFuzzTarget
                 at += used;
             }
             if (link.State is UpstreamState.Waiting or UpstreamState.Streaming)
+            {
                 break;
+            }
         }
         // How much invalid input is consumed depends on how it is split; the start of the stream must not.
         return link.State == UpstreamState.Waiting ? seen.ToString() : $"{seen}{loaded} then {link.State} at {at}";
@@ -90,11 +97,17 @@ internal sealed class ReplicationTarget : IFuzzTarget
         foreach (UpstreamEffect effect in outbox)
         {
             if (effect is UpstreamEffect.Load load)
+            {
                 loaded.Append(Encoding.Latin1.GetString(load.Bytes.Span));
+            }
             else if (effect is UpstreamEffect.Send send)
+            {
                 seen.Append("send ").AppendLine(Encoding.Latin1.GetString(send.Bytes.Span));
+            }
             else
+            {
                 seen.AppendLine(effect.ToString());
+            }
         }
         outbox.Clear();
     }

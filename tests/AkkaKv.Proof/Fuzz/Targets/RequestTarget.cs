@@ -50,7 +50,9 @@ internal sealed class RequestTarget : IFuzzTarget
             {
                 string parts = Parse(input, ends, unauthenticated);
                 if (parts != whole)
+                {
                     throw new FuzzFindingException($"whole: {whole}\nin parts ending at {string.Join(",", ends)}: {parts}");
+                }
             }
         }
     }
@@ -64,7 +66,10 @@ internal sealed class RequestTarget : IFuzzTarget
     {
         int step = Math.Max(1, length / EverySplitMax);
         for (int split = 1; split < length; split += step)
+        {
             yield return [split, length];
+        }
+
         yield return [.. Enumerable.Range(1, length)];
     }
 
@@ -83,18 +88,27 @@ internal sealed class RequestTarget : IFuzzTarget
             fed = end;
             ParseStatus status = parser.Parse(buffer, 0, held, batch, out int consumed);
             if (consumed < 0 || consumed > held)
+            {
                 throw new FuzzFindingException($"used {consumed} of {held} bytes");
+            }
+
             for (int i = 0; i < batch.Count; i++)
             {
                 Arguments request = batch[i];
                 seen.Append('[');
                 for (int a = 0; a < request.Count; a++)
+                {
                     seen.Append(Encoding.Latin1.GetString(request[a])).Append('|');
+                }
+
                 seen.Append(']');
             }
             batch.Clear();
             if (status == ParseStatus.Error)
+            {
                 return seen.Append('!').Append(parser.ErrorMessage).ToString();
+            }
+
             buffer.AsSpan(consumed, held - consumed).CopyTo(buffer);
             held -= consumed;
         }

@@ -29,19 +29,34 @@ internal static class Samples
         // One value after the other: an editor is only good until another value is made.
         var list = database.CreateList(Bytes("list"));
         for (int i = 0; i < size; i++)
+        {
             list.PushLast(Text(random));
+        }
+
         var set = database.CreateSet(Bytes("set"));
         for (int i = 0; i < size; i++)
+        {
             set.Add(Text(random));
+        }
+
         var integers = database.CreateSet(Bytes("integers"));
         for (int i = 0; i < size; i++)
+        {
             integers.Add(Bytes($"{random.Next(-1000, 100_000)}"));
+        }
+
         var hash = database.CreateHash(Bytes("hash"));
         for (int i = 0; i < size; i++)
+        {
             hash.Set(Text(random), Text(random));
+        }
+
         var scores = database.CreateSortedSet(Bytes("zset"));
         for (int i = 0; i < size; i++)
+        {
             scores.Set(Text(random), (random.NextDouble() * 100) + 1);
+        }
+
         AddStream(database, size, random);
         return store;
     }
@@ -50,7 +65,10 @@ internal static class Samples
     {
         var stream = database.CreateStream(Bytes("stream"));
         for (int i = 0; i < size; i++)
+        {
             stream.Add(new StreamId((ulong)(1000 + i), 0), new Fields(random));
+        }
+
         stream.Groups.TryCreate(Bytes("group"), new StreamId(1000, 0), 1, out var group);
         var consumer = stream.Groups.CreateConsumer(group, Bytes("consumer"), FarAway);
         stream.Groups.SetPending(group, consumer, new StreamId(1000, 0), FarAway, 2);

@@ -51,7 +51,9 @@ internal sealed class SchemaTarget : IFuzzTarget
         IndexDefinition copy = DefinitionParser.Parse(new OwnedArguments(DefinitionWriter.ToArguments(index)).View);
         if (!copy.Fields.SequenceEqual(index.Fields) || !copy.Prefixes.SequenceEqual(index.Prefixes) || !(copy.StopWords ?? []).SequenceEqual(index.StopWords ?? [])
             || index != copy with { Fields = index.Fields, Prefixes = index.Prefixes, StopWords = index.StopWords })
+        {
             throw new FuzzFindingException("the written definition parses to another");
+        }
     }
 
     /// <inheritdoc/>

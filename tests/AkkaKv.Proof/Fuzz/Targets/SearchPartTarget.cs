@@ -59,7 +59,9 @@ internal sealed class SearchPartTarget : IFuzzTarget
 
         (byte[] reply, int position) = (scope.Reply.Output.ToArray(), 0);
         if (new ReplyReader().Read(reply, ref position, out _) != ParseStatus.Ok || position != reply.Length)
+        {
             throw new FuzzFindingException("the merge has not written exactly one reply");
+        }
     }
 
     /// <inheritdoc/>

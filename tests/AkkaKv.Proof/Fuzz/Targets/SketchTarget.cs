@@ -44,7 +44,10 @@ internal sealed class SketchTarget : IFuzzTarget
         }
 
         for (int changes = random.Next(12); changes > 0; changes--)
+        {
             Change("key"u8, (byte)random.Next(256));
+        }
+
         return Dump("key"u8);
     }
 
@@ -61,7 +64,10 @@ internal sealed class SketchTarget : IFuzzTarget
         }
 
         if (Database.Find("key"u8).Type is not (DataType.CountMin or DataType.TopK or DataType.TDigest))
+        {
             return;
+        }
+
         for (byte round = 0; round < 3; round++)
         {
             Database.Remove("copy"u8);
@@ -78,7 +84,9 @@ internal sealed class SketchTarget : IFuzzTarget
     private static void Require(bool condition, string finding)
     {
         if (!condition)
+        {
             throw new FuzzFindingException(finding);
+        }
     }
 
     private static void Read(TDigestView digest)
@@ -110,17 +118,25 @@ internal sealed class SketchTarget : IFuzzTarget
             var list = new TopKView(entry);
             list.Estimate(item);
             foreach (long position in list.Rank(new long[list.K]))
+            {
                 list.Contains(list.ItemAt((int)position));
+            }
+
             new TopKEditor(Database, entry).Add(item[..(number % 4)], 1 + (number * 300u), out _);
         }
         else
         {
             Read(new TDigestView(entry));
             if (new TDigestView(entry).Observations < TDigestView.ObservationsMax - 1)
+            {
                 new TDigestEditor(Database, entry).Add([number, -0.5 * number]);
+            }
+
             entry = Database.Find(key);
             if (number % 2 == 1)
+            {
                 TDigestEditor.Merge(Database, key, new TDigestView(entry).Compression, [entry, entry]);
+            }
         }
     }
 }

@@ -36,7 +36,10 @@ internal sealed class VectorFilterTarget : IFuzzTarget
         if (_program.Compile(filter, out int errorAt) != FilterProblem.None)
         {
             if (errorAt < 0 || errorAt > filter.Length)
+            {
                 throw new FuzzFindingException("the error is outside of the filter");
+            }
+
             return;
         }
 
@@ -44,9 +47,14 @@ internal sealed class VectorFilterTarget : IFuzzTarget
         bool matches = _evaluator.Accepts(attributes);
         FilterProblem problem = _program.Compile([.. "!("u8, .. filter, .. ")"u8], out _);
         if (problem == FilterProblem.Syntax)
+        {
             throw new FuzzFindingException("a filter cannot be negated");
+        }
+
         if (problem == FilterProblem.None && _evaluator.Accepts(attributes) && matches)
+        {
             throw new FuzzFindingException("a filter and its negation are both true");
+        }
     }
 
     /// <inheritdoc/>

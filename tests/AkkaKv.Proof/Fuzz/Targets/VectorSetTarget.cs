@@ -31,7 +31,10 @@ internal sealed class VectorSetTarget : IFuzzTarget
         int dimensions = random.Next(1, 5);
         Database.CreateVectorSet("key"u8, new VectorSetShape(dimensions, (Quantization)random.Next(3), VectorSetShape.MMin, random.Next(4) == 0 ? dimensions + 1 : 0));
         for (int elements = random.Next(1, 12); elements > 0; elements--)
+        {
             Add("key"u8, (byte)random.Next(256));
+        }
+
         return Dump("key"u8);
     }
 
@@ -48,7 +51,10 @@ internal sealed class VectorSetTarget : IFuzzTarget
         }
 
         if (Database.Find("key"u8).Type != DataType.VectorSet)
+        {
             return;
+        }
+
         for (byte round = 0; round < 3; round++)
         {
             Database.Remove("copy"u8);
@@ -58,7 +64,9 @@ internal sealed class VectorSetTarget : IFuzzTarget
 
         VectorSetEditor set = Database.EditVectorSet(Database.Find("key"u8));
         while (set.View.Count > 0)
+        {
             Require(set.Remove(set.View.ElementAt(0).Name.ToArray()), "an element is not found by its name");
+        }
     }
 
     /// <inheritdoc/>
@@ -67,7 +75,9 @@ internal sealed class VectorSetTarget : IFuzzTarget
     private static void Require(bool condition, string finding)
     {
         if (!condition)
+        {
             throw new FuzzFindingException(finding);
+        }
     }
 
     private static float[] VectorOf(VectorSetView set, byte number) => [.. Enumerable.Range(2, set.Shape.Dimensions).Select(index => (number * index % 7) - 3f)];

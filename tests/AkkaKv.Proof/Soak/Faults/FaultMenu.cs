@@ -123,7 +123,9 @@ internal sealed class FaultMenu(ProofTopology topology, Random random, IReadOnly
             {
                 Hurt(one.Name, other.Name, both, state);
                 if (kind == "cut")
+                {
                     topology.Links.Break(one.Name, other.Name);
+                }
             }), hold, () => Do(topology.Links.HealAll));
     }
 
@@ -142,7 +144,10 @@ internal sealed class FaultMenu(ProofTopology topology, Random random, IReadOnly
         (string name, string[] values) = Settings[random.Next(Settings.Length)];
         string value = values[random.Next(values.Length)];
         if (hasQuorum && name == "appendonly")
+        {
             value = "yes";
+        }
+
         return new Fault($"CONFIG SET {name} '{value}' at {node.Name}", () => AskAsync(node, "CONFIG", "SET", name, value), Seconds(0.1, 0.5), () => Task.CompletedTask);
     }
 
@@ -150,7 +155,9 @@ internal sealed class FaultMenu(ProofTopology topology, Random random, IReadOnly
     {
         topology.Links.InjectFault(from, to, state);
         if (both)
+        {
             topology.Links.InjectFault(to, from, state);
+        }
     }
 
     private TimeSpan Seconds(double from, double to) => TimeSpan.FromSeconds(from + (random.NextDouble() * (to - from)));

@@ -57,7 +57,9 @@ internal sealed class LinkConnection(LinkRules rules, Socket near, Socket far, i
                     return;
                 }
                 for (int sent = 0; sent < count;)
+                {
                     sent += await to.SendAsync(buffer.AsMemory(sent, count - sent));
+                }
             }
         }
         catch (Exception e) when (e is SocketException or ObjectDisposedException)
@@ -72,12 +74,20 @@ internal sealed class LinkConnection(LinkRules rules, Socket near, Socket far, i
     private async Task PassAsync(bool isOutward)
     {
         if (_isBroken || !rules.HasAnyFault)
+        {
             return;
+        }
+
         int delay = State(isOutward).DelayMs;
         if (delay > 0)
+        {
             await Task.Delay(delay);
+        }
+
         while (rules.HasAnyFault && State(isOutward).IsHeld && !_isBroken)
+        {
             await Task.Delay(LookAgain);
+        }
     }
 
     private LinkState State(bool isOutward)

@@ -15,7 +15,10 @@ internal sealed class LinkProxy(LinkRules rules, string target, int port, int ta
     public void Open()
     {
         if (_listener is not null)
+        {
             return;
+        }
+
         var listener = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         listener.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.ReuseAddress, true);
         listener.Bind(new IPEndPoint(IPAddress.Loopback, port));

@@ -35,7 +35,9 @@ internal sealed class LinkRules(SocketOwners owners)
     public void Break(string one, string other)
     {
         foreach (LinkConnection connection in _connections.Keys.Where(connection => connection.IsBetween(one, other)))
+        {
             connection.Break();
+        }
     }
 
     internal void Add(LinkConnection connection) => _connections[connection] = 0;

@@ -40,7 +40,9 @@ internal sealed class SocketOwners(Func<IEnumerable<NodeProcess>> nodes)
         foreach (NodeProcess node in nodes().Where(node => node.Id != 0))
         {
             foreach (string inode in Inodes(node.Id))
+            {
                 byInode.TryAdd(inode, node.Name);
+            }
         }
         var byPort = new Dictionary<int, string>();
         foreach (string file in ((string[])["/proc/net/tcp", "/proc/net/tcp6"]).Where(File.Exists))
@@ -49,7 +51,9 @@ internal sealed class SocketOwners(Func<IEnumerable<NodeProcess>> nodes)
             foreach (string[] fields in File.ReadLines(file).Skip(1).Select(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries)))
             {
                 if (fields.Length > 9 && byInode.TryGetValue(fields[9], out string? name))
+                {
                     byPort[int.Parse(fields[1].AsSpan(fields[1].LastIndexOf(':') + 1), NumberStyles.HexNumber, CultureInfo.InvariantCulture)] = name;
+                }
             }
         }
         return byPort.ToFrozenDictionary();
@@ -63,7 +67,9 @@ internal sealed class SocketOwners(Func<IEnumerable<NodeProcess>> nodes)
             foreach (string file in Directory.EnumerateFiles($"/proc/{processId}/fd"))
             {
                 if (new FileInfo(file).LinkTarget is { } link && link.StartsWith(SocketLink, StringComparison.Ordinal))
+                {
                     inodes.Add(link[SocketLink.Length..^1]);
+                }
             }
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)

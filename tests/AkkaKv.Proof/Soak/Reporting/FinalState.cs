@@ -32,10 +32,16 @@ internal sealed record FinalState(
         }
         var counters = new Dictionary<string, long>();
         foreach (string key in WorkloadPlan.Counters)
+        {
             counters[key] = await Call("GET", key) is { IsNull: false } value ? long.Parse(value.Text, CultureInfo.InvariantCulture) : 0;
+        }
+
         var registers = new Dictionary<string, string>();
         foreach (string key in WorkloadPlan.Registers)
+        {
             registers[key] = (await Call("GET", key)).ToString();
+        }
+
         RespValue left = await Call("KEYS", WorkloadPlan.DeletePrefix + "*");
         return new FinalState(collections, counters, registers, left.Items.Select(item => item.Text).ToHashSet());
 
@@ -51,7 +57,9 @@ internal sealed record FinalState(
             string[] others = other.Collections[key];
             bool isSame = key.StartsWith("set:", StringComparison.Ordinal) ? elements.ToHashSet().SetEquals(others) : elements.SequenceEqual(others);
             if (!isSame)
+            {
                 return $"{key} has {elements.Length} elements here and {others.Length} there, or in another order";
+            }
         }
         return Counters.FirstOrDefault(counter => other.Counters[counter.Key] != counter.Value) is { Key: not null } counter ? $"{counter.Key} is {counter.Value} here and {other.Counters[counter.Key]} there"
             : Registers.FirstOrDefault(register => other.Registers[register.Key] != register.Value) is { Key: not null } register ? $"{register.Key} is {register.Value} here and {other.Registers[register.Key]} there"
@@ -65,7 +73,9 @@ internal sealed record FinalState(
         foreach ((string name, FinalState state) in states)
         {
             if (states[master].Difference(state) is { } difference)
+            {
                 yield return new Violation("replicas equal their master", name, $"{difference} (here: {master})");
+            }
         }
     }
 }

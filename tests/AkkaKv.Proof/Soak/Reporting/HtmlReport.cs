@@ -16,10 +16,16 @@ internal static class HtmlReport
         foreach (string line in markdown.Split('\n'))
         {
             if (line.StartsWith("|--", StringComparison.Ordinal))
+            {
                 continue;
+            }
+
             bool isRow = line.StartsWith("| ", StringComparison.Ordinal);
             if (isRow != inTable)
+            {
                 html.Append(isRow ? "<table>\n" : "</table>\n");
+            }
+
             string cell = isRow && !inTable ? "th" : "td";
             inTable = isRow;
             html.Append(isRow ? Row(line, cell)

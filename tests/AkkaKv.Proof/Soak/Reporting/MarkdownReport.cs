@@ -44,11 +44,20 @@ internal static class MarkdownReport
             .. Examined(result.Examination, options.IsAsynchronous),
         ];
         foreach ((string name, string value) in figures)
+        {
             text.Append($"- {name}: {value}\n");
+        }
+
         if (result.Violations.Count > 0)
+        {
             text.Append($"\n## {result.Violations.Count} violations\n\n");
+        }
+
         foreach (Violation violation in result.Violations.Take(ViolationsShown))
+        {
             text.Append($"- {violation}\n");
+        }
+
         return text.ToString();
 
         int Count(Outcome outcome) => result.Operations.Count(operation => operation.Outcome == outcome);
@@ -57,7 +66,10 @@ internal static class MarkdownReport
     private static IEnumerable<(string Name, string Value)> Examined(HistoryCheckResult? examination, bool isAsynchronous)
     {
         if (examination is null)
+        {
             yield break;
+        }
+
         yield return ("acknowledged additions", $"{examination.Acknowledged}");
         yield return (isAsynchronous ? "of these lost while the master was replaced (allowed: replication is asynchronous)" : "of these lost, whoever was master (with a quorum none may be)", $"{examination.Lost}");
         yield return ("additions that all replicas had when they were acknowledged (WAIT), none of which may be lost", $"{examination.Safe}");
@@ -69,6 +81,8 @@ internal static class MarkdownReport
     {
         text.Append($"\n## {title}\n\n| {string.Join(" | ", columns)} |\n|{string.Concat(columns.Select(_ => "---|"))}\n");
         foreach (string[] row in rows)
+        {
             text.Append($"| {string.Join(" | ", row)} |\n");
+        }
     }
 }

@@ -26,7 +26,10 @@ internal static class ResourceGrowthCheck
             ResourceSample[] all = [.. start.OrderBy(sample => sample.AtUs)];
             ResourceSample[] warm = [.. all.Where(sample => sample.AtUs - all[0].AtUs >= WarmUs)];
             if (warm.Length < 2)
+            {
                 continue;
+            }
+
             // Use the minimum of several samples at each end, so that a brief peak does not count as growth.
             int few = Math.Min(5, warm.Length / 2);
             growth.Add(new ProcessGrowth(start.Key.Name, start.Key.Start, TimeSpan.FromMicroseconds(all[^1].AtUs - all[0].AtUs),
@@ -42,9 +45,14 @@ internal static class ResourceGrowthCheck
         foreach (ProcessGrowth process in growth)
         {
             if (process.HandlesLate - process.HandlesEarly > HandlesMax)
+            {
                 yield return new Violation("handles", process.Name, $"{process.HandlesEarly} grew to {process.HandlesLate} in {process.Age.TotalSeconds:0} s");
+            }
+
             if (process.ResidentKbLate - process.ResidentKbEarly > ResidentKbMax)
+            {
                 yield return new Violation("memory", process.Name, $"{process.ResidentKbEarly / 1024} MB grew to {process.ResidentKbLate / 1024} MB in {process.Age.TotalSeconds:0} s");
+            }
         }
     }
 }

@@ -25,9 +25,13 @@ internal sealed class OwnCountersWorkload(string name) : IWorkload
         if (!_isOpen)
         {
             if (await client.DoAsync(key, OperationKind.Increment, null, [["INCR", key]]) is { } counted)
+            {
                 Next(client, counted.Integer, counted.Integer == _values[_at] + 1);
+            }
             else
+            {
                 _isOpen = true;
+            }
         }
         // The increment may or may not have been applied. INCRBY 0 reads the value, and only a master answers it.
         else if (await client.AskAsync("INCRBY", key, "0") is { IsError: false } found)

@@ -30,13 +30,21 @@ internal sealed class ScalingEvents(ScalingTopology topology, Timeline timeline,
             LookForDead();
             int choice = random.Next(10);
             if (choice < 5)
+            {
                 await (Running.Length > Few + 1 ? ShrinkAsync() : GrowAsync());
+            }
             else if (choice < 8)
+            {
                 await KillAsync("data nodes killed", [random.GetItems(Running, 1)[0]], stop);
+            }
             else if (choice == 8)
+            {
                 await KillAsync("sentinels killed", [random.GetItems([.. topology.Sentinels], 1)[0]], stop);
+            }
             else
+            {
                 await KillAsync("all sentinels killed at once", topology.Sentinels, stop);
+            }
         }
     }
 
@@ -47,7 +55,10 @@ internal sealed class ScalingEvents(ScalingTopology topology, Timeline timeline,
         more = more[..Math.Min(Few, more.Length)];
         Note("times grown", $"start {Names(more)}");
         foreach (NodeProcess node in more)
+        {
             node.Start();
+        }
+
         await WaitAsync(6, 20, CancellationToken.None);
     }
 
@@ -73,7 +84,10 @@ internal sealed class ScalingEvents(ScalingTopology topology, Timeline timeline,
         await Task.WhenAll(victims.Select(victim => victim.KillAsync()));
         await WaitAsync(0.2, 4, stop);
         foreach (NodeProcess victim in victims)
+        {
             victim.Start();
+        }
+
         timeline.Note($"start {Names(victims)}");
     }
 

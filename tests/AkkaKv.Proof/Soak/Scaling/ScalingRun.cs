@@ -31,7 +31,9 @@ internal static class ScalingRun
         using var topology = new ScalingTopology(directory, DataNodes);
         var events = new ScalingEvents(topology, timeline, clock, new Random(seed));
         foreach (NodeProcess node in topology.Nodes.Except(topology.DataNodes.Skip(ScalingEvents.Few)))
+        {
             node.Start();
+        }
 
         var router = new FixedRoute(WorkloadPlan.RouterRoute, topology.Router.Port);
         OwnCountersWorkload[] counters = [.. Enumerable.Range(0, CountingClients).Select(number => new OwnCountersWorkload($"{number}"))];
@@ -53,7 +55,10 @@ internal static class ScalingRun
 
         await ServesAsync(clients[0], clock);
         foreach ((OwnCountersWorkload counter, WorkloadClient client) in counters.Zip(clients))
+        {
             await counter.LookAsync(client);
+        }
+
         HistoryCheckResult examination = HistoryCheckResult.Of(history.Operations(), await FinalState.ReadAsync(topology.Router), []);
         Violation[] violations =
         [
@@ -62,7 +67,9 @@ internal static class ScalingRun
             .. SessionGuarantees.All.Where(promise => !history.Kept.ContainsKey(promise)).Select(promise => new Violation("every promise is tried", "", $"never: {promise}")),
         ];
         foreach (WorkloadClient client in clients)
+        {
             client.Dispose();
+        }
 
         IReadOnlyList<WriteGap> gaps = WriteGaps.Longest(history.AcknowledgedWrites(WorkloadPlan.RouterRoute), endUs, standstills.Found, GapsShown);
         await output.WriteLineAsync($"\n# Scaling: {(violations.Length == 0 ? "passed" : "FAILED")}\n");
@@ -72,12 +79,20 @@ internal static class ScalingRun
         await output.WriteLineAsync($"- longest times without an acknowledged write: {string.Join(", ", gaps.Select(gap => $"{gap.Ms} ms at {RunClock.Show(gap.FromUs)}"))}");
         await output.WriteLineAsync($"- errors that clients saw: {string.Join(", ", history.Errors.OrderByDescending(error => error.Value).Select(error => $"{error.Key} {error.Value}"))}");
         foreach (Violation violation in violations.Take(ViolationsShown))
+        {
             await output.WriteLineAsync($"- VIOLATION {violation}");
+        }
+
         await Task.WhenAll(topology.Nodes.Select(node => node.KillAsync()));
         if (violations.Length == 0)
+        {
             Directory.Delete(directory, recursive: true);
+        }
         else
+        {
             await output.WriteLineAsync($"configuration, state and logs: {directory}");
+        }
+
         return violations.Length == 0;
     }
 
@@ -86,6 +101,8 @@ internal static class ScalingRun
     {
         long from = clock.NowUs;
         while (clock.NowUs - from < StartMax.TotalMicroseconds && await client.TryAsync("SET", "served", "1") is not { IsError: false })
+        {
             await Task.Delay(100);
+        }
     }
 }

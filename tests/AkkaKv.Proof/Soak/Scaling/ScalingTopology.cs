@@ -58,7 +58,9 @@ internal sealed class ScalingTopology : IDisposable
     public void Dispose()
     {
         foreach (NodeProcess node in Nodes)
+        {
             node.Dispose();
+        }
     }
 
     private IEnumerable<string> Sentinel(string form) =>

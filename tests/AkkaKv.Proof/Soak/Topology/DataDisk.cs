@@ -16,7 +16,10 @@ internal sealed class DataDisk : IDisposable
     public static DataDisk? TryMount(string path)
     {
         if (!OperatingSystem.IsLinux() || Environment.UserName != "root")
+        {
             return null;
+        }
+
         Directory.CreateDirectory(path);
         return Run("mount", "-t", "tmpfs", "-o", $"size={SizeMb}m", "tmpfs", path) == 0 ? new DataDisk(path) : null;
     }

@@ -51,11 +51,20 @@ internal sealed class NodeProcess(PlannedProcess plan, IReadOnlyList<string> fil
             RedirectStandardError = true,
         };
         foreach (string argument in (string[])["node", .. files, ChildProcess.EndWithInputOption])
+        {
             info.ArgumentList.Add(argument);
+        }
+
         foreach (string variable in info.Environment.Keys.Where(name => name.StartsWith("AKKAKV_", StringComparison.Ordinal)).ToArray())
+        {
             info.Environment.Remove(variable);
+        }
+
         foreach ((string name, string value) in clock?.Environment ?? [])
+        {
             info.Environment[name] = value;
+        }
+
         _process = Process.Start(info) ?? throw new InvalidOperationException($"{program} did not start");
         Id = _process.Id;
         Starts++;
@@ -72,7 +81,10 @@ internal sealed class NodeProcess(PlannedProcess plan, IReadOnlyList<string> fil
     public async Task KillAsync()
     {
         if (Id == 0)
+        {
             return;
+        }
+
         Id = 0;
         _process!.Kill();
         await _process.WaitForExitAsync();
@@ -99,7 +111,10 @@ internal sealed class NodeProcess(PlannedProcess plan, IReadOnlyList<string> fil
     public void Signal(string name)
     {
         if (Id == 0)
+        {
             return;
+        }
+
         using Process kill = Process.Start("kill", [$"-{name}", $"{Id}"]);
         kill.WaitForExit();
     }
@@ -108,7 +123,10 @@ internal sealed class NodeProcess(PlannedProcess plan, IReadOnlyList<string> fil
     public void Dispose()
     {
         if (_process is { HasExited: false })
+        {
             _process.Kill();
+        }
+
         _process?.Dispose();
         disk?.Dispose();
     }
@@ -122,6 +140,8 @@ internal sealed class NodeProcess(PlannedProcess plan, IReadOnlyList<string> fil
             await log.WriteLineAsync(line);
         }
         if (log is not null)
+        {
             await log.DisposeAsync();
+        }
     }
 }

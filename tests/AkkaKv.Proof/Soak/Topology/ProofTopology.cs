@@ -28,13 +28,22 @@ internal sealed class ProofTopology : IDisposable
             {
                 var files = new List<string> { Write($"{process.Name}.conf", process.Hocon) };
                 if (options.IsAsynchronous)
+                {
                     files.Add(Write($"{process.Name}.asynchronous.conf", "akkakv.replication.quorum.nodes = []\n"));
+                }
+
                 if (options.Links)
+                {
                     files.Add(Write($"{process.Name}.links.conf", Announcements(process, plan, master, options.IsAsynchronous)));
+                }
+
                 string disk = Path.Combine(directory, "disks", process.Name);
                 var mounted = DataDisk.TryMount(disk);
                 if (mounted is not null)
+                {
                     files.Add(Write($"{process.Name}.disk.conf", $"akkakv.data-dir = \"{disk}\"\n"));
+                }
+
                 // Only on request, because every clock read then costs a system call.
                 FakeClock? clock = FakeClock.IsPossible && options.Faults.Contains("clock") ? new FakeClock(Path.Combine(directory, $"{process.Name}.clock")) : null;
                 clock?.Skew(0);
@@ -43,7 +52,10 @@ internal sealed class ProofTopology : IDisposable
         ];
         ClientOffset = options.Links ? ProxyOffset : 0;
         if (!options.Links)
+        {
             return;
+        }
+
         foreach (NodeProcess node in Nodes)
         {
             _proxies.Add(new LinkProxy(Links, node.Name, node.Port + ProxyOffset, node.Port));
@@ -83,7 +95,10 @@ internal sealed class ProofTopology : IDisposable
     public void Start(NodeProcess node)
     {
         foreach (LinkProxy proxy in _proxies.Where(proxy => proxy.Target == node.Name))
+        {
             proxy.Open();
+        }
+
         node.Start();
     }
 
@@ -92,7 +107,9 @@ internal sealed class ProofTopology : IDisposable
     {
         await node.KillAsync();
         foreach (LinkProxy proxy in _proxies.Where(proxy => proxy.Target == node.Name))
+        {
             proxy.Close();
+        }
     }
 
     /// <summary>Cuts a process off from all others, until <see cref="LinkRules.HealAll"/>: nothing passes, and no connection ends.</summary>
@@ -109,9 +126,14 @@ internal sealed class ProofTopology : IDisposable
     public void Dispose()
     {
         foreach (NodeProcess node in Nodes)
+        {
             node.Dispose();
+        }
+
         foreach (LinkProxy proxy in _proxies)
+        {
             proxy.Close();
+        }
     }
 
     /// <summary>The settings with which a process announces its proxies, and reaches its peers through theirs.</summary>

@@ -35,10 +35,16 @@ internal sealed class EventWatch(ProofTopology topology, RunClock clock, Timelin
             log.WriteLine($"{RunClock.Show(now)} {sentinel} {name} {payload}");
             string text = $"{name} {payload}";
             if (!Notable.Contains(name) || (_noted.TryGetValue(text, out long before) && now - before < SameUs))
+            {
                 return;
+            }
+
             _noted[text] = now;
             if (name == "+switch-master")
+            {
                 _switches++;
+            }
+
             timeline.Note($"`{text}` ({sentinel})");
         }
     }

@@ -20,13 +20,18 @@ internal static class InfoFields
             using RespClient client = await RespClient.ConnectAsync(new HostPort("127.0.0.1", port), null, deadline.Token);
             RespValue reply = await client.CallAsync(deadline.Token, "INFO");
             if (reply.IsError)
+            {
                 return null;
+            }
+
             var fields = new Dictionary<string, string>(StringComparer.Ordinal);
             foreach (string line in reply.Text.Split("\r\n"))
             {
                 int colon = line.IndexOf(':');
                 if (colon > 0)
+                {
                     fields[line[..colon]] = line[(colon + 1)..];
+                }
             }
             return fields;
         }

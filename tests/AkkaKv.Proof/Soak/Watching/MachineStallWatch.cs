@@ -26,7 +26,9 @@ internal sealed class MachineStallWatch : IDisposable
         get
         {
             lock (_found)
+            {
                 return [.. _found];
+            }
         }
     }
 
@@ -46,7 +48,9 @@ internal sealed class MachineStallWatch : IDisposable
             if (now - last >= LateMinUs)
             {
                 lock (_found)
+                {
                     _found.Add(new MachineStall(last, now));
+                }
             }
             last = now;
         }

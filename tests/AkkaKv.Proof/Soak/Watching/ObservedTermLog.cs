@@ -34,13 +34,20 @@ internal sealed class ObservedTermLog(int nodes)
         _masterOffsetBefore = master?.Offset ?? -1;
         _masterBefore = master is null ? "" : master.RunId + master.ReplicationId;
         if (!isCalm)
+        {
             return false;
+        }
 
         string history = _masterBefore;
         if (_reigns.Count > 0 && _reigns[^1].History == history)
+        {
             _reigns[^1] = _reigns[^1] with { ToUs = sample.AtUs };
+        }
         else
+        {
             _reigns.Add(new ObservedTerm(master!.Name, history, sample.AtUs, sample.AtUs));
+        }
+
         return true;
     }
 

@@ -27,7 +27,10 @@ internal sealed class ResourceWatch(ProofTopology topology, RunClock clock)
         while (!stop.IsCancellationRequested)
         {
             foreach (NodeProcess node in topology.Nodes)
+            {
                 Look(node);
+            }
+
             await Task.Delay(Period, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
@@ -38,10 +41,16 @@ internal sealed class ResourceWatch(ProofTopology topology, RunClock clock)
         {
             string folder = $"/proc/{node.Id}";
             if (node.Id == 0 || !Directory.Exists(folder))
+            {
                 return;
+            }
+
             string? line = File.ReadLines($"{folder}/status").FirstOrDefault(line => line.StartsWith("VmRSS:", StringComparison.Ordinal));
             if (line is null)
+            {
                 return;
+            }
+
             long kb = long.Parse(line.Split(' ', StringSplitOptions.RemoveEmptyEntries)[1], CultureInfo.InvariantCulture);
             _samples.Add(new ResourceSample(clock.NowUs, node.Name, node.Starts, kb, Directory.EnumerateFiles($"{folder}/fd").Count()));
         }

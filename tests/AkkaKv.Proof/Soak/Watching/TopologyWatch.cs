@@ -20,7 +20,9 @@ internal sealed class TopologyWatch(ProofTopology topology, RunClock clock, Time
         get
         {
             lock (_gate)
+            {
                 return _log.Terms.Count == 0 ? topology.DataNodes.First() : topology.DataNodes.First(node => node.Name == _log.Terms[^1].Master);
+            }
         }
     }
 
@@ -31,14 +33,18 @@ internal sealed class TopologyWatch(ProofTopology topology, RunClock clock, Time
     public IReadOnlyList<ObservedTerm> Terms()
     {
         lock (_gate)
+        {
             return [.. _log.Terms];
+        }
     }
 
     /// <summary>All replacements of the master so far.</summary>
     public IReadOnlyList<FailoverWindow> Disturbances()
     {
         lock (_gate)
+        {
             return _log.Disturbances();
+        }
     }
 
     /// <summary>Watches until it is stopped.</summary>
@@ -51,9 +57,15 @@ internal sealed class TopologyWatch(ProofTopology topology, RunClock clock, Time
             var sample = new TopologySample(atUs, [.. answers.OfType<NodeInfoSample>()]);
             bool isCalm;
             lock (_gate)
+            {
                 isCalm = _log.Add(sample);
+            }
+
             if (isCalm)
+            {
                 Interlocked.Exchange(ref _calmAtUs, atUs);
+            }
+
             Show(sample, isCalm);
             await Task.Delay(Period, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
@@ -66,7 +78,10 @@ internal sealed class TopologyWatch(ProofTopology topology, RunClock clock, Time
         string text = $"master: {(masters.Length == 0 ? "none" : string.Join(" and ", masters))}"
             + (silent.Length > 0 ? $"; silent: {string.Join(", ", silent)}" : isCalm ? "; all in step" : "");
         if (text == _shown)
+        {
             return;
+        }
+
         _shown = text;
         timeline.Note(text);
     }
@@ -74,7 +89,10 @@ internal sealed class TopologyWatch(ProofTopology topology, RunClock clock, Time
     private static async Task<NodeInfoSample?> AskAsync(NodeProcess node)
     {
         if (node.Id == 0 || await InfoFields.AskAsync(node.Port) is not { } fields)
+        {
             return null;
+        }
+
         return new NodeInfoSample(
             node.Name,
             fields.GetValueOrDefault("role") == "master",

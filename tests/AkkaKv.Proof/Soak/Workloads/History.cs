@@ -37,9 +37,15 @@ internal sealed class History(RunClock clock)
         {
             _operations.Add(operation);
             if (operation.Kind == OperationKind.Read || operation.Outcome != Outcome.Acknowledged)
+            {
                 return;
+            }
+
             if (!_acknowledgedWrites.TryGetValue(route, out List<long>? times))
+            {
                 _acknowledgedWrites[route] = times = [];
+            }
+
             times.Add(operation.CompletedUs);
         }
     }
@@ -48,7 +54,9 @@ internal sealed class History(RunClock clock)
     public IReadOnlyList<long> AcknowledgedWrites(string route)
     {
         lock (_gate)
+        {
             return _acknowledgedWrites.TryGetValue(route, out List<long>? times) ? [.. times] : [];
+        }
     }
 
     /// <summary>Counts one error.</summary>
@@ -64,6 +72,8 @@ internal sealed class History(RunClock clock)
     public IReadOnlyList<Operation> Operations()
     {
         lock (_gate)
+        {
             return [.. _operations];
+        }
     }
 }

@@ -39,7 +39,9 @@ internal sealed class SentinelRoute(ProofTopology topology) : IRoute
                 using RespClient client = await RespClient.ConnectAsync(new HostPort("127.0.0.1", sentinel.Port), null, deadline.Token);
                 RespValue address = await client.CallAsync(deadline.Token, "SENTINEL", "GET-MASTER-ADDR-BY-NAME", LocalPlan.MasterName);
                 if (address.Items.Count == 2)
+                {
                     return int.Parse(address[1].Text, CultureInfo.InvariantCulture);
+                }
             }
             catch (Exception e) when (e is IOException or SocketException || (e is OperationCanceledException && !cancel.IsCancellationRequested))
             {

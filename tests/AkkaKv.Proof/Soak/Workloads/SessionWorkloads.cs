@@ -29,11 +29,17 @@ internal sealed class ScanWorkload(string[] scan, Func<string, string[]> add, in
             return;
         }
         if (await client.AskAsync([.. scan, _cursor, "MATCH", $"{Prefix}*", "COUNT", "10"]) is not { IsError: false } reply)
+        {
             return;
+        }
+
         _cursor = reply[0].Text;
         _seen.UnionWith(reply[1].Items.Select(item => item.Text));
         if (_cursor != "0")
+        {
             return;
+        }
+
         client.Check(
             SessionGuarantees.ScansAreWhole, _seen.Count == Elements,
             string.Create(CultureInfo.InvariantCulture, $"{string.Join(' ', scan)} returned {_seen.Count} of {Elements} elements"));
@@ -45,7 +51,9 @@ internal sealed class ScanWorkload(string[] scan, Func<string, string[]> add, in
         for (int i = 0; i < Elements; i++)
         {
             if (await client.AskAsync(add(string.Create(CultureInfo.InvariantCulture, $"{Prefix}{i}"))) is not { IsError: false })
+            {
                 return false;
+            }
         }
         return await client.AskAsync("WAIT", $"{replicas}", "1000") is { IsError: false } counted && counted.Integer >= replicas;
     }
@@ -63,11 +71,16 @@ internal sealed class RestrictedUserWorkload : IWorkload
         {
             bool isKnown = await client.AskAsync("ACL", "SETUSER", "few", "on", ">few", "~few:*", "+get") is { IsError: false };
             if (isKnown && await client.AskAsync("AUTH", "few", "few") is { IsError: false })
+            {
                 _loggedIn = client.Connection;
+            }
+
             return;
         }
         if (await client.AskAsync("GET", WorkloadPlan.Counters[0]) is { } reply)
+        {
             client.Check(SessionGuarantees.RightsStay, reply.IsError, "a client that may not read a key has read it");
+        }
     }
 }
 
@@ -80,13 +93,18 @@ internal sealed class WaitingWorkload(string queue) : IWorkload
     public async Task StepAsync(WorkloadClient client, Random random)
     {
         if (random.Next(4) == 0)
+        {
             await client.AskAsync("RPUSH", queue, "job");
+        }
+
         long from = Stopwatch.GetTimestamp();
         RespValue? reply = await client.AskAsync("BLPOP", queue, $"{Seconds}");
         double waited = Stopwatch.GetElapsedTime(from).TotalSeconds;
         // Their clocks may differ a little.
         if (reply is { IsError: false })
+        {
             client.Check(SessionGuarantees.WaitersStay, !reply.IsNull || waited > 0.9 * Seconds, string.Create(CultureInfo.InvariantCulture, $"BLPOP for {Seconds} s ended without an element after {waited:0.00} s"));
+        }
     }
 }
 
@@ -104,12 +122,17 @@ internal sealed class ScriptWorkload : IWorkload
             // Each connection has its own script, so that another client's SCRIPT LOAD cannot hide a lost one.
             string script = string.Create(CultureInfo.InvariantCulture, $"return redis.call('INCR', KEYS[1]) and {client.Connection}");
             if (await client.AskAsync("SCRIPT", "LOAD", script) is not { IsError: false } digest)
+            {
                 return;
+            }
+
             _digest = digest.Text;
             _loadedOn = client.Connection;
         }
         int connection = client.Connection;
         if (await client.AskAsync("EVALSHA", _digest, "1", "script:calls") is { } reply && connection == client.Connection)
+        {
             client.Check(SessionGuarantees.ScriptsStay, ReplyOutcomes.ErrorKind(reply) != "NOSCRIPT", reply.Text);
+        }
     }
 }

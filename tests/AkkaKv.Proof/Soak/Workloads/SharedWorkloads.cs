@@ -44,14 +44,21 @@ internal sealed class TransferWorkload(string counter) : IWorkload
     private async Task TransferInTransactionAsync(WorkloadClient client, string[] accounts, string amount)
     {
         if (await client.AskAsync("MULTI") is not { IsError: false })
+        {
             return;
+        }
+
         bool isQueued = await client.AskAsync("DECRBY", accounts[0], amount) is { IsError: false }
             && await client.AskAsync("INCRBY", accounts[1], amount) is { IsError: false }
             && await client.AskAsync("INCR", counter) is { IsError: false };
         if (isQueued)
+        {
             await client.DoAsync(counter, OperationKind.Increment, null, [["EXEC"]], answer: reply => reply.Items[^1]);
+        }
         else
+        {
             await client.AskAsync("DISCARD");
+        }
     }
 }
 
@@ -66,7 +73,10 @@ internal sealed class QueueWorkload(string queue, string name) : IWorkload
     public Task StepAsync(WorkloadClient client, Random random)
     {
         if (random.Next(2) == 0)
+        {
             return client.DoAsync(queue, OperationKind.Take, null, [["LPOP", queue]]);
+        }
+
         string element = $"{name}-{_next++}";
         return client.DoAsync(queue, OperationKind.Add, element, [["RPUSH", queue, element]]);
     }

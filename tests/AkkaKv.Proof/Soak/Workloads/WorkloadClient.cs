@@ -30,9 +30,15 @@ internal sealed class WorkloadClient(IRoute route, IWorkload workload, History h
         while (!stop.IsCancellationRequested)
         {
             if (_client is null)
+            {
                 await ConnectAsync();
+            }
+
             if (_client is not null)
+            {
                 await workload.StepAsync(this, random);
+            }
+
             await Task.Delay(random.Next((2 * paceMs) + 1), stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
@@ -57,10 +63,15 @@ internal sealed class WorkloadClient(IRoute route, IWorkload workload, History h
             outcome = reply is null ? Outcome.Unknown : ReplyOutcomes.OutcomeOf(reply);
             // That the second request was refused does not undo the first.
             if (i > 0 && outcome == Outcome.Refused)
+            {
                 outcome = Outcome.Unknown;
+            }
         }
         if (outcome == Outcome.Acknowledged && confirm is not null && !confirm(replies))
+        {
             outcome = Outcome.Unknown;
+        }
+
         RespValue first = answer is null || outcome != Outcome.Acknowledged ? replies[0] : answer(replies[0]);
         string? noted = value ?? (first.IsNull || first.IsError ? null : first.Text);
         history.Add(new Operation(Connection, key, kind, kind == OperationKind.Delete ? null : noted, from, history.Clock.NowUs, outcome), route.Name);
@@ -71,9 +82,13 @@ internal sealed class WorkloadClient(IRoute route, IWorkload workload, History h
     public void Check(string promise, bool isKept, string otherwise)
     {
         if (isKept)
+        {
             history.Keep(promise);
+        }
         else
+        {
             history.Violate(new Violation(promise, route.Name, $"{otherwise}, at {RunClock.Show(history.Clock.NowUs)}"));
+        }
     }
 
     /// <inheritdoc/>
@@ -83,16 +98,25 @@ internal sealed class WorkloadClient(IRoute route, IWorkload workload, History h
     public async Task<RespValue?> AskAsync(params string[] request)
     {
         if (_client is null)
+        {
             return null;
+        }
+
         using var deadline = new CancellationTokenSource(AnswerPatience);
         try
         {
             RespValue reply = await _client.CallAsync(deadline.Token, request);
             string error = ReplyOutcomes.ErrorKind(reply);
             if (error.Length > 0)
+            {
                 history.Count($"{route.Name}: {error} to {request[0]}");
+            }
+
             if (error is "READONLY" or "LOADING" or "MASTERDOWN")
+            {
                 Drop();
+            }
+
             return reply;
         }
         catch (Exception e) when (e is IOException or SocketException or OperationCanceledException)
@@ -107,7 +131,10 @@ internal sealed class WorkloadClient(IRoute route, IWorkload workload, History h
     public async Task<RespValue?> TryAsync(params string[] request)
     {
         if (_client is null)
+        {
             await ConnectAsync();
+        }
+
         return await AskAsync(request);
     }
 

@@ -43,7 +43,10 @@ internal sealed class WorkloadPlan(ProofTopology topology, int replicas)
             (router, new DeleteWorkload(DeletePrefix)),
         };
         foreach (IRoute route in (IRoute[])[router, sentinels])
+        {
             clients.AddRange(OfRoute(route, replicas).Select(workload => (route, workload)));
+        }
+
         clients.AddRange(topology.DataNodes.Select(node =>
             ((IRoute)new FixedRoute(node.Name, node.Port + topology.ClientOffset), (IWorkload)new ReadWorkload(Counters[0]))));
         return clients.Select((client, i) => new WorkloadClient(client.Route, client.Workload, history, paceMs, new Random((seed * 1000) + i)));

@@ -51,7 +51,10 @@ internal sealed class RegisterWorkload(string key, string name) : IWorkload
         int choice = random.Next(10);
         string value = $"{name}-{_next}";
         if (choice < 4)
+        {
             _next++;
+        }
+
         return choice < 4 ? client.DoAsync(key, OperationKind.Write, value, [["SET", key, value]])
             : choice == 4 ? client.DoAsync(key, OperationKind.Delete, null, [["DEL", key]])
             : client.DoAsync(key, OperationKind.Read, null, [["GET", key]]);
@@ -80,7 +83,9 @@ internal sealed class DeleteWorkload(string prefix) : IWorkload
         {
             string key = $"{prefix}{_next++}";
             if (await client.DoAsync(key, OperationKind.Write, key, [["SET", key, key]]) is not null)
+            {
                 _alive.Enqueue(key);
+            }
         }
         else if (_alive.TryDequeue(out string? key))
         {

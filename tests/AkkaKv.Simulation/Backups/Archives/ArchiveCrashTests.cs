@@ -57,9 +57,15 @@ public sealed class ArchiveCrashTests(ITestOutputHelper output) : ArchiveTest(ou
                 while (!stop.IsCancellationRequested)
                 {
                     if (random.Next(12) == 0)
+                    {
                         await StoreTasks.SettleAsync(source.RebaseAsync(random.Next(8) / 7));
+                    }
+
                     if (random.Next(20) == 0)
+                    {
                         source.Users = [$"user u{random.Next()}"];
+                    }
+
                     points.Add(await source.StepAsync(random.Next(30) == 0 ? 1_100 : random.Next(3)));
                 }
             });
@@ -73,7 +79,9 @@ public sealed class ArchiveCrashTests(ITestOutputHelper output) : ArchiveTest(ou
             Assert.True(newestMs >= storedMs);
             points.RemoveAll(point => point.TimeMs > newestMs || point.TimeMs < Tool.UnixMs - RetentionMs);
             foreach (var point in points.Where((_, i) => i == 0 || random.Next(50) == 0))
+            {
                 AssertRestorable(point);
+            }
         }
 
         Store(Following, source => source.Writer.FlushAsync(default));
@@ -90,7 +98,10 @@ public sealed class ArchiveCrashTests(ITestOutputHelper output) : ArchiveTest(ou
             for (var step = 0; !stop.IsCancellationRequested; step++)
             {
                 if (step % 20 == 0)
+                {
                     await source.RebaseAsync(0);
+                }
+
                 await source.StepAsync();
             }
         });

@@ -38,13 +38,17 @@ public sealed class ArchiveReadingTests(ITestOutputHelper output) : ArchiveTest(
             {
                 Disk.Delete(file);
                 if (damaged is not null)
+                {
                     Disk.WriteAllBytes(file, damaged);
+                }
 
                 Assert.Contains(file, Assert.Single(Verify().Problems));
                 var (ownMs, otherMs) = file.Contains("/follow/", StringComparison.Ordinal) ? (newestMs, singleMs) : (singleMs, newestMs);
                 Assert.Equal(otherMs, Read(otherMs)!.TimeMs);
                 if (Record.Exception(() => Assert.Equal(ownMs, Read(ownMs + 1)?.TimeMs)) is { } refusal)
+                {
                     Assert.Contains(file, Assert.IsType<BackupException>(refusal).Message);
+                }
             }
 
             Disk.WriteAllBytes(file, bytes);
@@ -131,7 +135,9 @@ public sealed class ArchiveReadingTests(ITestOutputHelper output) : ArchiveTest(
                 source.Write(0, 1);
                 source.AddPoint(startMs + (i * 100L));
                 if (i % 1_500 == 0)
+                {
                     await source.Writer.FlushAsync(default);
+                }
             }
         });
         var timeMs = startMs + (2_560 * 100) - 50;

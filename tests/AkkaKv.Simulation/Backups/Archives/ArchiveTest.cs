@@ -46,7 +46,10 @@ public abstract class ArchiveTest : BackupTest
         var reader = await ArchiveReader.OpenAsync(loop, StoreOf(loop), stop);
         var (point, _) = await reader.FindPointsAsync(timeMs, stop);
         if (point is not null)
+        {
             await SyntheticBackupSource.CheckAsync(reader, point);
+        }
+
         return point;
     });
 

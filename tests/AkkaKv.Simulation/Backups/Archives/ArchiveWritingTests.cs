@@ -16,7 +16,9 @@ public sealed class ArchiveWritingTests(ITestOutputHelper output) : ArchiveTest(
         var frozen = Tool.Start(async (loop, stop) =>
         {
             for (first = await BeginAsync(loop, Following); !stop.IsCancellationRequested;)
+            {
                 await first.StepAsync();
+            }
         });
         Await("a stored point", () => first?.Writer.LastStored is not null);
         frozen.Pause();
@@ -25,7 +27,10 @@ public sealed class ArchiveWritingTests(ITestOutputHelper output) : ArchiveTest(
         {
             var second = await BeginAsync(loop, Following);
             for (var step = 0; step < stepsOfSuccessor; step++)
+            {
                 await second.StepAsync(2);
+            }
+
             await second.Writer.FlushAsync(stop);
             return second.Writer.LastStored!;
         });
@@ -47,7 +52,9 @@ public sealed class ArchiveWritingTests(ITestOutputHelper output) : ArchiveTest(
         var files = Files;
 
         foreach (var options in new[] { Following, new(), Following with { ClusterId = "two" }, new() { ClusterId = "two" } })
+        {
             Assert.Equal(BackupFailureKind.InUse, Assert.Throws<BackupException>(() => Store(options)).Failure);
+        }
 
         Assert.Equal(files, Files);
         Assert.All(files, file => Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, Tool.Disk.Mount().GetStatus(file)!.Value.Permissions));
@@ -60,7 +67,10 @@ public sealed class ArchiveWritingTests(ITestOutputHelper output) : ArchiveTest(
         {
             Tool.Disk.Capacity = Tool.Disk.Used;
             for (var step = 0; step < 400; step++)
+            {
                 await source.StepAsync();
+            }
+
             Assert.Null(source.Writer.LastStored);
             Assert.InRange(source.Writer.StoreErrors, 10, 100);
             Tool.Disk.Capacity = null;
@@ -132,7 +142,9 @@ public sealed class ArchiveWritingTests(ITestOutputHelper output) : ArchiveTest(
             store.FailureRate = 0.02;
             var reader = await ArchiveReader.OpenAsync(loop, store, stop);
             foreach (var pieces in new[] { reader.ReadBaseAsync(chain, stop), reader.ReadLogAsync(chain, 0, bytes.Length, stop) })
+            {
                 Assert.True((await SyntheticBackupSource.CollectAsync(pieces)).AsSpan().SequenceEqual(bytes));
+            }
         });
     }
 

@@ -35,7 +35,10 @@ internal sealed class SyntheticBackupSource(JobEventLoop loop, ArchiveWriter wri
     {
         using var bytes = new MemoryStream();
         await foreach (var piece in pieces)
+        {
             bytes.Write(piece.Span);
+        }
+
         return bytes.ToArray();
     }
 
@@ -44,9 +47,13 @@ internal sealed class SyntheticBackupSource(JobEventLoop loop, ArchiveWriter wri
         for (var shard = 0; shard < _shards.Length; shard++)
         {
             if (writer.Resumable.SingleOrDefault(chain => chain.Shard == $"shard-{shard}") is { } resumed)
+            {
                 _shards[shard] = _shards[shard] with { ChainId = resumed.Id, Offset = resumed.End.Offset };
+            }
             else
+            {
                 await RebaseAsync(shard);
+            }
         }
     }
 
@@ -58,7 +65,10 @@ internal sealed class SyntheticBackupSource(JobEventLoop loop, ArchiveWriter wri
         await upload.CompleteAsync(default);
         _shards[shard] = former with { ChainId = upload.ChainId };
         if (former.ChainId == "")
+        {
             return;
+        }
+
         writer.MarkReplacement(upload.ChainId, former.ChainId);
         writer.EndChain(former.ChainId);
     }
@@ -96,7 +106,10 @@ internal sealed class SyntheticBackupSource(JobEventLoop loop, ArchiveWriter wri
     {
         var text = new StringBuilder();
         for (var offset = from; offset < to; offset += CommandBytes)
+        {
             text.Append($"*2\r\n$4\r\nINCR\r\n$11\r\n{shard}{offset:D10}\r\n");
+        }
+
         return Encoding.ASCII.GetBytes(text.ToString());
     }
 }

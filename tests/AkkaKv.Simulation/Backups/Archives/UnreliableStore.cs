@@ -43,9 +43,14 @@ internal sealed class UnreliableStore(JobEventLoop loop, IArchiveStore store) : 
     private async Task DisturbAsync()
     {
         if (LatencyMs > 0)
+        {
             await loop.DelayAsync(LatencyMs, CancellationToken.None);
+        }
+
         if (loop.Machine.Random.NextDouble() < FailureRate)
+        {
             throw new BackupException(BackupFailureKind.Unreachable, "The store does not answer.");
+        }
     }
 
     private sealed class Download(UnreliableStore store, IDownload download) : IDownload

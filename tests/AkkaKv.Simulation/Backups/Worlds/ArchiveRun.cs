@@ -34,7 +34,9 @@ internal abstract class ArchiveRun(ClusterWorld source, BackupPlan plan, LossBud
         ExpectEqualData("the restore of the last point", target);
         var times = DrawTimes(listing.GetResult().Ranges).OrderBy(_ => Random.Next()).Take(EarlierRestores).ToList();
         foreach (var atMs in times)
+        {
             Restore(target, atMs, hasFaults: atMs == times[0]);
+        }
     }
 
     protected static DirectoryStore StoreOf(JobEventLoop loop) => new(loop, "/backups/archive");
@@ -49,15 +51,23 @@ internal abstract class ArchiveRun(ClusterWorld source, BackupPlan plan, LossBud
     protected void Verify()
     {
         if (_verifier is { HasEnded: false })
+        {
             return;
+        }
+
         var process = Tool.Start(FindProblemAsync, "verify");
         _verifier = process;
         process.Ended += () =>
         {
             if ((process.HasSucceeded ? process.GetResult() : process.WasSignalled ? null : process.Thrown?.ToString()) is { } problem)
+            {
                 Source.Fail("archive", problem);
+            }
+
             if (process.HasSucceeded)
+            {
                 Source.Count("verified archives");
+            }
         };
     }
 
@@ -65,7 +75,10 @@ internal abstract class ArchiveRun(ClusterWorld source, BackupPlan plan, LossBud
     {
         var promisedMs = StoredUntilMs;
         if (await ArchiveVerifier.RunAsync(loop, StoreOf(loop), new JobProgress(), stop) is { Problems: [var problem, ..] })
+        {
             return problem;
+        }
+
         var (newest, _) = await (await ArchiveReader.OpenAsync(loop, StoreOf(loop), stop)).FindPointsAsync(long.MaxValue, stop);
         return (newest?.TimeMs ?? 0) < promisedMs ? $"the point of {TrueMsOf(promisedMs)} ms was reported as stored, and is gone" : null;
     }
@@ -96,9 +109,13 @@ internal abstract class ArchiveRun(ClusterWorld source, BackupPlan plan, LossBud
 
         Await($"end of {what}", () => report is not null);
         if (hasFaults && target.World.Workload.MayHaveLostSince(startedAtMs))
+        {
             Restore(target, atMs, hasFaults: false);
+        }
         else
+        {
             Check(what, atMs, report!, LedgerWorkload.Read(target.World));
+        }
     }
 
     private void Check(string what, long? atMs, RestoreReport report, List<int> numbers)
@@ -107,7 +124,9 @@ internal abstract class ArchiveRun(ClusterWorld source, BackupPlan plan, LossBud
         var timeMs = TrueMsOf(report.TimeMs!.Value);
         what = $"{what} (as of {timeMs} ms{string.Concat(report.Warnings.Select(warning => $"; {warning}"))})";
         if (report.TimeMs < atMs && !Warns("writes are missing"))
+        {
             throw new InvariantViolation("point in time", $"{what} does not say that writes are missing");
+        }
 
         // A flush is dated by its master's clock. If that has jumped, only the point before the flush is certain.
         var completeUntilMs = Warns("were moving") ? 0 : report.EndsBeforeFlush && Source.Counts.ContainsKey("date-jump") ? FindPointBefore(report.TimeMs.Value) : timeMs;

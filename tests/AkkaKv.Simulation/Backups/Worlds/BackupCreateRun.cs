@@ -37,9 +37,14 @@ internal sealed class BackupCreateRun(ClusterWorld source, BackupPlan plan, Loss
         Supervise(() => Tool.Start((loop, stop) => BackupJob.CreateAsync(loop, DrawAccess(Source), StoreOf(loop), Plan.Recorder, new JobProgress(), stop), "create"), ended =>
         {
             if (ended.HasSucceeded)
+            {
                 Note(ended.GetResult());
+            }
             else
+            {
                 Verify();
+            }
+
             _isRunning = !ended.HasSucceeded || Faults.WereOnSince(Source.Queue.NowMs);
             return !_isRunning;
         });
@@ -50,6 +55,8 @@ internal sealed class BackupCreateRun(ClusterWorld source, BackupPlan plan, Loss
         Source.Count("single backups");
         _timesMs.Add(StoredUntilMs = report.TimeMs);
         if (!report.IsOrdered)
+        {
             Source.Fail("order", $"the backup of {TrueMsOf(report.TimeMs)} ms is not of one moment");
+        }
     }
 }

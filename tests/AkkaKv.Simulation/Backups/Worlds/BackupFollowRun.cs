@@ -42,7 +42,10 @@ internal sealed class BackupFollowRun(ClusterWorld source, BackupPlan plan, Loss
     {
         Recover();
         if (Plan.Archive.RetentionMs is null)
+        {
             return;
+        }
+
         _isStopped = true;
         _follower!.Terminate();
         Await("end of the follower", () => _follower.HasEnded);
@@ -52,7 +55,10 @@ internal sealed class BackupFollowRun(ClusterWorld source, BackupPlan plan, Loss
     {
         var (fromMs, toMs) = (listed[0].FromMs, listed[^1].ToMs);
         if (fromMs > Math.Max(_firstStoredMs!.Value, (Tool.UnixMs - Plan.Archive.RetentionMs) ?? 0))
+        {
             throw new InvariantViolation("archive", $"the times before {TrueMsOf(fromMs)} ms are gone too early");
+        }
+
         return _eventTimesMs.Where(timeMs => timeMs >= fromMs && timeMs <= toMs).Concat(listed.SelectMany(range => new[] { range.FromMs, range.ToMs, Random.Between(range.FromMs, range.ToMs) }));
     }
 

@@ -51,7 +51,10 @@ internal sealed record BackupPlan
     {
         var random = new SimulationRandom(seed ^ Stream);
         if (!random.Chance(Share) || PinnedSeeds.WithoutTools.Contains(seed) || source.HasBulkWriter || source.HasBulkPublisher)
+        {
             return null;
+        }
+
         var job = random.Pick(Follow, Follow, Create, Copy, Copy);
         var holdMs = (int)Math.Max(random.Pick(10, 50), 4 * source.Weather.DelayMaxUs / 1000);
         return new BackupPlan

@@ -55,7 +55,10 @@ internal abstract class BackupToolRun
         Source.Count(Plan.Job);
         Ledger.Start();
         if (!Plan.HasScratchClient)
+        {
             return;
+        }
+
         Source.MoveChecker.ExpectsFlushes = true;
         _scratch.Start();
     }
@@ -90,14 +93,20 @@ internal abstract class BackupToolRun
                 _ => false,
             };
             if (!isExpected)
+            {
                 Source.Fail("tool", $"{process} has failed: {process.Thrown}");
+            }
             else if (!isDone(process))
+            {
                 Source.Queue.AfterMs(Random.Between(1, RestartDelayMaxMs), () => Supervise(start, isDone));
+            }
         });
 
         // A process does most at its start, which random times would seldom hit.
         if (Random.Chance(0.5))
+        {
             Faults.StrikeAfter(Random.Between(0, 100 * Source.Options.Weather.DelayMaxUs / 1000));
+        }
     }
 
     /// <summary>Whether this failure is an acceptable outcome of the job.</summary>
@@ -107,7 +116,9 @@ internal abstract class BackupToolRun
     protected void Await(string what, Func<bool> isDone)
     {
         if (!Source.RunUntil(isDone, PatienceMs))
+        {
             throw new InvariantViolation("catching up", $"no {what} within {PatienceMs} ms without faults; the last log line is: {Tool.Log.LastOrDefault()}");
+        }
     }
 
     protected long TrueMsOf(long unixMs) => unixMs - Tool.UnixMs + Source.Queue.NowMs;
@@ -120,9 +131,14 @@ internal abstract class BackupToolRun
         {
             var (expected, found) = (ClusterData.Read(Source), ClusterData.Read(target.World));
             if (expected.Except(found).Concat(found.Except(expected)).Select(pair => pair.Key).Distinct().ToList() is not [var key, ..] keys)
+            {
                 break;
+            }
+
             if (attempt == Attempts)
+            {
                 throw new InvariantViolation("equal data", $"{what} differs in {keys.Count} keys: {key} is '{found.GetValueOrDefault(key)}' instead of '{expected.GetValueOrDefault(key)}'");
+            }
         }
 
         Source.Count("targets with equal data");

@@ -58,9 +58,13 @@ internal sealed class CopyRun(ClusterWorld source, BackupPlan plan, LossBudget b
         Ledger.IsPaused = false;
         _replaces = false;
         if (Plan.HasPromotion)
+        {
             Promote();
+        }
         else
+        {
             CutOver();
+        }
     }
 
     /// <summary>A copy asks for --replace if a side has lost its data, or if a cutover was interrupted while it released the target.</summary>
@@ -95,9 +99,14 @@ internal sealed class CopyRun(ClusterWorld source, BackupPlan plan, LossBudget b
 
         // The cutover repairs differences, which would hide a fault of the replay.
         if (Tool.Log.Find(line => line.StartsWith("Source and target differ", StringComparison.Ordinal) && !line.Contains("functions", StringComparison.Ordinal)) is { } repair)
+        {
             throw new InvariantViolation("equal data", repair);
+        }
+
         if (!hasFaults || !Target.World.Workload.MayHaveLostSince(startedAtMs))
+        {
             ExpectEqualData("the copy", Target);
+        }
     }
 
     /// <summary>The copy may be dead or alive. A target that is promoted without --force has all that the copy has reported.</summary>
@@ -109,7 +118,9 @@ internal sealed class CopyRun(ClusterWorld source, BackupPlan plan, LossBudget b
         (_isPromoting, reportedMs) = (true, _progress.CompleteUntilMs ?? reportedMs);
         Await("start of the copy", () => Tool.Running.Any());
         if (Random.Chance(0.5))
+        {
             Tool.CutPower();
+        }
 
         bool? isPromoted = null;
         Supervise(
@@ -121,7 +132,10 @@ internal sealed class CopyRun(ClusterWorld source, BackupPlan plan, LossBudget b
         Await("end of the promotion", () => isPromoted is not null);
         Source.Count(isPromoted == true ? "promotions" : "refused promotions");
         if (isPromoted == false || Target.World.Workload.MayHaveLostSince(startedAtMs))
+        {
             return;
+        }
+
         Await("end of the copy", () => !Tool.Running.Any());
         Ledger.Check("the promoted target", LedgerWorkload.Read(Target.World), TrueMsOf(reportedMs) - 1, long.MaxValue, isOrdered: false);
         Target.ExpectRelease("the promotion");
@@ -132,7 +146,10 @@ internal sealed class CopyRun(ClusterWorld source, BackupPlan plan, LossBudget b
         _progress = new JobProgress();
         _job = new CopyJob(loop, DrawAccess(Source), DrawAccess(Target.World), new CopyOptions { WorkDirectory = "/copy", Replaces = _replaces, Forces = _replaces, PauseMs = PauseMs }, _progress);
         if (_wantsCutover)
+        {
             _job.RequestCutover();
+        }
+
         return _job.RunAsync(stop);
     }
 }

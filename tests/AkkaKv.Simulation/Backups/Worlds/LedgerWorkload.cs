@@ -27,7 +27,9 @@ internal sealed class LedgerWorkload(ClusterWorld source, SimulationRandom rando
     public void Start()
     {
         for (var client = 0; client < Clients; client++)
+        {
             Append(source.Cli.Connect(random.Pick([.. source.Hosts.Where(host => host.HasRouter)]), Topology.RouterPort));
+        }
     }
 
     /// <summary>Checks a restored or copied state.</summary>
@@ -42,18 +44,24 @@ internal sealed class LedgerWorkload(ClusterWorld source, SimulationRandom rando
         Forbid("twice", numbers.Where(number => !present.Add(number)).Select(number => _entries[number]), "has more than once");
         Forbid("point in time", _entries.Where(entry => present.Contains(entry.Number) && entry.SentUs / 1000 > emptyFromMs), "has the later write");
         if (source.Options.Eviction is EvictionPolicy.AllKeysLru or EvictionPolicy.AllKeysRandom)
+        {
             return;
+        }
 
         var safe = _entries.Where(entry => !source.Workload.MayHaveLostSince(entry.SentUs / 1000)).ToLookup(entry => present.Contains(entry.Number));
         Forbid("committed", safe[true].Where(entry => !kept.Contains(entry.Number)), "has a write that the source has not kept:");
         Forbid("point in time", safe[false].Where(entry => entry.AcknowledgedUs / 1000 < completeUntilMs), "lacks");
         if (isOrdered && safe[true].LastOrDefault() is { } last)
+        {
             Forbid("order", safe[false].Where(entry => entry.AcknowledgedUs <= last.SentUs), $"has {last}, but lacks");
+        }
 
         void Forbid(string checker, IEnumerable<Entry> entries, string problem)
         {
             if (entries.ToList() is [var first, ..] all)
+            {
                 throw new InvariantViolation(checker, $"{what} {problem} {first}, and {all.Count - 1} more");
+            }
         }
     }
 
@@ -76,7 +84,10 @@ internal sealed class LedgerWorkload(ClusterWorld source, SimulationRandom rando
         link.Send([Select(list), ["RPUSH", entry.Key, $"{entry.Number}"]], TimeoutMs, (replies, _) =>
         {
             if (replies is [{ IsError: false }, { IsError: false }])
+            {
                 entry.AcknowledgedUs = source.Queue.NowUs;
+            }
+
             Append(link);
         });
     });

@@ -22,11 +22,17 @@ internal sealed class ScratchClient(ClusterWorld source, SimulationRandom random
     public void Start() => source.Queue.AfterMs(random.Between(0, 150), () => _link.Call(["SELECT", Database], TimeoutMs, reply =>
     {
         if (IsStopped)
+        {
             _link.Close();
+        }
         else if (reply is { IsError: false } && _link.IsOpen)
+        {
             _link.Call(Draw(), TimeoutMs, _ => Start());
+        }
         else
+        {
             Start();
+        }
     }));
 
     private string Key(string type) => $"scratch:{type}:{random.Between(0, 7)}";

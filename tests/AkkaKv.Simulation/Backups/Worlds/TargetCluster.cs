@@ -54,7 +54,9 @@ internal sealed class TargetCluster
     public void ExpectRelease(string what)
     {
         if (World.DataHosts.FirstOrDefault(node => ClusterData.TrySend(node, ["CONFIG", "GET", "import-mode"]) is [{ Items: [_, { Text: "yes" }] }] && ServesSlots(node)) is { } importing)
+        {
             throw new InvariantViolation("release", $"after {what}, {importing} is still in import-mode");
+        }
     }
 
     private static bool ServesSlots(Host node) =>
@@ -64,7 +66,10 @@ internal sealed class TargetCluster
     private void OnSent(TcpEnd end, ReadOnlySpan<byte> bytes)
     {
         if (_aimedStrikesLeft == 0 || !ToolHost.HasAddress(end.Host) || !World.Random.Chance(bytes.Length > 500 ? 0.2 : 0.02))
+        {
             return;
+        }
+
         _aimedStrikesLeft--;
         World.Queue.After(World.Random.Between(0, 4 * World.Options.Weather.DelayMaxUs), () => _faults.Strike(World.Hosts.Single(host => host.Address == end.Peer.Host)));
     }

@@ -43,7 +43,10 @@ internal sealed class ToolFaults(ToolHost host, IReadOnlyList<string> names, Fau
     public void StrikeAfter(long delayMs) => scene.Later(delayMs, () =>
     {
         if (_healedAtMs != long.MaxValue || scene.Pick(names) is not { } name || scene.Pick(host.Running) is not { } process)
+        {
             return;
+        }
+
         scene.World.Trace.Note("fault", $"{name} at {process}");
         scene.World.Count(name);
         All.Single(fault => fault.Name == name).Happen(this, process);
@@ -74,7 +77,9 @@ internal sealed class ToolFaults(ToolHost host, IReadOnlyList<string> names, Fau
     {
         var share = scene.Random.Pick(0.3, 1);
         if (scene.Pick(scene.World.Sites)!.Hosts.Where(_ => scene.Random.Chance(share)).ToArray() is { Length: > 0 } hosts)
+        {
             RepairLater(ToolHost.CutOff(hosts));
+        }
     }
 
     private void ResetConnections(ToolProcess process)
@@ -89,7 +94,9 @@ internal sealed class ToolFaults(ToolHost host, IReadOnlyList<string> names, Fau
     private void StallConnections(ToolProcess process)
     {
         foreach (var end in process.Connections.Where(_ => scene.Random.Chance(0.5)))
+        {
             scene.Random.Pick(end, end.Peer).Stall(1000 * scene.DrawDurationMs());
+        }
     }
 
     private void FillStore()

@@ -44,22 +44,35 @@ internal sealed class KeyGroup : ICheckedKeys
     {
         // A router repeats a read at the next master, which may have a later write of the pipeline whose reply was lost.
         foreach (var answer in answers.OrderBy(answer => answer.Outcome != Outcome.Unknown))
+        {
             CheckPart(answer, answer.Request, answer.Reply);
+        }
     }
 
     /// <summary>Checks this group's part of a request; <paramref name="expected"/> is null if the reply says nothing about the part.</summary>
     public void CheckPart(RequestResult answer, Request part, RespValue? expected)
     {
         if (IsUnchecked || (answer.Outcome != Outcome.Executed && !part.IsWrite))
+        {
             return;
+        }
+
         if (answer.Outcome != Outcome.Refused)
+        {
             Take(new HistoryStep(part, expected, answer, _context.MayHaveLostSince(_lastSeenMs)));
+        }
+
         if (answer.Outcome == Outcome.Executed)
+        {
             _lastSeenMs = answer.SentMs;
+        }
+
         _unknown += answer.Outcome == Outcome.Unknown ? 1 : 0;
         _recent.Enqueue(answer);
         if (_recent.Count > ShownRequests)
+        {
             _recent.Dequeue();
+        }
     }
 
     public void CheckFinal(RequestResult answer) => CheckPart(answer, answer.Request, answer.Reply);
@@ -76,13 +89,21 @@ internal sealed class KeyGroup : ICheckedKeys
     {
         _steps.Add(step);
         if (_states?.TryTake(step) ?? (step.Answer.Outcome == Outcome.Executed && step.IsExplainedBy(_engine.Run(step.Request))))
+        {
             return;
+        }
+
         var unexplained = step;
         var states = _states ?? Replay(isExhaustive: false, out unexplained);
         if (unexplained is not null && states is { IsExhaustive: false, IsOverBudget: false })
+        {
             states = Replay(isExhaustive: true, out unexplained);
+        }
+
         if (unexplained is not null && !states.IsOverBudget)
+        {
             throw Violation(states, unexplained);
+        }
     }
 
     /// <summary>Goes through the history again, up to the first step that nothing explains.</summary>

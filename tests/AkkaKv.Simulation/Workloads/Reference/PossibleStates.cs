@@ -49,13 +49,18 @@ internal sealed class PossibleStates(ReferenceKeys keys, WorkloadTarget target, 
     {
         List<GroupState> states = [.. mayGoBack ? _past : _current];
         if (_unknown.Count == 0 && !mayEvict)
+        {
             return states;
+        }
 
         // A move writes the keys one by one at its target, so a loss of that shard's last writes can take any of them.
         var mayLoseKeys = mayGoBack && target.HasShards;
         var seen = states.ToHashSet();
         for (var index = 0; index < states.Count && !IsOverBudget; index++)
+        {
             states.AddRange(Successors(states[index], mayEvict, mayLoseKeys).Where(seen.Add));
+        }
+
         return states;
     }
 
@@ -64,12 +69,16 @@ internal sealed class PossibleStates(ReferenceKeys keys, WorkloadTarget target, 
         for (var index = 0; index < _unknown.Count; index++)
         {
             if ((state.Applied & (1UL << index)) == 0)
+            {
                 yield return keys.Run(state, _unknown[index]).After with { Applied = state.Applied | (1UL << index) };
+            }
         }
         for (var index = 0; mayEvict && index < state.Keys.Length; index++)
         {
             if (state.Keys[index] is { } key && (mayLoseKeys || target.MayEvict(hasExpiry: key.DeadlineMs != 0)))
+            {
                 yield return state.Without(index);
+            }
         }
     }
 
@@ -80,10 +89,15 @@ internal sealed class PossibleStates(ReferenceKeys keys, WorkloadTarget target, 
         {
             var (reply, after) = keys.Run(state, step.Request);
             if (step.IsExplainedBy(reply))
+            {
                 next.Add(after);
+            }
         }
         if (next.Count == 0)
+        {
             return false;
+        }
+
         _past.UnionWith(candidates);
         _past.UnionWith(next);
         _current = next;

@@ -36,7 +36,10 @@ internal sealed class ReferenceEngine : IDisposable
     {
         var reply = RespValue.Null;
         foreach (var command in request.Commands)
+        {
             reply = Run(command);
+        }
+
         return reply;
     }
 
@@ -52,7 +55,9 @@ internal sealed class ReferenceEngine : IDisposable
         _request.Add("REPLACE"u8);
         _request.Add("ABSTTL"u8);
         if (Execute() is { IsError: true } error)
+        {
             throw new InvalidOperationException($"The reference cannot restore {key}: {error}");
+        }
     }
 
     public void Dispose()
@@ -65,7 +70,9 @@ internal sealed class ReferenceEngine : IDisposable
     {
         _request.Clear();
         foreach (var argument in arguments)
+        {
             _request.Add(Encoding.UTF8.GetBytes(argument));
+        }
     }
 
     private RespValue Execute()

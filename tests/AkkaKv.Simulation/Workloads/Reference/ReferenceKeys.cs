@@ -20,7 +20,10 @@ internal sealed class ReferenceKeys(ReferenceEngine engine, IReadOnlyList<string
         var reply = engine.Run(request);
         Work += 1 + (before.Keys.Sum(key => key?.Payload.Length ?? 0) / BytesPerWorkUnit);
         if (!request.IsWrite)
+        {
             return (reply, before);
+        }
+
         _loaded = [.. names.Select(engine.Capture)];
         return (reply, before with { Keys = _loaded });
     }
@@ -30,11 +33,18 @@ internal sealed class ReferenceKeys(ReferenceEngine engine, IReadOnlyList<string
         for (var index = 0; index < names.Count; index++)
         {
             if (state.Keys[index] == _loaded[index])
+            {
                 continue;
+            }
+
             if (state.Keys[index] is { } key)
+            {
                 engine.Restore(names[index], key);
+            }
             else
+            {
                 engine.Run("DEL", names[index]);
+            }
         }
         _loaded = state.Keys;
     }

@@ -34,7 +34,9 @@ internal sealed class EventSubscriber(WorkloadContext context, SimulationRandom 
             link.Call(["PSUBSCRIBE", $"{_channelPrefix}{WorkloadContext.KeyPrefix}*"], context.Options.TimeoutMaxMs, reply =>
             {
                 if (reply is { IsError: true })
+                {
                     link.Close();
+                }
             });
         }
         next();
@@ -43,12 +45,17 @@ internal sealed class EventSubscriber(WorkloadContext context, SimulationRandom 
     private void Check(RespValue message)
     {
         if (message.Items is not [{ Text: "pmessage" }, _, var channel, { Text: var name }] || !_writes.TryGetValue(channel.Text[_channelPrefix.Length..], out var write))
+        {
             return;
+        }
+
         var hasExpiry = write.Contains("PXAT");
 
         // A replica that is being promoted reports its master's eviction as a deletion.
         var isCaused = name.Equals(write[0], StringComparison.OrdinalIgnoreCase) || (name == "expire" && hasExpiry) || (name is "evicted" or "del" && context.Target.MayEvict(hasExpiry));
         if (!isCaused)
+        {
             throw new InvariantViolation("events", $"{write[1]}: {_link} reported the event '{name}', but the only write of the key is {Request.Write(write)}");
+        }
     }
 }

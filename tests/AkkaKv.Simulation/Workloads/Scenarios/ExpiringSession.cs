@@ -30,10 +30,16 @@ internal sealed class ExpiringSession(WorkloadContext context, bool isField, lon
     public bool Check(RequestResult answer)
     {
         if (answer.Request.IsWrite)
+        {
             context.NoteShortTtl(answer, ttlMs);
+        }
+
         HasUnknownWrite |= answer is { Outcome: Outcome.Unknown, Request.IsWrite: true };
         if (answer.Outcome != Outcome.Executed)
+        {
             return false;
+        }
+
         var creates = answer.Request.Name is "SET" or "EXEC";
         var result = answer.Result is { Items: [var only] } ? only : answer.Result;
         var exists = creates || result.Integer == 1;

@@ -32,17 +32,28 @@ internal sealed class IdempotentProducer(WorkloadContext context, SimulationRand
     public void CheckFinal(RequestResult answer)
     {
         if (context.Target.MayEvict(hasExpiry: false))
+        {
             return;
+        }
+
         var entries = answer.Result.Items.ToLookup(entry => entry[1][1].Text, entry => entry[0].Text);
         foreach (var (number, attempts) in _messages.Index())
         {
             if (attempts.Count == 0 || context.MayHaveLostSince(attempts[0].SentMs))
+            {
                 continue;
+            }
+
             var ids = entries[$"m{number}"].ToList();
             if (attempts.Find(attempt => attempt.Outcome == Outcome.Executed && !ids.Contains(attempt.Result.Text)) is { } lost)
+            {
                 throw Violation($"{lost}, but the stream has no such entry");
+            }
+
             if (ids.Zip(ids.Skip(1)).Any(pair => TimeOf(pair.Second) - TimeOf(pair.First) < RememberedMs - context.ClockMarginMs))
+            {
                 throw Violation($"one message has the entries {string.Join(", ", ids)}: {string.Join("; ", attempts.TakeLast(5))}");
+            }
         }
     }
 
@@ -57,7 +68,10 @@ internal sealed class IdempotentProducer(WorkloadContext context, SimulationRand
         {
             _messages[number].Add(answer);
             if (number == newest && answer.Outcome == Outcome.Executed)
+            {
                 _messages.Add([]);
+            }
+
             next();
         });
     }

@@ -38,12 +38,20 @@ internal sealed class JobQueue(WorkloadContext context, SimulationRandom random)
     public void CheckFinal(RequestResult answer)
     {
         foreach (var job in answer.Result.Items)
+        {
             Deliver(job.Text, answer);
+        }
+
         if (context.Target.MayEvict(hasExpiry: false))
+        {
             return;
+        }
+
         var lost = _pushes.Where(push => push.Value is { Outcome: Outcome.Executed } pushed && !context.MayHaveLostSince(pushed.SentMs) && !_deliveries.ContainsKey(push.Key)).ToList();
         if (lost.Count > _unknownPops)
+        {
             throw Violation($"{lost.Count} acknowledged jobs were neither delivered nor are they in the list, but only {_unknownPops} pops had an unknown outcome: {string.Join("; ", lost.Take(5).Select(push => push.Value))}");
+        }
     }
 
     private void Push(Client producer, Action next)
@@ -54,9 +62,15 @@ internal sealed class JobQueue(WorkloadContext context, SimulationRandom random)
         {
             _pushes[job] = answer;
             if (answer.Outcome == Outcome.Executed && answer.Result.Integer < 1)
+            {
                 throw Violation($"{answer}, but the list has at least this job");
+            }
+
             if (answer.Outcome == Outcome.Refused && _deliveries.TryGetValue(job, out var delivery))
+            {
                 throw Violation($"{answer}, but the job was delivered: {delivery}");
+            }
+
             next();
         });
     }
@@ -64,20 +78,30 @@ internal sealed class JobQueue(WorkloadContext context, SimulationRandom random)
     private void Pop(Client consumer, Action next) => consumer.Send(Request.Write("BLPOP", _key, $"{consumer.ExtraTimeoutMs / 1000}"), answer =>
     {
         if (answer.Outcome == Outcome.Unknown)
+        {
             _unknownPops++;
+        }
         else if (answer.Outcome == Outcome.Executed && !answer.Result.IsNull)
+        {
             Deliver(answer.Result.Items is [_, var job] ? job.Text : "", answer);
+        }
+
         next();
     });
 
     private void Deliver(string job, RequestResult answer)
     {
         if (!_pushes.TryGetValue(job, out var push) || push is { Outcome: Outcome.Refused })
+        {
             throw Violation($"{answer}, but the push of '{job}' was not executed: {push?.ToString() ?? "nobody sent it"}");
+        }
 
         // A loss can undo a pop, but cannot put a job into the list twice.
         if (_deliveries.TryGetValue(job, out var earlier) && (ReferenceEquals(earlier, answer) || !context.MayHaveLostSince(_sentMs[job])))
+        {
             throw Violation($"{answer}, but '{job}' was delivered before: {earlier}");
+        }
+
         _deliveries[job] = answer;
     }
 

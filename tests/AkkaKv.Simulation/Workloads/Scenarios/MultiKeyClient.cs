@@ -28,9 +28,15 @@ internal sealed class MultiKeyClient(WorkloadContext context, ReferenceEngine re
         {
             var result = answer.Outcome == Outcome.Executed ? answer.Result : null;
             if (result is not null && (name == "MGET" ? result.Items.Count != groups.Length : result.Integer > groups.Length))
+            {
                 throw new InvariantViolation("keys", $"{answer}, but the request has {groups.Length} keys");
+            }
+
             for (var index = 0; index < groups.Length; index++)
+            {
                 groups[index].CheckPart(answer, parts[index], name == "MGET" ? result?[index] : name == "MSET" ? result : null);
+            }
+
             next();
         });
     }
@@ -38,7 +44,10 @@ internal sealed class MultiKeyClient(WorkloadContext context, ReferenceEngine re
     private KeyGroup GroupAt(int index)
     {
         if (_groups[index] is { IsRetired: false, Length: < GroupLengthMax } group)
+        {
             return group;
+        }
+
         var key = context.NewTag() + ":string";
         return _groups[index] = new KeyGroup(context, reference, [key], [Request.Read("GET", key)]);
     }

@@ -46,9 +46,13 @@ internal sealed class RetryingClient(WorkloadContext context, ReferenceEngine re
         context.Queue.AfterMs(StopMs, () =>
         {
             if (witness.IsOpen)
+            {
                 witness.Call(["PING"], context.Options.TimeoutMaxMs, reply => judged(reply is null ? answer : answer with { Outcome = Outcome.Refused, Server = $"{link}, which lives and has hung up" }));
+            }
             else
+            {
                 judged(answer);
+            }
         });
     }
 

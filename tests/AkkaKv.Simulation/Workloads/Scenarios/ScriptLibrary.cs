@@ -19,7 +19,10 @@ internal static class ScriptLibrary
     {
         Request[] loads = [Request.Write("FUNCTION", "LOAD", "REPLACE", Library), Request.Write("SCRIPT", "LOAD", Script)];
         foreach (var load in loads)
+        {
             reference.Run(load.Commands[0]);
+        }
+
         var client = new Client(context, random, "deployer", needsRouter: true);
         var isLoaded = false;
         context.Repeat(() => isLoaded ? random.Between(2000, 20_000) : 300, next => client.Send(loads, answers =>

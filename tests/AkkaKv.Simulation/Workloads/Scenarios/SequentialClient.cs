@@ -60,7 +60,10 @@ internal sealed class SequentialClient(WorkloadContext context, ReferenceEngine 
     private KeyGroup BeginGroup()
     {
         if (_group is not null)
+        {
             _earlier.Add(_group);
+        }
+
         _shape = random.Pick<DataShape>(shapes);
         var lengthMax = context.Target.KeepsAcknowledgedWrites ? GroupLengthMax : Math.Min(GroupLengthMax, LossyGroupLengthMax);
         (_groupLength, _writes) = ((int)random.Between((lengthMax + 2) / 3, lengthMax), 0);
@@ -86,7 +89,10 @@ internal sealed class SequentialClient(WorkloadContext context, ReferenceEngine 
         _writes += answers.Count(answer => answer.Request.IsWrite && answer.Outcome != Outcome.Refused);
         group.Check(answers);
         foreach (var _ in answers.Where(answer => answer is { Request.IsWrite: true, Outcome: Outcome.Executed, Reply.IsError: false }))
+        {
             Wrote?.Invoke();
+        }
+
         next();
     });
 }

@@ -26,7 +26,10 @@ internal sealed class SessionClient(WorkloadContext context, SimulationRandom ra
             _client.Send(session.Renew, answer =>
             {
                 if (!session.Check(answer) && answer.Outcome == Outcome.Executed)
+                {
                     _session = null;
+                }
+
                 next();
             });
         }
@@ -36,9 +39,13 @@ internal sealed class SessionClient(WorkloadContext context, SimulationRandom ra
             _session = null;
             var other = _earlier[^(int)random.Between(1, Math.Min(_earlier.Count, 4))];
             if (!session.HasUnknownWrite && random.Chance(0.4))
+            {
                 Send(session, session.Persist, next);
+            }
             else
+            {
                 Send(other, other.Read, next);
+            }
         }
     }
 

@@ -47,7 +47,10 @@ internal sealed class SharedCounter(WorkloadContext context, SimulationRandom ra
         {
             var read = answers[^1];
             if (read.Outcome == Outcome.Executed)
+            {
                 Check(read, ValueOf(read), floor);
+            }
+
             if (answers is [{ Outcome: Outcome.Executed, Result.Text: "OK" }, { Outcome: Outcome.Executed }] && client.IsConnected)
             {
                 var value = ValueOf(read) + 1;
@@ -57,7 +60,10 @@ internal sealed class SharedCounter(WorkloadContext context, SimulationRandom ra
 
             // A WATCH that is left over would fail a later transaction.
             if (answers.Length > 1)
+            {
                 client.Disconnect();
+            }
+
             next();
         });
     }
@@ -69,9 +75,14 @@ internal sealed class SharedCounter(WorkloadContext context, SimulationRandom ra
         client.Send(request, answer =>
         {
             if (answer.Outcome == Outcome.Refused)
+            {
                 _valueMax--;
+            }
             else if (answer is { Outcome: Outcome.Executed, Result.IsNull: false })
+            {
                 Check(answer, valueOf(answer), floor);
+            }
+
             next();
         });
     }
@@ -79,17 +90,34 @@ internal sealed class SharedCounter(WorkloadContext context, SimulationRandom ra
     private void Check(RequestResult answer, long value, ObservedValue? floor)
     {
         if (value > _valueMax)
+        {
             throw Violation($"{answer}, but only {_valueMax} increments can have been executed");
+        }
+
         if (!IsDurable(answer))
+        {
             return;
+        }
+
         if (floor is not null && IsDurable(floor.Answer) && value < floor.Value + (answer.Request.IsWrite ? 1 : 0))
+        {
             throw Violation($"{answer}, but the counter was {floor.Value} before this was sent: {floor.Answer}");
+        }
+
         if (answer.Request.IsWrite && _increments.TryGetValue(value, out var other) && IsDurable(other))
+        {
             throw Violation($"{answer}, but another increment has made {value}, too: {other}");
+        }
+
         if (answer.Request.IsWrite)
+        {
             _increments[value] = answer;
+        }
+
         if (_highest is null || value > _highest.Value || !IsDurable(_highest.Answer))
+        {
             _highest = new ObservedValue(value, answer);
+        }
     }
 
     private bool IsDurable(RequestResult answer) => !context.MayHaveLostSince(answer.SentMs) && !context.Target.MayEvict(hasExpiry: false);

@@ -31,7 +31,9 @@ internal sealed class SharedLock(WorkloadContext context, SimulationRandom rando
     public void CheckFinal(RequestResult answer)
     {
         if (answer.Result.Integer == -1 || answer.Result.Integer > _ttlMs + context.ClockMarginMs)
+        {
             throw new InvariantViolation("lock", $"{_key}: {answer}, but the lock was always set with a TTL of {_ttlMs} ms");
+        }
     }
 
     private void Acquire(Client client, Action next)
@@ -48,7 +50,10 @@ internal sealed class SharedLock(WorkloadContext context, SimulationRandom rando
             if (IsInForce(grant))
             {
                 if (_holder is not null && IsInForce(_holder))
+                {
                     throw new InvariantViolation("lock", $"{_key}: {grant}, but another client still holds the lock: {_holder}");
+                }
+
                 _holder = grant;
             }
             context.Queue.AfterMs(random.Between(0, Math.Min(_ttlMs, 3000)), () => Unlock(client, token, grant, next));
@@ -58,11 +63,17 @@ internal sealed class SharedLock(WorkloadContext context, SimulationRandom rando
     private void Unlock(Client client, string token, RequestResult grant, Action next)
     {
         if (ReferenceEquals(_holder, grant))
+        {
             _holder = null;
+        }
+
         client.Send(ReleaseOf(token), answer =>
         {
             if (answer.Outcome == Outcome.Executed && answer.Result.Integer != 1 && IsInForce(grant))
+            {
                 throw new InvariantViolation("lock", $"{_key}: {answer}, but this client still held the lock: {grant}");
+            }
+
             next();
         });
     }

@@ -29,13 +29,19 @@ internal sealed class IndexDeployer(WorkloadContext context, SimulationRandom ra
     private void Send(Action next)
     {
         if (_changes.Count == 0)
+        {
             Begin();
+        }
+
         var change = _changes.Peek();
         _client.Send([Request.Write(change.Command), Request.Read(change.Probe)], answers =>
         {
             _hasUnknownOutcome |= answers[0].Outcome == Outcome.Unknown;
             if (answers[0].Outcome == Outcome.Executed)
+            {
                 Check(_changes.Dequeue(), answers[0], answers[1]);
+            }
+
             next();
         });
     }
@@ -43,13 +49,24 @@ internal sealed class IndexDeployer(WorkloadContext context, SimulationRandom ra
     private void Check(Change change, RequestResult changed, RequestResult probed)
     {
         if (context.MayHaveLostSince(_beganAtMs))
+        {
             return;
+        }
+
         if (changed.Reply!.IsError && !(_hasUnknownOutcome && IndexErrors.Says(changed.Reply, change.Repetition)))
+        {
             throw new InvariantViolation("indexes", $"{changed}");
+        }
+
         if (probed.Outcome != Outcome.Executed || IndexErrors.IsTimeout(probed.Reply))
+        {
             return;
+        }
+
         if (_changes.Count > 0 ? probed.Reply!.IsError : !IndexErrors.IsUnknown(probed.Reply) && !_hasUnknownOutcome)
+        {
             throw new InvariantViolation("indexes", $"{changed}, but then {probed}");
+        }
     }
 
     /// <summary>A command about an index.</summary>

@@ -24,7 +24,9 @@ internal sealed class ScanComparison(RequestResult answer, IReadOnlyList<Indexed
         var rows = ReadRows();
         CheckCount("the total", answer.Result[0].Integer, _ => true);
         if (Steady(_ => true).FirstOrDefault(key => !rows.Exists(row => row.Key == key.Name)) is { } missing)
+        {
             throw Violation($"{missing} is missing");
+        }
     }
 
     /// <summary>FT.SEARCH with a page of the matches in the order of their positions.</summary>
@@ -39,18 +41,26 @@ internal sealed class ScanComparison(RequestResult answer, IReadOnlyList<Indexed
         // A document that changes may occupy a position in the page and then be left out.
         var changing = CountPossible(_ => true) - Certain.Count();
         if (rows.Count > count || rows.Count < Math.Min(count, Certain.Count() - offset) - changing)
+        {
             throw Violation($"the page has {rows.Count} documents");
+        }
+
         var last = -1;
         foreach (var (place, row) in rows.Index().Where(row => _keys[row.Item.Key].States.Certain is not null))
         {
             var position = row.Version.Position;
             if (position < last || offset + place + changing < Certain.Count(other => other.Version.Position < position) || offset + place >= CountPossible(other => other.Position <= position))
+            {
                 throw Violation($"{_keys[row.Key].Key} is not in its place");
+            }
+
             last = position;
         }
 
         if (offset == 0)
+        {
             CheckReturned(rows, version => version.Position < last);
+        }
     }
 
     /// <summary>FT.AGGREGATE with the count of each color.</summary>
@@ -58,9 +68,15 @@ internal sealed class ScanComparison(RequestResult answer, IReadOnlyList<Indexed
     {
         var groups = answer.Result.Items.Skip(1).ToLookup(row => Field(row, "color"), row => Number(row, "count"));
         if (groups.FirstOrDefault(group => group.Count() > 1) is { } twice)
+        {
             throw Violation($"the group {twice.Key} is returned twice");
+        }
+
         foreach (var color in DocumentVersion.Colors)
+        {
             CheckCount($"the count of {color}", groups[color].Sum(), version => version.Color == color);
+        }
+
         CheckCount("the sum of the counts", groups.Sum(group => group.Sum()), _ => true);
     }
 
@@ -76,11 +92,19 @@ internal sealed class ScanComparison(RequestResult answer, IReadOnlyList<Indexed
         {
             var (name, number) = (row[0].Text, Number(row[^1], "number"));
             if (rows.Exists(earlier => earlier.Key == name))
+            {
                 throw Violation($"{name} is returned twice");
+            }
+
             if (!_keys.TryGetValue(name, out var entry))
+            {
                 throw Violation($"{name} is returned, but no client wrote it");
+            }
+
             if (entry.States.Versions.Find(version => version.Number == number && matches(version)) is not { } shown)
+            {
                 throw Violation($"document {number} is returned for {entry.Key}");
+            }
 
             // A search shows only committed writes, so later ones must find this one too.
             shown.Confirmed ??= now;
@@ -102,7 +126,9 @@ internal sealed class ScanComparison(RequestResult answer, IReadOnlyList<Indexed
         var unchanged = Certain.Count(entry => isCounted(entry.Version));
         var least = certain <= countMax && possible <= countMax ? certain : Math.Min(unchanged, countMax) - (possible - unchanged);
         if (count < least || count > Math.Min(possible, countMax))
+        {
             throw Violation($"{what} is {count}, but a scan finds {certain} to {possible}");
+        }
     }
 
     private void CheckReturned(List<(string Key, DocumentVersion Version)> rows, Func<DocumentVersion, bool> isDue)
@@ -110,7 +136,9 @@ internal sealed class ScanComparison(RequestResult answer, IReadOnlyList<Indexed
         foreach (var (key, version) in Certain)
         {
             if (isDue(version) && !rows.Exists(row => row.Key == key.Name))
+            {
                 throw Violation($"{key} is missing");
+            }
         }
     }
 

@@ -56,7 +56,10 @@ internal sealed class SearchedDocuments(WorkloadContext context, SimulationRando
         _searcher.Send(create, answer =>
         {
             if (answer.Outcome == Outcome.Executed && (IndexErrors.Says(answer.Reply, "Index already exists") || answer.Result.Text == "OK"))
+            {
                 _createdAtMs = answer.SentMs;
+            }
+
             next();
         });
     }
@@ -70,7 +73,10 @@ internal sealed class SearchedDocuments(WorkloadContext context, SimulationRando
         _writer.Send(writes.ConvertAll(write => write.Request), answers =>
         {
             foreach (var (write, answer) in writes.Zip(answers))
+            {
                 OnAnswered(write.Version, answer);
+            }
+
             next();
         });
     }
@@ -87,12 +93,20 @@ internal sealed class SearchedDocuments(WorkloadContext context, SimulationRando
     private void OnAnswered(DocumentVersion write, RequestResult answer)
     {
         if (write.TtlMs is { } ttlMs)
+        {
             context.NoteShortTtl(answer, ttlMs);
+        }
+
         write.IsRefused = answer.Outcome == Outcome.Refused;
         if (write is { IsRefused: true, Confirmed: not null })
+        {
             throw new InvariantViolation("search", $"{answer}, but a search has shown that document");
+        }
+
         if (answer is { Outcome: Outcome.Executed, Result: not null })
+        {
             write.Confirmed ??= OrderedTimestamp.Now(context);
+        }
     }
 
     private void Query(Action next)
@@ -137,11 +151,17 @@ internal sealed class SearchedDocuments(WorkloadContext context, SimulationRando
     private void Check(RequestResult answer, OrderedTimestamp began, Func<DocumentVersion, bool> matches, Action<ScanComparison> check)
     {
         if (answer.Outcome != Outcome.Executed || IndexErrors.IsTimeout(answer.Reply))
+        {
             return;
+        }
+
         if (IndexErrors.IsIncomplete(answer.Reply))
         {
             if (_createdAtMs is { } createdAtMs && !context.MayHaveLostSince(createdAtMs))
+            {
                 throw new InvariantViolation("indexes", $"{answer}, but the index was created at {createdAtMs} ms");
+            }
+
             _createdAtMs = null;
             return;
         }

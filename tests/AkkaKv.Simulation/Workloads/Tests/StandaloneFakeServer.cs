@@ -66,7 +66,10 @@ internal sealed class StandaloneFakeServer : IClientNetwork, IDisposable
         var connection = new Connection(this, _engine.Connect(_host, "client:1", "server:2", NowMs), received, closed);
         _connections.Add(connection);
         if (_random.Chance(FaultRate))
+        {
             connection.Break(wasConnected: false);
+        }
+
         return connection;
     }
 
@@ -81,7 +84,10 @@ internal sealed class StandaloneFakeServer : IClientNetwork, IDisposable
         Run("CONFIG", "SET", "notify-keyspace-events", "", "maxmemory", "0");
         Run("FLUSHALL");
         foreach (var (key, deadlineMs, payload) in _backup)
+        {
             Run(["RESTORE"u8.ToArray(), key, Encoding.UTF8.GetBytes($"{deadlineMs}"), payload, "ABSTTL"u8.ToArray()]);
+        }
+
         Run("CONFIG", "SET", "notify-keyspace-events", events, "maxmemory", limit);
     }
 
@@ -110,7 +116,9 @@ internal sealed class StandaloneFakeServer : IClientNetwork, IDisposable
     private void Serve()
     {
         foreach (var connection in _connections.ToArray())
+        {
             connection.Serve();
+        }
     }
 
     private void Execute(ClientSession session, string[] command)
@@ -126,12 +134,20 @@ internal sealed class StandaloneFakeServer : IClientNetwork, IDisposable
         var mistake = isPlain && command.Length > 1 && command[1].StartsWith('{') && _random.Chance(MistakeRate) ? _mistake : InjectedServerBug.None;
         var before = mistake == InjectedServerBug.LostWrite ? Run("DUMP", command[1]) : RespValue.Null;
         if (_engine.Execute(session, request.View, NowMs) == ExecutionResult.Blocked)
+        {
             return;
+        }
+
         if (_mistake == InjectedServerBug.StaleRead && isPlain && command[0] == "GET")
+        {
             _firstReads.TryAdd(command[1], session.Output.ToArray());
+        }
+
         Make(mistake, session, command, before);
         if (isPlain && _random.Chance(FaultRate))
+        {
             Replace(session, "-UNKNOWNOUTCOME The command may have been executed\r\n"u8);
+        }
     }
 
     private void Make(InjectedServerBug mistake, ClientSession session, string[] command, RespValue before)
@@ -210,7 +226,10 @@ internal sealed class StandaloneFakeServer : IClientNetwork, IDisposable
             Transmit(ref _outboundUs, () =>
             {
                 if (!_isClosed)
+                {
                     closed(wasConnected);
+                }
+
                 _isClosed = true;
             });
         }
@@ -221,9 +240,14 @@ internal sealed class StandaloneFakeServer : IClientNetwork, IDisposable
             while (!session.IsClosing && session.Blocked is null && _requests.TryDequeue(out var command))
             {
                 if (!server._random.Chance(server.FaultRate))
+                {
                     server.Execute(session, command);
+                }
                 else
+                {
                     Break(wasConnected: true);
+                }
+
                 Flush();
             }
         }
@@ -231,7 +255,10 @@ internal sealed class StandaloneFakeServer : IClientNetwork, IDisposable
         private void Flush()
         {
             if (session.Output.IsEmpty)
+            {
                 return;
+            }
+
             if (server._random.Chance(server.FaultRate))
             {
                 Break(wasConnected: true);
@@ -245,7 +272,9 @@ internal sealed class StandaloneFakeServer : IClientNetwork, IDisposable
                 Transmit(ref _outboundUs, () =>
                 {
                     if (!_isClosed)
+                    {
                         received(part);
+                    }
                 });
             }
         }
@@ -253,7 +282,9 @@ internal sealed class StandaloneFakeServer : IClientNetwork, IDisposable
         private void End()
         {
             if (server._connections.Remove(this))
+            {
                 server._engine.Disconnect(session);
+            }
         }
 
         private void Transmit(ref long lastArrivalUs, Action arrive)

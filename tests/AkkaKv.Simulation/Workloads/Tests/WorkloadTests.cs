@@ -95,17 +95,25 @@ public sealed class WorkloadTests(ITestOutputHelper output)
         var server = world.Server;
         server.FaultRate = random.Pick(0, 0.002, 0.01);
         if (random.Chance(0.6))
+        {
             server.Run("CONFIG", "SET", "maxmemory", "2mb", "maxmemory-policy", new[] { "noeviction", "volatile-lru", "allkeys-lru" }[(int)eviction]);
+        }
+
         for (var index = 0; index < 4; index++)
         {
             var atMs = random.Between(0, RunMs - 3000);
             world.Queue.AfterMs(random.Between(0, RunMs), () => server.SkewMs = random.Between(-skewMs, skewMs));
             world.Queue.AfterMs(atMs, server.Backup);
             if (!keepsWrites || random.Chance(0.15))
+            {
                 world.Queue.AfterMs(atMs + random.Between(0, 3000), world.AcceptLoss);
+            }
         }
         if (InvariantViolation.Of(world.Run) is { } violation)
+        {
             Assert.Fail($"seed {seed}: {violation.Message}");
+        }
+
         return (server.Requests, world.Workload.Acknowledged, world.Workload.Unknown, world.Workload.UncheckedGroups, world.Trace.Lines);
     }
 
@@ -155,7 +163,9 @@ public sealed class WorkloadTests(ITestOutputHelper output)
                 Workload.Verify(() => isVerified = true);
             });
             while (!isVerified)
+            {
                 Assert.True(Queue.RunNext(3 * RunMs * 1000), "The final check did not end.");
+            }
         }
 
         public void Dispose()

@@ -38,7 +38,10 @@ internal sealed class EngineTarget : ITarget
     {
         var words = new string[command.Count];
         for (var i = 0; i < words.Length; i++)
+        {
             words[i] = Encoding.Latin1.GetString(command[i]);
+        }
+
         Calls.Add(words[0]);
         LargestCommandBytes = Math.Max(LargestCommandBytes, command.TotalLength);
         Require("SELECT", $"{database}");
@@ -60,9 +63,15 @@ internal sealed class EngineTarget : ITarget
 
         // A real target flushes in this case.
         if (slots.IsAll && database is null or 0)
+        {
             Node.Engine.Definitions.ReplaceIndexes(IndexSet.Empty);
+        }
+
         foreach (var (index, key, _) in ReplayTest.KeysOf(Node).Where(it => it.Database == (database ?? it.Database) && slots.Has(KeySlot.Of(it.Key))))
+        {
             Node.Store[index].Remove(key);
+        }
+
         return Task.CompletedTask;
     }
 
@@ -86,6 +95,8 @@ internal sealed class EngineTarget : ITarget
     private void Require(params string[] words)
     {
         if (Node.Do(words) is { IsError: true } error)
+        {
             Assert.Fail($"{string.Join(' ', words.Take(12))}: {error}");
+        }
     }
 }

@@ -30,7 +30,9 @@ public sealed class PeerStreamTests : ReplayTest
     private static void ReadUntil(Stream input, List<byte> bytes, ReadOnlySpan<byte> end)
     {
         do
+        {
             bytes.Add(checked((byte)input.ReadByte()));
+        }
         while (!CollectionsMarshal.AsSpan(bytes).EndsWith(end));
     }
 
@@ -54,7 +56,10 @@ public sealed class PeerStreamTests : ReplayTest
         foreach (var lines in samples.Select(sample => sample.Preparation.Append(sample.Request)).Append(OddForms))
         {
             foreach (var line in lines.Prepend("FLUSHALL").Append("PUBLISH channel end-of-sample"))
+            {
                 client.Do(line.Split(' '));
+            }
+
             ReadUntil(input, stream, "end-of-sample\r\n"u8);
             await ExpectEqualAsync(lines.Last());
         }

@@ -22,17 +22,25 @@ internal sealed class RecordedShard(MemoryArchive archive)
     public void Do(params string[] lines)
     {
         foreach (var words in lines.Select(line => line.Split(' ')))
+        {
             Assert.False(Call(words).IsError, string.Join(' ', words));
+        }
     }
 
     public RespValue Call(params string[] words)
     {
         if (words[0] is "SWAPDB" or "FLUSHALL")
+        {
             _events.Add(new DatabaseEvent(words[0], _stream.Count, Node.NowMs, "", [.. words.Skip(1).Select(int.Parse)]));
+        }
+
         var reply = Node.Do(words);
         _stream.AddRange(Node.Replication.PropagatedBytes);
         foreach (var select in Node.Replication.TakePropagated().Where(line => line.StartsWith("SELECT ", StringComparison.Ordinal)))
+        {
             _streamDatabase = int.Parse(select["SELECT ".Length..]);
+        }
+
         return reply;
     }
 
@@ -41,7 +49,10 @@ internal sealed class RecordedShard(MemoryArchive archive)
     {
         var output = new ArrayBufferWriter<byte>();
         foreach (var line in lines)
+        {
             RequestWriter.Write(output, line.Split(' '));
+        }
+
         _stream.AddRange(output.WrittenSpan);
     }
 
@@ -56,7 +67,10 @@ internal sealed class RecordedShard(MemoryArchive archive)
         };
         var dump = new StoreDump(snapshot, output, preamble);
         while (!dump.IsFinished)
+        {
             dump.Continue(int.MaxValue);
+        }
+
         _chainId = archive.Add(output.WrittenSpan.ToArray(), _stream, _events, continues ? _chainId : null);
     }
 }

@@ -78,7 +78,10 @@ public sealed class ReplayerTests : ReplayTest
     {
         var element = new string('v', 10 << 20);
         for (var i = 0; i < 7; i++)
+        {
             Source.Node.Do(command, "huge", $"{i}", element);
+        }
+
         Source.TakeBase();
 
         await AdvanceAsync(Source.At());
@@ -254,13 +257,24 @@ public sealed class ReplayerTests : ReplayTest
             ];
             Source.Call(lines[random.Next(lines.Length)].Split(' '));
             if (step % 70 == 0)
+            {
                 Source.TakeBase();
+            }
+
             if (step % 8 != 0)
+            {
                 continue;
+            }
+
             if (step % 5 == 0)
+            {
                 slots = SlotSet.All.Except(SlotsOf(a, b, c));
+            }
+
             if (step % 3 == 0)
+            {
                 Target.Lost = SlotsOf(a);
+            }
 
             await AdvanceAsync(Source.At(slots));
 

@@ -16,7 +16,10 @@ public sealed class RestorePointSelectorTests : ReplayTest
     public async Task The_next_point_is_taken_if_it_is_near_and_an_ordered_one_is_preferred(long? atMs, long expectedMs, string warning)
     {
         foreach (var timeMs in (long[])[1_000, 1_100, 1_200, 1_300, 3_000, 9_000])
+        {
             Archive.Points.Add(new RestorePoint(timeMs, [Source.At()], IsOrdered: timeMs % 200 == 0, []));
+        }
+
         var choice = new RestorePointSelector(Archive, atMs);
 
         Assert.Equal(expectedMs, (await choice.ChooseAsync(default)).TimeMs);
@@ -44,7 +47,10 @@ public sealed class RestorePointSelectorTests : ReplayTest
         Source.Node.NowMs = 1_050;
         Source.Do("SET before 1", "FLUSHALL", "SET after 1");
         if (hasNewBase)
+        {
             Source.TakeBase();
+        }
+
         AddPoint(nextPointMs, Source.At());
 
         Assert.True((await RestoreAsync(1_050)).EndsBeforeFlush);

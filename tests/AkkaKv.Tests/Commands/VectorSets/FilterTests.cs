@@ -137,10 +137,16 @@ public sealed class FilterTests
         const int OperandLevel = 7;
         (int kind, int number) = (random.Next(depth == 0 ? 2 : 8), random.Next(-3, 4));
         if (kind < 2)
+        {
             return kind == 0 ? (".n", OperandLevel, 5) : (FormattableString.Invariant($"{number}"), OperandLevel, number);
+        }
+
         var left = Expression(random, depth - 1);
         if (kind == 2)
+        {
             return ($"not {Within(left, OperandLevel)}", OperandLevel, Truth(left.Value == 0));
+        }
+
         var right = Expression(random, depth - 1);
         var (text, level, apply) = Operators[random.Next(Operators.Length)];
         int fromRight = text == "**" ? 1 : 0;

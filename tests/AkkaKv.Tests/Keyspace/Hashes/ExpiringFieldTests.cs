@@ -20,9 +20,14 @@ public sealed class ExpiringFieldTests
         {
             run.Step();
             if (i % 100 == 0)
+            {
                 run.CheckNextExpiries();
+            }
+
             if (i % (operations / 20) == 0)
+            {
                 run.CheckAll();
+            }
         }
 
         run.CheckAll();
@@ -35,7 +40,10 @@ public sealed class ExpiringFieldTests
         using var store = new Store(1, 1, guarded: true);
         var hash = store[0].CreateHash("hash"u8);
         foreach (var field in new[] { "a", "b", "c", "d", "e" })
+        {
             hash.Set(Of(field), "v"u8);
+        }
+
         hash.SetExpiry("d"u8, 2_000);
         hash.SetExpiry("b"u8, 1_000);
         hash.SetExpiry("e"u8, 2_000);
@@ -49,7 +57,10 @@ public sealed class ExpiringFieldTests
         {
             var all = "";
             foreach (var field in store[0].ReadHash(store[0].Find("hash"u8)))
+            {
                 all += ModelledHashes.Text(field.Name);
+            }
+
             return all;
         }
     }
@@ -62,7 +73,10 @@ public sealed class ExpiringFieldTests
         {
             var hash = store[0].CreateHash("hash"u8);
             for (var i = 0; i < count; i++)
+            {
                 hash.Set(Numbered(i), "v"u8);
+            }
+
             var before = store.UsedMemory;
             hash.SetExpiry(Numbered(1), 1_000);
             Assert.True(store.UsedMemory > before && hash.Entry.HasExpiringFields);
@@ -79,18 +93,30 @@ public sealed class ExpiringFieldTests
         using var store = new Store(1, 1, guarded: true);
         var hash = store[0].CreateHash("hash"u8);
         for (var i = 0; i < 2_000; i++)
+        {
             hash.Set(Numbered(i), "v"u8);
+        }
+
         for (var i = 0; i < 2_000; i += 2)
+        {
             hash.SetExpiry(Numbered(i), 10_000 + i);
+        }
+
         using var snapshot = store.TryBeginSnapshot(inParts: true)!;
         for (var i = 0; i < 1_000; i++)
+        {
             hash.SetExpiry(Numbered(i), i % 3 == 0 ? 5 : Database.NoExpiry);
+        }
+
         var removed = 0;
         Assert.Equal(334, hash.RemoveExpired(6, 400, ref removed, static (ref int count, HashField _) => count++));
         Assert.Equal(334, removed);
         var seen = new Dictionary<string, long>();
         while (!snapshot.Continue(1, ref seen, static (ref Dictionary<string, long> _, int _, Entry _) => Assert.Fail("In one piece."), Note))
+        {
             Assert.False(snapshot.IsFinished);
+        }
+
         Assert.Equal(
             Enumerable.Range(0, 2_000).Select(i => (Text(Numbered(i)), i % 2 == 0 ? 10_000 + i : Database.NoExpiry)),
             seen.Select(pair => (pair.Key, pair.Value)).Order());
@@ -99,7 +125,9 @@ public sealed class ExpiringFieldTests
         {
             Assert.Equal(10_000, part.NextFieldExpiryMs);
             if (part.Kind == SnapshotPartKind.Element)
+            {
                 seen.Add(Text(part.Element.Key), part.Element.ExpireAtMs);
+            }
         }
     }
 }

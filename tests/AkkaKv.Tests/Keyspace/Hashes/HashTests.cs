@@ -20,7 +20,9 @@ public sealed class HashTests
         {
             run.Step();
             if (i % (operations / 20) == 0)
+            {
                 run.CheckAll();
+            }
         }
 
         run.CheckAll();
@@ -65,7 +67,10 @@ public sealed class HashTests
         using var store = new Store(1, 3);
         var editor = store[0].CreateHash("hash"u8);
         for (var i = 0; i < count; i++)
+        {
             editor.Set(Numbered(i), "v"u8);
+        }
+
         var draws = new Dictionary<string, int>();
         var random = new Random(5);
         for (var i = 0; i < count * 100; i++)
@@ -88,7 +93,10 @@ public sealed class HashTests
         var random = new Random(seed);
         var editor = store[0].CreateHash("hash"u8);
         for (var i = 0; i < 2_000; i++)
+        {
             editor.Set(Of($"stays{i}"), "v"u8);
+        }
+
         var seen = new HashSet<string>();
         var cursor = 0UL;
         do
@@ -98,14 +106,20 @@ public sealed class HashTests
             {
                 var field = Of($"other{random.Next(10_000)}");
                 if (seen.Count % 1000 < 700)
+                {
                     editor.Set(field, "x"u8);
+                }
                 else
+                {
                     editor.Remove(field);
+                }
             }
         }
         while (cursor != 0);
         for (var i = 0; i < 2_000; i++)
+        {
             Assert.Contains($"stays{i}", seen);
+        }
     }
 
     [Theory]
@@ -115,11 +129,17 @@ public sealed class HashTests
     {
         using var run = new ModelledHashes(9, 3_000) { Expires = expires };
         for (var i = 0; i < 20_000; i++)
+        {
             run.Step();
+        }
+
         var expected = run.Models.Select(model => model.ToDictionary(pair => pair.Key, pair => new Dictionary<string, ModelledField>(pair.Value))).ToArray();
         var snapshot = run.Store.TryBeginSnapshot()!;
         for (var i = 0; i < 3_000; i++)
+        {
             run.Step();
+        }
+
         var state = (run.Store, expected);
         while (!snapshot.IsFinished)
         {
@@ -127,7 +147,10 @@ public sealed class HashTests
             {
                 var seen = new Dictionary<string, ModelledField>();
                 foreach (var field in it.Store[index].ReadHash(entry))
+                {
                     seen.Add(ModelledHashes.Text(field.Name), new ModelledField(ModelledHashes.Text(field.Value), field.ExpireAtMs));
+                }
+
                 Assert.True(it.Expected[index].Remove(Text(entry.Key), out var model));
                 Assert.Equal(model.OrderBy(pair => pair.Key), seen.OrderBy(pair => pair.Key));
             });
@@ -149,11 +172,16 @@ public sealed class HashTests
         {
             editor.Set(Numbered(i), new byte[i % 300]);
             if (i % 1_000 == 999)
+            {
                 Assert.InRange(store[0].Find("hash"u8).MemoryUsage, store.UsedMemory * 0.9, store.UsedMemory);
+            }
         }
 
         for (var i = 0; i < 19_000; i++)
+        {
             editor.Remove(Numbered(i));
+        }
+
         Assert.InRange(store[0].Find("hash"u8).MemoryUsage, store.UsedMemory * 0.9, store.UsedMemory);
     }
 
@@ -168,7 +196,9 @@ public sealed class HashTests
         {
             sum = 0;
             for (var round = 0; round < 20; round++)
+            {
                 sum += Exercise(store, fields);
+            }
         }));
         Assert.Equal(20 * 600 * (5 + 2), sum);
     }
@@ -178,12 +208,21 @@ public sealed class HashTests
         var database = store[0];
         var editor = database.CreateHash("hash"u8);
         foreach (var field in fields)
+        {
             editor.Set(field, "12345"u8);
+        }
+
         var sum = 0;
         foreach (var field in database.ReadHash(database.Find("hash"u8)))
+        {
             sum += field.Value.Length;
+        }
+
         foreach (var field in fields)
+        {
             sum += (editor.View.Contains(field) ? 1 : 0) + (editor.Remove(field) ? 1 : 0);
+        }
+
         database.Remove("hash"u8);
         return sum;
     }

@@ -67,7 +67,9 @@ internal sealed class ModelledHashes(int seed, int fieldCount) : IDisposable
         {
             Assert.Equal(Models[index].Count, Store[index].Count);
             foreach (var key in Models[index].Keys)
+            {
                 Check(index, key);
+            }
         }
     }
 
@@ -77,7 +79,10 @@ internal sealed class ModelledHashes(int seed, int fieldCount) : IDisposable
         for (var index = 0; index < Models.Length; index++)
         {
             foreach (var key in Models[index].Keys)
+            {
                 Assert.True(Store[index].Remove(Of(key)));
+            }
+
             Models[index].Clear();
         }
 
@@ -104,10 +109,16 @@ internal sealed class ModelledHashes(int seed, int fieldCount) : IDisposable
         var entry = Store[index].Find(Of(key));
         Assert.Equal(Models[index].TryGetValue(key, out var model), entry.Exists);
         if (model == null)
+        {
             return;
+        }
+
         Assert.Equal(model.Remove(field), Store[index].EditHash(entry).Remove(Of(field)));
         if (model.Count > 0)
+        {
             return;
+        }
+
         Models[index].Remove(key);
         Assert.True(Store[index].Remove(Of(key)));
     }
@@ -116,11 +127,16 @@ internal sealed class ModelledHashes(int seed, int fieldCount) : IDisposable
     {
         var entry = Store[index].Find(Of(key));
         if (!entry.Exists)
+        {
             return;
+        }
+
         var model = Models[index][key];
         Assert.Equal(model.ContainsKey(field), Store[index].EditHash(entry).SetExpiry(Of(field), expireAtMs));
         if (model.TryGetValue(field, out var old))
+        {
             model[field] = old with { ExpireAtMs = expireAtMs };
+        }
     }
 
     /// <summary>Checks that the database tracks its hashes with expiring fields, and the next expiry.</summary>
@@ -142,14 +158,20 @@ internal sealed class ModelledHashes(int seed, int fieldCount) : IDisposable
         var entry = Store[index].Find(Of(key));
         Assert.Equal(Models[index].TryGetValue(key, out var model), entry.Exists);
         if (model == null)
+        {
             return;
+        }
+
         var view = Store[index].ReadHash(entry);
         Assert.Equal(model.Count, view.Count);
         Assert.True(entry.MemoryUsage > model.Sum(pair => pair.Key.Length / 3));
         Assert.Equal(model.Values.Any(field => field.Expires), entry.HasExpiringFields);
         var seen = new Dictionary<string, ModelledField>();
         foreach (var field in view)
+        {
             seen.Add(Text(field.Name), new ModelledField(Text(field.Value), field.ExpireAtMs));
+        }
+
         Assert.Equal(model.OrderBy(pair => pair.Key), seen.OrderBy(pair => pair.Key));
         foreach (var (field, value) in model)
         {
@@ -162,7 +184,9 @@ internal sealed class ModelledHashes(int seed, int fieldCount) : IDisposable
         var random = view.Random((ulong)_random.NextInt64());
         Assert.Equal(model[Text(random.Name)].Value, Text(random.Value));
         if (Expires)
+        {
             CheckAt(_random.Next(1, 1_000), Store[index], entry, model);
+        }
     }
 
     /// <summary>Checks that reads at the given time do not see expired fields.</summary>
@@ -174,15 +198,23 @@ internal sealed class ModelledHashes(int seed, int fieldCount) : IDisposable
         Assert.Equal(model.Count - left.Count, view.CountExpired(nowMs));
         var seen = new List<string>();
         foreach (var field in view)
+        {
             seen.Add(Text(field.Name));
+        }
+
         Assert.Equal(left, seen.Order());
         var scanned = new HashSet<string>();
         for (var cursor = view.Scan(0, ref scanned, Note); cursor != 0;)
+        {
             cursor = view.Scan(cursor, ref scanned, Note);
+        }
+
         Assert.Equal(left, scanned.Order());
         Assert.All(model, pair => Assert.Equal(!pair.Value.IsExpired(nowMs), database.ReadHash(entry, nowMs).Contains(Of(pair.Key))));
         if (left.Count > 0)
+        {
             Assert.Contains(Text(view.Random((ulong)_random.NextInt64()).Name), left);
+        }
 
         static void Note(ref HashSet<string> all, HashField field) => all.Add(Text(field.Name));
     }
@@ -191,7 +223,10 @@ internal sealed class ModelledHashes(int seed, int fieldCount) : IDisposable
     {
         var entry = Store[index].Find(Of(key));
         if (!entry.Exists)
+        {
             return;
+        }
+
         var model = Models[index][key];
         var expired = model.Where(pair => pair.Value.IsExpired(nowMs)).Select(pair => pair.Value.ExpireAtMs).Order().Take(max).ToList();
         var told = new List<(string Field, long ExpireAtMs)>();
@@ -199,7 +234,10 @@ internal sealed class ModelledHashes(int seed, int fieldCount) : IDisposable
         Assert.Equal(expired, told.Select(field => field.ExpireAtMs));
         Assert.All(told, field => Assert.True(model.Remove(field.Field)));
         if (model.Count > 0)
+        {
             return;
+        }
+
         Models[index].Remove(key);
         Assert.True(Store[index].Remove(Of(key)));
 
@@ -210,7 +248,9 @@ internal sealed class ModelledHashes(int seed, int fieldCount) : IDisposable
     {
         Assert.Equal(Models[index].ContainsKey(from), Store[index].Rename(Of(from), Of(to)));
         if (Models[index].Remove(from, out var model))
+        {
             Models[index][to] = model;
+        }
     }
 
     private void Move(int index, string key)
@@ -218,7 +258,9 @@ internal sealed class ModelledHashes(int seed, int fieldCount) : IDisposable
         var possible = Models[index].ContainsKey(key) && !Models[1 - index].ContainsKey(key);
         Assert.Equal(possible, Store[index].MoveTo(Of(key), Store[1 - index]));
         if (possible && Models[index].Remove(key, out var model))
+        {
             Models[1 - index][key] = model;
+        }
     }
 
     private void Copy(int index, string from, string to)
@@ -227,7 +269,9 @@ internal sealed class ModelledHashes(int seed, int fieldCount) : IDisposable
         var possible = Models[index].TryGetValue(from, out var model) && (index != target || from != to);
         Assert.Equal(possible, Store[index].CopyTo(Of(from), Store[target], Of(to)));
         if (possible)
+        {
             Models[target][to] = new(model!);
+        }
     }
 
     private string RandomKey() => $"hash{_random.Next(6)}";

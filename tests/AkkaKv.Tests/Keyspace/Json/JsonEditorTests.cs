@@ -47,7 +47,9 @@ public sealed class JsonEditorTests : IDisposable
             {
                 Edit(random);
                 if (edit % 10 == 0)
+                {
                     AssertAsExpected();
+                }
             }
 
             _store[0].Remove("doc"u8);
@@ -71,7 +73,9 @@ public sealed class JsonEditorTests : IDisposable
             using var snapshot = _store.TryBeginSnapshot(false)!;
             var dump = new StoreDump(snapshot, file, new RdbPreamble(RdbPreamble.CompatibleVersion, 1_700_000_000, 12345, Replication: null));
             do
+            {
                 Edit(random);
+            }
             while (!dump.Continue(1000));
 
             using var loaded = new Store(1, hashSeed: 0x5EED);
@@ -109,7 +113,10 @@ public sealed class JsonEditorTests : IDisposable
         var random = new Random(6);
         Create(new JsonObject(Enumerable.Range(0, 300).Select(number => KeyValuePair.Create($"member{number}", RandomJson.Value(random, 4)))));
         for (var edit = 0; edit < 50; edit++)
+        {
             Edit(random);
+        }
+
         Assert.True(_store[0].CopyTo("doc"u8, _store[0], "copy"u8));
         _store[0].Remove("doc"u8);
         while (_store.ReclaimSome(10))
@@ -124,7 +131,10 @@ public sealed class JsonEditorTests : IDisposable
     {
         Create(new JsonArray([.. Enumerable.Range(0, 20_000).Select(number => (JsonNode)number)]));
         for (var number = 0; number < 19_999; number++)
+        {
             Editor.RemoveRange([], 0, 1);
+        }
+
         Assert.Equal(19_999, Editor.Root.ElementAt(0).Integer);
         Assert.InRange(Entry.MemoryUsage, 0, 1000);
     }
@@ -199,13 +209,21 @@ public sealed class JsonEditorTests : IDisposable
         }
 
         if (node is JsonArray elements)
+        {
             EditArray(random, [.. location], elements);
+        }
         else if (node is JsonObject members)
+        {
             EditObject(random, [.. location], members);
+        }
         else if (value.Kind == JsonKind.String && location.Count > 0)
+        {
             AppendText(random, [.. location], node!);
+        }
         else if (location.Count == 0)
+        {
             Editor.Replace([], Parse(_expected = NewValue(random)));
+        }
     }
 
     private void AppendText(Random random, int[] location, JsonNode node)
@@ -240,9 +258,13 @@ public sealed class JsonEditorTests : IDisposable
     {
         var name = RandomJson.Name(random);
         if (members.ContainsKey(name) || random.Next(4) == 0)
+        {
             RemoveSome(random, location, members.RemoveAt);
+        }
         else
+        {
             Editor.AddMember(location, Encoding.UTF8.GetBytes(name), Parse(members[name] = NewValue(random)));
+        }
     }
 
     private void RemoveSome(Random random, int[] location, Action<int> removeExpected)
@@ -251,7 +273,9 @@ public sealed class JsonEditorTests : IDisposable
         var chosen = ChildrenOf(Editor.At(location)).Index().Where(_ => random.NextDouble() < share).ToList();
         Editor.RemoveChildren(location, [.. chosen.Select(child => child.Item.Position)]);
         foreach (var child in Enumerable.Reverse(chosen))
+        {
             removeExpected(child.Index);
+        }
     }
 
     private static JsonNode? NewValue(Random random) => RandomJson.Value(random, random.Next(30) == 0 ? 150 : random.Next(5));
@@ -260,7 +284,10 @@ public sealed class JsonEditorTests : IDisposable
     {
         var children = new List<JsonChild>();
         foreach (var child in value)
+        {
             children.Add(child);
+        }
+
         return children;
     }
 }

@@ -78,7 +78,10 @@ public sealed class JsonFileFormTests : IDisposable
         _store[0].Remove("doc"u8);
         var payload = $"{Head}{version:X2}05{0x4000 + content.Length:X4}{Convert.ToHexString(content)}{furtherFields}{Tail}";
         if (!DumpPayload.TryLoad(Convert.FromHexString(payload), _store[0], "doc"u8))
+        {
             return null;
+        }
+
         var writer = new JsonWriter();
         writer.Write(_store[0].ReadJson(_store[0].Find("doc"u8)));
         var text = Encoding.UTF8.GetString(writer.Written);

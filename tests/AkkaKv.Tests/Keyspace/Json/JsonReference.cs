@@ -16,15 +16,27 @@ internal static class JsonReference
         writer.Reset();
         using var expected = TryParse(text);
         if (!parser.TryParse(text, out var value, out var error))
+        {
             return expected is not null ? $"refused: {error}" : error.Contains(" at line ", StringComparison.Ordinal) ? null : $"no position: {error}";
+        }
+
         if (expected is null)
+        {
             return "accepted";
+        }
+
         if (!AreEqual(expected.RootElement, value))
+        {
             return "another value";
+        }
+
         writer.Write(value);
         using var written = TryParse(writer.Written.ToArray());
         if (written is null || !AreEqual(written.RootElement, value))
+        {
             return "written as another value";
+        }
+
         return writer.Written.Length <= value.TextSize ? null : "longer than its text size";
     }
 
@@ -51,7 +63,9 @@ internal static class JsonReference
         foreach (var (name, value) in expected)
         {
             if (!children.MoveNext() || System.Text.Encoding.UTF8.GetString(children.Current.Name) != name || !AreEqual(value, children.Current.Value))
+            {
                 return false;
+            }
         }
 
         return !children.MoveNext();
@@ -65,9 +79,13 @@ internal static class JsonReference
             for (var reader = new Utf8JsonReader(text, new JsonReaderOptions { MaxDepth = JsonLimits.DepthMax }); reader.Read();)
             {
                 if (reader.TokenType is JsonTokenType.String or JsonTokenType.PropertyName)
+                {
                     reader.GetString();
+                }
                 else if (reader.TokenType == JsonTokenType.Number && !double.IsFinite(reader.GetDouble()))
+                {
                     return null;
+                }
             }
 
             return Utf8.IsValid(text) ? JsonDocument.Parse(text, Options) : null;

@@ -95,7 +95,10 @@ public sealed class JsonTextTests : IDisposable
     private string Rewritten(string text, FloatPrecision precision = FloatPrecision.AsWritten)
     {
         if (!_parser.TryParse(Encoding.UTF8.GetBytes(text), out var value, out var error, precision))
+        {
             return error;
+        }
+
         _writer.Reset();
         _writer.Write(value);
         return Encoding.UTF8.GetString(_writer.Written);

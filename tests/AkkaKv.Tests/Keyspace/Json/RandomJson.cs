@@ -15,14 +15,23 @@ internal static class RandomJson
     public static JsonNode? Value(Random random, int size)
     {
         if (size <= 1 && random.Next(8) > 0)
+        {
             return Scalar(random);
+        }
+
         var count = size <= 1 ? 0 : random.Next(2) == 0 ? size : random.Next(1, Math.Min(size, 6));
         var children = Enumerable.Range(0, count).Select(_ => Value(random, (size - 1) / count));
         if (random.Next(2) == 0)
+        {
             return new JsonArray([.. children]);
+        }
+
         var members = new JsonObject();
         foreach (var child in children)
+        {
             members[Name(random)] = child;
+        }
+
         return members;
     }
 
@@ -31,7 +40,10 @@ internal static class RandomJson
     public static string Text(Random random)
     {
         if (random.Next(200) == 0)
+        {
             return new string('x', LongLengths[random.Next(LongLengths.Length)]);
+        }
+
         var length = Lengths[random.Next(Lengths.Length)];
         return random.Next(2) == 0 ? new string('y', length) : new StringBuilder().AppendJoin("", random.GetItems(Letters, length % 20)).ToString();
     }

@@ -23,7 +23,9 @@ public sealed class ListTests
         {
             run.Step();
             if (i % (operations / 20) == 0)
+            {
                 run.CheckAll();
+            }
         }
 
         run.CheckAll();
@@ -45,9 +47,13 @@ public sealed class ListTests
             for (var i = 0; i < 2_000; i++)
             {
                 if (pushesFirst)
+                {
                     editor.PushFirst(Numbered(i));
+                }
                 else
+                {
                     editor.PushLast(Numbered(i));
+                }
             }
 
             most = round == 0 ? store.UsedMemory : most;
@@ -55,16 +61,24 @@ public sealed class ListTests
             for (var i = 0; i < 1_999; i++)
             {
                 if (popsFirst)
+                {
                     editor.RemoveFirst(1);
+                }
                 else
+                {
                     editor.RemoveLast(1);
+                }
             }
 
             Assert.Equal(1, editor.View.Count);
             if (popsFirst)
+            {
                 editor.RemoveFirst(1);
+            }
             else
+            {
                 editor.RemoveLast(1);
+            }
         }
 
         Assert.True(store[0].Remove("queue"u8));
@@ -77,7 +91,10 @@ public sealed class ListTests
         using var store = new Store(1, 7, guarded: true);
         var editor = store[0].CreateList("queue"u8);
         for (var i = 0; i < 200; i++)
+        {
             editor.PushFirst(Numbered(i));
+        }
+
         for (var i = 0; i < 50_000; i++)
         {
             editor.PushFirst(Numbered(i));
@@ -101,10 +118,16 @@ public sealed class ListTests
         store.Limits.ListMaxListpackSize = setting;
         var editor = store[0].CreateList("list"u8);
         for (var i = 0; i < 20_000; i++)
+        {
             editor.PushLast(Of($"element number {i}"));
+        }
+
         var largest = 0;
         for (var piece = editor.View.Pieces; piece.MoveNext();)
+        {
             largest = Math.Max(largest, piece.Entries.Length);
+        }
+
         Assert.InRange(largest, bytes * 0.98, bytes);
         Assert.InRange(Nodes(editor.View), 1, 20_000 * 22 / bytes * 1.1 + 4);
     }
@@ -116,7 +139,10 @@ public sealed class ListTests
         store.Limits.ListMaxListpackSize = 10;
         var editor = store[0].CreateList("list"u8);
         for (var i = 0; i < 95; i++)
+        {
             editor.PushLast(Numbered(i));
+        }
+
         Assert.Equal(10, Nodes(editor.View));
     }
 
@@ -129,14 +155,19 @@ public sealed class ListTests
             var buffer = new byte[2_000_000];
             Listpack.Initialize(buffer);
             for (var i = 0; i < count; i++)
+            {
                 Listpack.Append(buffer, Numbered(i));
+            }
+
             var editor = store[0].CreateList("list"u8);
             editor.Append(buffer.AsSpan(0, Listpack.TotalBytes(buffer)));
             editor.Append(buffer.AsSpan(0, Listpack.TotalBytes(buffer)));
             Assert.Equal(count * 2, editor.View.Count);
             var number = 0;
             foreach (var element in editor.View)
+            {
                 Assert.True(element.Equals(Numbered(number++ % count)));
+            }
         }
     }
 
@@ -146,7 +177,10 @@ public sealed class ListTests
         using var store = new Store(1, 3, guarded: true);
         var editor = store[0].CreateList("list"u8);
         for (var i = 0; i < 5_000; i++)
+        {
             editor.PushLast(Numbered(i));
+        }
+
         var snapshot = store.TryBeginSnapshot()!;
         editor.RemoveFirst(4_000);
         editor.PushFirst("new"u8);
@@ -163,7 +197,10 @@ public sealed class ListTests
     {
         var count = 0;
         for (var piece = view.Pieces; piece.MoveNext();)
+        {
             count++;
+        }
+
         return count;
     }
 }

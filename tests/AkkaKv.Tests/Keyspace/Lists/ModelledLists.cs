@@ -79,7 +79,10 @@ internal sealed class ModelledLists(int seed, int lengthWanted) : IDisposable
         }
 
         if (model.Count > 0)
+        {
             return;
+        }
+
         Models[index].Remove(key);
         Assert.True(Store[index].Remove(Of(key)));
     }
@@ -92,9 +95,14 @@ internal sealed class ModelledLists(int seed, int lengthWanted) : IDisposable
         foreach (var value in values)
         {
             if (isFirst)
+            {
                 editor.PushFirst(Of(value));
+            }
             else
+            {
                 editor.PushLast(Of(value));
+            }
+
             model.Insert(isFirst ? 0 : model.Count, value);
         }
 
@@ -107,7 +115,9 @@ internal sealed class ModelledLists(int seed, int lengthWanted) : IDisposable
         {
             Assert.Equal(Models[index].Count, Store[index].Count);
             foreach (var key in Models[index].Keys)
+            {
                 Check(index, key);
+            }
         }
     }
 
@@ -117,7 +127,10 @@ internal sealed class ModelledLists(int seed, int lengthWanted) : IDisposable
         for (var index = 0; index < Models.Length; index++)
         {
             foreach (var key in Models[index].Keys)
+            {
                 Assert.True(Store[index].Remove(Of(key)));
+            }
+
             Models[index].Clear();
         }
 
@@ -156,26 +169,38 @@ internal sealed class ModelledLists(int seed, int lengthWanted) : IDisposable
         var entry = Store[index].Find(Of(key));
         Assert.Equal(Models[index].TryGetValue(key, out var model), entry.Exists);
         if (model == null)
+        {
             return;
+        }
+
         var view = Store[index].ReadList(entry);
         Assert.Equal(model.Count, view.Count);
         Assert.True(entry.MemoryUsage > model.Sum(value => value.Length) / 3);
         var seen = new List<string>();
         foreach (var element in view)
+        {
             seen.Add(Text(element));
+        }
+
         Assert.Equal(model, seen);
 
         var first = _random.Next(model.Count);
         var count = _random.Next(model.Count - first + 1);
         seen.Clear();
         foreach (var element in view.Range(first, count))
+        {
             seen.Add(Text(element));
+        }
+
         Assert.Equal(model.Skip(first).Take(count), seen);
 
         count = _random.Next(first + 2);
         seen.Clear();
         foreach (var element in view.Reverse(first, count))
+        {
             seen.Add(Text(element));
+        }
+
         Assert.Equal(model.Take(first + 1).Reverse().Take(count), seen);
 
         Assert.True(view.TryGet(first, out var one));
@@ -198,7 +223,9 @@ internal sealed class ModelledLists(int seed, int lengthWanted) : IDisposable
     {
         Assert.True(Store[index].Rename(Of(from), Of(to)));
         if (Models[index].Remove(from, out var model))
+        {
             Models[index][to] = model;
+        }
     }
 
     private void Move(int index, string key)
@@ -206,7 +233,9 @@ internal sealed class ModelledLists(int seed, int lengthWanted) : IDisposable
         var possible = !Models[1 - index].ContainsKey(key);
         Assert.Equal(possible, Store[index].MoveTo(Of(key), Store[1 - index]));
         if (possible && Models[index].Remove(key, out var model))
+        {
             Models[1 - index][key] = model;
+        }
     }
 
     private void Copy(int index, string from, string to)
@@ -215,7 +244,9 @@ internal sealed class ModelledLists(int seed, int lengthWanted) : IDisposable
         var possible = index != target || from != to;
         Assert.Equal(possible, Store[index].CopyTo(Of(from), Store[target], Of(to)));
         if (possible)
+        {
             Models[target][to] = [.. Models[index][from]];
+        }
     }
 
     private string RandomKey() => $"list{_random.Next(4)}";

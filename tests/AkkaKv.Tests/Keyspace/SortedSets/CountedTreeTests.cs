@@ -32,7 +32,9 @@ public sealed class CountedTreeTests
             }
 
             if (i % (operations / 20) == 0)
+            {
                 tree.CheckAll();
+            }
         }
 
         tree.CheckAll();
@@ -43,7 +45,10 @@ public sealed class CountedTreeTests
         {
             var member = new byte[random.Next(4) == 0 ? 0 : random.Next(1, 4)];
             for (var i = 0; i < member.Length; i++)
+            {
                 member[i] = (byte)(random.Next(8) * 36);
+            }
+
             return member;
         }
     }
@@ -58,18 +63,26 @@ public sealed class CountedTreeTests
         using var tree = new ModelledTree();
         const int Size = 8_000;
         for (var i = 0; i < Size; i++)
+        {
             tree.Add(fillFromBelow ? i : -i, BitConverter.GetBytes(i));
+        }
+
         tree.CheckAll();
         for (var i = 0; i < Size - 10; i++)
         {
             tree.RemoveAt(emptyFromBelow ? 0 : tree.Count - 1);
             if (i % 2000 == 0)
+            {
                 tree.CheckAll();
+            }
         }
 
         tree.CheckAll();
         while (tree.Count > 0)
+        {
             tree.RemoveAt(tree.Count / 2);
+        }
+
         tree.CheckAll();
     }
 
@@ -86,7 +99,10 @@ public sealed class CountedTreeTests
         {
             using var tree = new ModelledTree();
             for (var i = 0; i < Size; i++)
+            {
                 tree.Add(score(i), BitConverter.GetBytes((long)i));
+            }
+
             return (double)tree.Heap.UsedBytes / Size;
         }
     }

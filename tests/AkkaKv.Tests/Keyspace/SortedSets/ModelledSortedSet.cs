@@ -39,7 +39,10 @@ internal sealed class ModelledSortedSet : IDisposable
     {
         var entry = Database.Find(Key);
         if (!entry.Exists)
+        {
             return;
+        }
+
         var editor = Database.EditSortedSet(entry);
         Assert.Equal(_scores.Remove(Name(member)), editor.Remove(member));
         RemoveIfEmpty(editor.View.Count);
@@ -49,14 +52,20 @@ internal sealed class ModelledSortedSet : IDisposable
     {
         var entry = Database.Find(Key);
         if (!entry.Exists)
+        {
             return;
+        }
+
         var ordered = Ordered;
         var first = random.Next(ordered.Count);
         var count = random.Next(ordered.Count - first + 1);
         var editor = Database.EditSortedSet(entry);
         editor.Remove(new RankRange(first, count));
         foreach (var (_, member) in ordered.GetRange(first, count))
+        {
             _scores.Remove(member);
+        }
+
         RemoveIfEmpty(editor.View.Count);
     }
 
@@ -66,7 +75,10 @@ internal sealed class ModelledSortedSet : IDisposable
         var entry = Database.Find(Key);
         Assert.Equal(_scores.Count > 0, entry.Exists);
         if (!entry.Exists)
+        {
             return;
+        }
+
         var view = Database.ReadSortedSet(entry);
         var ordered = Ordered;
         Assert.Equal(ordered, Elements(view.GetEnumerator()));
@@ -94,7 +106,10 @@ internal sealed class ModelledSortedSet : IDisposable
     public void CheckCopies(Random random)
     {
         if (Count == 0)
+        {
             return;
+        }
+
         var before = Ordered;
         using (var snapshot = Store.TryBeginSnapshot()!)
         {
@@ -145,7 +160,10 @@ internal sealed class ModelledSortedSet : IDisposable
         var elements = new List<(double, string)>();
         Span<byte> scratch = stackalloc byte[Element.ScratchSize];
         while (walk.MoveNext())
+        {
             elements.Add((walk.Score, Name(walk.Member.AsBytes(scratch))));
+        }
+
         return elements;
     }
 
@@ -153,6 +171,8 @@ internal sealed class ModelledSortedSet : IDisposable
     {
         Assert.Equal(_scores.Count, count);
         if (count == 0)
+        {
             Assert.True(Database.Remove(Key));
+        }
     }
 }

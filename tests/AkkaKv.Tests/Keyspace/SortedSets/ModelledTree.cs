@@ -33,12 +33,20 @@ internal sealed unsafe class ModelledTree : IDisposable
     {
         var position = _model.BinarySearch((score, member), Order);
         if (position >= 0)
+        {
             return;
+        }
+
         var element = EntryBlock.Create(_heap, member, sizeof(double), sizeof(double), expirySpace: false);
         if (~position == _model.Count && member.Length % 2 == 0)
+        {
             Tree.Append(score, element);
+        }
         else
+        {
             Tree.Insert(score, element);
+        }
+
         _model.Insert(~position, (score, member));
         _elements.Insert(~position, element);
     }
@@ -46,9 +54,14 @@ internal sealed unsafe class ModelledTree : IDisposable
     public void RemoveAt(int rank)
     {
         if (rank % 2 == 0)
+        {
             Tree.RemoveAt(rank, _elements[rank]);
+        }
         else
+        {
             Tree.Remove(_model[rank].Score, _elements[rank]);
+        }
+
         _elements[rank].FreeBlocks(_heap);
         _model.RemoveAt(rank);
         _elements.RemoveAt(rank);
@@ -59,7 +72,10 @@ internal sealed unsafe class ModelledTree : IDisposable
         var (old, member) = _model[rank];
         var position = _model.BinarySearch((score, member), Order);
         if (position >= 0)
+        {
             return;
+        }
+
         var element = _elements[rank];
         Tree.ChangeScore(old, element, score);
         _model.RemoveAt(rank);
@@ -100,12 +116,19 @@ internal sealed unsafe class ModelledTree : IDisposable
 
         Assert.Equal(_model.Count, rank);
         for (var cursor = Tree.At(_model.Count - 1); cursor.Exists; cursor.MovePrevious())
+        {
             Assert.Equal((nint)_elements[--rank].Address, (nint)cursor.Element.Address);
+        }
+
         Assert.Equal(0, rank);
         if (_root->Top != null)
+        {
             CheckNode(_root->Top);
+        }
         else
+        {
             Assert.Empty(_model);
+        }
     }
 
     /// <summary>Frees everything in slices.</summary>
@@ -130,7 +153,10 @@ internal sealed unsafe class ModelledTree : IDisposable
     {
         Assert.InRange(node->Count, 1, node->Capacity);
         if (node->IsLeaf)
+        {
             return (node->Count, 0);
+        }
+
         var sum = 0L;
         var height = -1;
         for (var i = 0; i < node->Count; i++)

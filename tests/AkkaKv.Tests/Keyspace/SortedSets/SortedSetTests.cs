@@ -85,7 +85,10 @@ public sealed class SortedSetTests
         var database = store[0];
         var editor = database.CreateSortedSet("k"u8);
         for (var i = 0; i < 128; i++)
+        {
             editor.Add(BitConverter.GetBytes(i), i);
+        }
+
         Assert.True(database.Find("k"u8).IsCompact);
         editor.Add("one more"u8, 0);
         Assert.False(database.Find("k"u8).IsCompact);
@@ -125,7 +128,10 @@ public sealed class SortedSetTests
             store.Limits.ZsetMaxListpackEntries = packedEntries;
             var editor = store[0].CreateSortedSet("k"u8);
             foreach (var member in (string[])["a", "b", "bb", "c", "d"])
+            {
                 editor.Add(Encoding.ASCII.GetBytes(member), 0);
+            }
+
             var view = editor.View;
             Assert.Equal(new RankRange(0, 5), view.InRange(new MemberRange(MemberLimit.Lowest, MemberLimit.Highest)));
             Assert.Equal(new RankRange(1, 2), view.InRange(new MemberRange(MemberLimit.At("b"u8, false), MemberLimit.At("c"u8, true))));

@@ -30,12 +30,17 @@ public sealed unsafe class IdTreeTests
             }
 
             if (i % (operations / 10) == 0)
+            {
                 Check(tree, model, random, idCount);
+            }
         }
 
         Check(tree, model, random, idCount);
         foreach (var id in model.Keys.ToArray())
+        {
             Assert.True(tree.Remove(id));
+        }
+
         Assert.Equal(0, heap.UsedBytes);
     }
 
@@ -46,10 +51,16 @@ public sealed unsafe class IdTreeTests
         var root = default(IdTreeRoot);
         var tree = new IdTree(&root, heap);
         for (var i = 1; i <= 100_000; i++)
+        {
             tree.Insert(new StreamId((ulong)i, 0), (byte*)i);
+        }
+
         Assert.InRange(heap.UsedBytes, 100_000 * 24, 100_000 * 28);
         for (var i = 1; i <= 99_990; i++)
+        {
             Assert.True(tree.Remove(new StreamId((ulong)i, 0)));
+        }
+
         Assert.Equal(99_991ul, tree.First.Id.Ms);
         Assert.InRange(heap.UsedBytes, 0, 5_000);
     }
@@ -67,7 +78,10 @@ public sealed unsafe class IdTreeTests
         Assert.Equal(model.Keys, forwards);
         var backwards = new List<StreamId>();
         for (var position = tree.Last; position.Exists; position = position.Previous)
+        {
             backwards.Add(position.Id);
+        }
+
         Assert.Equal(model.Keys.Reverse(), backwards);
         for (var i = 0; i < 200; i++)
         {

@@ -48,7 +48,9 @@ public sealed class StreamTests
             }
 
             if (i % 200 == 0)
+            {
                 Check(store[0], "s", model, random);
+            }
         }
 
         Check(store[0], "s", model, random);
@@ -66,9 +68,15 @@ public sealed class StreamTests
         using var store = new Store(1, 1, guarded: true);
         var editor = store[0].CreateStream("s"u8);
         for (var i = 1ul; i <= 500; i++)
+        {
             editor.Add(new StreamId(i, 0), new Fields(["f", "v" + i, i % 7 == 0 ? "other" : "g", "x"]));
+        }
+
         for (var i = 1ul; i <= 500; i += 3)
+        {
             Assert.True(editor.Delete(new StreamId(i, 0)));
+        }
+
         var copy = store[0].CreateStream("copy"u8);
         var view = store[0].ReadStream(store[0].Find("s"u8));
         for (var nodes = view.Nodes; nodes.MoveNext();)
@@ -116,7 +124,10 @@ public sealed class StreamTests
                 case < 193 when consumer.Exists:
                     groups.DeleteConsumer(group, consumer);
                     foreach (var gone in pending[name].Where(pair => pair.Value == Text(consumerName)).ToArray())
+                    {
                         pending[name].Remove(gone.Key);
+                    }
+
                     break;
                 case 193:
                     groups.Destroy(group);
@@ -153,13 +164,19 @@ public sealed class StreamTests
             Assert.Equal(expected.Count, group.PendingCount);
             var seen = new List<(StreamId, string)>();
             for (var entry = group.SeekPending(StreamId.Min); entry.Exists; entry = entry.Next)
+            {
                 seen.Add((entry.Id, Text(entry.Consumer.Name)));
+            }
+
             Assert.Equal(expected.Select(pair => (pair.Key, pair.Value)), seen);
             foreach (var consumer in group.ConsumersByName())
             {
                 var own = new List<StreamId>();
                 for (var entry = consumer.SeekPending(StreamId.Min); entry.Exists; entry = entry.Next)
+                {
                     own.Add(entry.Id);
+                }
+
                 Assert.Equal(expected.Where(pair => pair.Value == Text(consumer.Name)).Select(pair => pair.Key), own);
                 Assert.Equal(own.Count, consumer.PendingCount);
             }
@@ -176,7 +193,9 @@ public sealed class StreamTests
         var deleted = editor.Trim(new StreamTrim(byId ? null : kept, byId ? minId : default, approximate, 0));
         Assert.InRange(deleted, approximate ? 0 : before - kept, before - kept);
         foreach (var id in model.Keys.Take((int)deleted).ToArray())
+        {
             model.Remove(id);
+        }
     }
 
     private static void Check(Database database, string key, SortedDictionary<StreamId, string[]> model, Random random)
@@ -194,11 +213,17 @@ public sealed class StreamTests
             var expected = model.Keys.Where(id => id >= first && id <= last).ToList();
             var forwards = new List<StreamId>();
             foreach (var entry in view.Range(first, last))
+            {
                 forwards.Add(entry.Id);
+            }
+
             Assert.Equal(expected, forwards);
             var backwards = new List<StreamId>();
             foreach (var entry in view.Range(first, last, backwards: true))
+            {
                 backwards.Add(entry.Id);
+            }
+
             Assert.Equal(expected.AsEnumerable().Reverse(), backwards);
         }
     }
@@ -211,7 +236,10 @@ public sealed class StreamTests
         {
             var text = $"{entry.Id.Ms}-{entry.Id.Sequence}";
             foreach (var field in entry)
+            {
                 text += " " + Text(field.Name.AsBytes(scratch)) + " " + Text(field.Value.AsBytes(scratch));
+            }
+
             all.Add(text);
         }
 

@@ -21,7 +21,9 @@ internal sealed class ExpectedSnapshot : IDisposable
         foreach (var (index, model) in models.Index())
         {
             foreach (var (key, value) in model)
+            {
                 _expected.Add((index, key), value.Describe());
+            }
         }
     }
 
@@ -36,7 +38,9 @@ internal sealed class ExpectedSnapshot : IDisposable
             static (ref ExpectedSnapshot it, int database, Entry entry) => it.See(database, Text(entry.Key), StoredValues.Read(it._store[database], entry)),
             static (ref ExpectedSnapshot it, int database, in SnapshotPart part) => it.SeePart(database, part));
         if (_snapshot.IsFinished)
+        {
             Assert.Empty(_expected);
+        }
     }
 
     /// <summary>Abandons the snapshot before its end.</summary>
@@ -102,9 +106,14 @@ internal sealed class ExpectedSnapshot : IDisposable
             var entry = node.EntryAt(at);
             at = node.Behind(entry);
             if (entry.IsDeleted)
+            {
                 continue;
+            }
+
             foreach (var field in new StreamEntry(node, entry))
+            {
                 _part!.Log.Add(entry.Id, StoredValues.TextOf(field.Name) + StoredValues.TextOf(field.Value));
+            }
         }
     }
 }

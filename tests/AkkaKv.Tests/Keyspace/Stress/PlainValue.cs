@@ -32,9 +32,15 @@ internal sealed class PlainValue(DataType type)
         var copy = new PlainValue(Type) { ExpireAtMs = ExpireAtMs, Content = Content };
         copy.Items.AddRange(Items);
         foreach (var (name, value) in Elements)
+        {
             copy.Elements.Add(name, value);
+        }
+
         foreach (var (id, text) in Log)
+        {
             copy.Log.Add(id, text);
+        }
+
         return copy;
     }
 

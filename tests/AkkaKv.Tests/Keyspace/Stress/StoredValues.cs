@@ -23,25 +23,39 @@ internal static class StoredValues
                 break;
             case DataType.List:
                 foreach (var item in database.ReadList(entry))
+                {
                     value.Items.Add(TextOf(item));
+                }
+
                 break;
             case DataType.Hash:
                 foreach (var field in database.ReadHash(entry))
+                {
                     value.Elements.Add(TextOf(field.Name), TextOf(field.Value));
+                }
+
                 break;
             case DataType.Set:
                 foreach (var member in database.ReadSet(entry))
+                {
                     value.Elements.Add(TextOf(member), "");
+                }
+
                 break;
             case DataType.ZSet:
                 foreach (var place in database.ReadSortedSet(entry))
+                {
                     value.Elements.Add(TextOf(place.Member), PlainValue.ScoreText(place.Score));
+                }
+
                 break;
             case DataType.Stream:
                 foreach (var logged in database.ReadStream(entry).Range(StreamId.Min, StreamId.Max))
                 {
                     foreach (var field in logged)
+                    {
                         value.Log.Add(logged.Id, TextOf(field.Name) + TextOf(field.Value));
+                    }
                 }
 
                 break;

@@ -37,7 +37,9 @@ internal sealed class StressRun : IDisposable
         {
             Step(_random.Next(Databases));
             if (i % (operations / 10) == 0)
+            {
                 CheckAll();
+            }
         }
 
         CheckAll();
@@ -48,7 +50,9 @@ internal sealed class StressRun : IDisposable
     {
         _store.Dispose();
         foreach (var snapshot in _snapshots)
+        {
             snapshot.Dispose();
+        }
     }
 
     private void Step(int index)
@@ -74,7 +78,10 @@ internal sealed class StressRun : IDisposable
                 expireAtMs = RandomExpiry();
                 Assert.Equal(model.ContainsKey(name), database.SetExpiry(key, expireAtMs));
                 if (model.TryGetValue(name, out var found))
+                {
                     found.ExpireAtMs = expireAtMs;
+                }
+
                 break;
             case < 69:
                 Rename(database, model, name, $"k{_random.Next(_keyCount)}");
@@ -95,7 +102,10 @@ internal sealed class StressRun : IDisposable
             case 80 when _random.Next(30) == 0:
                 _detached.Add(_random.Next(2) == 0 ? database.ClearDetached() : _store.ClearDetached());
                 foreach (var cleared in _models.Where((_, i) => _store[i].Count == 0))
+                {
                     cleared.Clear();
+                }
+
                 break;
             case < 84:
                 var budget = _random.Next(200);
@@ -129,13 +139,22 @@ internal sealed class StressRun : IDisposable
         var type = plain?.Type ?? Types[_random.Next(Types.Length)];
         plain = _changes.Change(database, Of(name), plain, type);
         if (plain.IsEmpty)
+        {
             model.Remove(name);
+        }
         else
+        {
             model[name] = plain;
+        }
+
         if (!database.Find(Of(name)).Exists)
+        {
             Assert.True(plain.IsEmpty);
+        }
         else
+        {
             plain.ExpireAtMs = database.Find(Of(name)).ExpireAtMs;
+        }
     }
 
     private void Remove(Database database, Dictionary<string, PlainValue> model, string name)
@@ -143,14 +162,18 @@ internal sealed class StressRun : IDisposable
         DetachedMemory? remains = null;
         Assert.Equal(model.Remove(name), _random.Next(2) == 0 ? database.Remove(Of(name)) : database.Unlink(Of(name), out remains));
         if (remains != null)
+        {
             _detached.Add(remains);
+        }
     }
 
     private static void Rename(Database database, Dictionary<string, PlainValue> model, string from, string to)
     {
         Assert.Equal(model.ContainsKey(from), database.Rename(Of(from), Of(to)));
         if (model.Remove(from, out var value))
+        {
             model[to] = value;
+        }
     }
 
     private void Copy(int index, string from, int target, string to)
@@ -158,7 +181,9 @@ internal sealed class StressRun : IDisposable
         var possible = _models[index].ContainsKey(from) && (index != target || from != to);
         Assert.Equal(possible, _store[index].CopyTo(Of(from), _store[target], Of(to)));
         if (possible)
+        {
             _models[target][to] = _models[index][from].Copy();
+        }
     }
 
     private void Move(int index, string name, int target)
@@ -166,7 +191,9 @@ internal sealed class StressRun : IDisposable
         var possible = _models[index].ContainsKey(name) && !_models[target].ContainsKey(name);
         Assert.Equal(possible, _store[index].MoveTo(Of(name), _store[target]));
         if (possible && _models[index].Remove(name, out var value))
+        {
             _models[target][name] = value;
+        }
     }
 
     private void Expire(Database database, Dictionary<string, PlainValue> model)
@@ -185,10 +212,16 @@ internal sealed class StressRun : IDisposable
     {
         var snapshot = _snapshots[number];
         if (_random.Next(60) == 0)
+        {
             snapshot.Abandon();
+        }
+
         snapshot.Continue(_random.Next(1, 20));
         if (!snapshot.IsFinished)
+        {
             return;
+        }
+
         snapshot.Dispose();
         _snapshots.RemoveAt(number);
     }
@@ -200,7 +233,9 @@ internal sealed class StressRun : IDisposable
             Assert.Equal(model.Count, _store[index].Count);
             Assert.Equal(model.Values.Count(value => value.ExpireAtMs != Database.NoExpiry), _store[index].ExpiringCount);
             foreach (var name in model.Keys)
+            {
                 CheckOne(_store[index], model, name);
+            }
         }
     }
 
@@ -209,18 +244,25 @@ internal sealed class StressRun : IDisposable
         var entry = database.Find(Of(name));
         Assert.Equal(model.TryGetValue(name, out var plain), entry.Exists);
         if (entry.Exists)
+        {
             Assert.Equal(plain!.Describe(), StoredValues.Read(database, entry).Describe());
+        }
     }
 
     /// <summary>Ends the snapshots, removes the remaining keys one by one, and checks that no memory has leaked.</summary>
     private void End()
     {
         while (_snapshots.Count > 0)
+        {
             ContinueSnapshot(0);
+        }
+
         foreach (var (index, model) in _models.Index())
         {
             foreach (var name in model.Keys)
+            {
                 Assert.True(_store[index].Remove(Of(name)));
+            }
         }
 
         while (_store.ReclaimSome(1000))
@@ -231,7 +273,10 @@ internal sealed class StressRun : IDisposable
         Assert.Equal(0, _store.UsedMemory);
         Assert.Equal(0, _store.SnapshotMemory);
         foreach (var detached in _detached)
+        {
             detached.Dispose();
+        }
+
         _store.Dispose();
         Assert.Equal(0, _memory.Taken);
     }

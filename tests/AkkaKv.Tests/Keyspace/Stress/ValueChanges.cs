@@ -43,7 +43,9 @@ internal sealed class ValueChanges(Random random)
             }
 
             if (plain.IsEmpty)
+            {
                 Assert.True(database.Remove(key));
+            }
         }
 
         return plain;
@@ -178,7 +180,9 @@ internal sealed class ValueChanges(Random random)
             var length = random.Next(plain.Log.Count + 1);
             stream.Trim(new StreamTrim(length, StreamId.Min, IsApproximate: false, Limit: 0));
             while (plain.Log.Count > length)
+            {
                 plain.Log.Remove(plain.Log.Keys.First());
+            }
         }
     }
 

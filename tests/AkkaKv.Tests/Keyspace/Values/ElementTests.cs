@@ -59,7 +59,9 @@ public sealed class ElementTests
         foreach (var bound in bounds.Concat(Enumerable.Range(0, 2000).Select(_ => random.NextInt64() >> random.Next(64))).Append(long.MaxValue).Append(long.MinValue))
         {
             foreach (var value in new[] { bound, -bound })
+            {
                 Assert.Equal(value.ToString(CultureInfo.InvariantCulture).Length, new Element(value).Length);
+            }
         }
     }
 

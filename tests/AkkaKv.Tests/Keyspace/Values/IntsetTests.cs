@@ -111,10 +111,15 @@ public sealed class IntsetTests
         {
             var bytes = New(1, 2, 40_000);
             for (var changes = random.Next(1, 4); changes > 0; changes--)
+            {
                 bytes[random.Next(bytes.Length)] = (byte)random.Next(256);
+            }
+
             bytes = bytes[..random.Next(bytes.Length + 1)];
             if (Intset.Validate(bytes, deep: true))
+            {
                 Assert.Equal(bytes.Length, Intset.TotalBytes(bytes));
+            }
         }
     }
 
@@ -137,7 +142,10 @@ public sealed class IntsetTests
     {
         var values = new long[Intset.Count(set)];
         for (var i = 0; i < values.Length; i++)
+        {
             values[i] = Intset.Get(set, i);
+        }
+
         return values;
     }
 }

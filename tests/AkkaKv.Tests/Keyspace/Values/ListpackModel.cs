@@ -23,7 +23,10 @@ internal sealed class ListpackModel
     {
         var model = new ListpackModel();
         foreach (var element in elements)
+        {
             model.Insert(model.Elements.Count, element);
+        }
+
         return model._pack;
     }
 
@@ -40,7 +43,10 @@ internal sealed class ListpackModel
         var at = Listpack.Seek(_pack, index);
         var size = _pack.Length + Listpack.EncodedSize(element) - Listpack.EncodedSize(Elements[index]);
         if (size > _pack.Length)
+        {
             Array.Resize(ref _pack, size);
+        }
+
         Assert.Equal(size, Listpack.Replace(_pack, at, element));
         Array.Resize(ref _pack, size);
         Elements[index] = element;
@@ -61,10 +67,16 @@ internal sealed class ListpackModel
         Assert.True(Listpack.Validate(_pack, deep: true));
         var index = 0;
         for (var at = Listpack.First(_pack); at >= 0; at = Listpack.Next(_pack, at))
+        {
             CheckAt(at, Elements[index++]);
+        }
+
         Assert.Equal(Elements.Count, index);
         for (var at = Listpack.Last(_pack); at >= 0; at = Listpack.Previous(_pack, at))
+        {
             CheckAt(at, Elements[--index]);
+        }
+
         Assert.Equal(0, index);
     }
 

@@ -116,7 +116,9 @@ public sealed class ListpackTests
             }
 
             if (i % 20 == 0)
+            {
                 model.Check();
+            }
         }
     }
 
@@ -132,7 +134,9 @@ public sealed class ListpackTests
                 var expected = index < 0 ? index + count : index;
                 Assert.Equal(expected >= 0 && expected < count, at >= 0);
                 if (at >= 0)
+                {
                     Assert.Equal("e" + expected, Text(Listpack.Get(pack, at).Text));
+                }
             }
         }
     }
@@ -143,7 +147,10 @@ public sealed class ListpackTests
         var pack = new byte[1 << 20];
         Listpack.Initialize(pack);
         for (var i = 0; i < 65_534; i++)
+        {
             Listpack.Append(pack, new Element(i & 63));
+        }
+
         Assert.Equal([0xFE, 0xFF], pack[4..6]);
         for (var i = 65_534; i < 65_600; i++)
         {
@@ -206,7 +213,10 @@ public sealed class ListpackTests
     private static byte[] RandomElement(Random random)
     {
         if (random.Next(2) == 0)
+        {
             return Of((random.NextInt64(long.MinValue, long.MaxValue) >> random.Next(64)).ToString(CultureInfo.InvariantCulture));
+        }
+
         var element = new byte[random.Next(20) == 0 ? random.Next(20_000) : random.Next(150)];
         random.NextBytes(element);
         return element;

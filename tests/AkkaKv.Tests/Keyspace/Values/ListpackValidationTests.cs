@@ -20,11 +20,17 @@ public sealed class ListpackValidationTests
             {
                 // The long texts in the middle are data, a few values there are enough.
                 if (at > 400 && at < Pack.Length - 20 && value % 50 != 0)
+                {
                     continue;
+                }
+
                 var mutated = Pack.ToArray();
                 mutated[at] = (byte)value;
                 if (!Listpack.Validate(mutated, deep: true))
+                {
                     continue;
+                }
+
                 passed++;
                 Walk(mutated);
             }
@@ -42,7 +48,10 @@ public sealed class ListpackValidationTests
             Assert.False(Listpack.Validate(Pack.AsSpan(0, length), deep: false));
             var shortened = Pack[..length];
             if (length < 4)
+            {
                 continue;
+            }
+
             BitConverter.TryWriteBytes(shortened, length);
             Assert.False(Listpack.Validate(shortened, deep: true));
         }
@@ -65,7 +74,9 @@ public sealed class ListpackValidationTests
             bytes[5] = 0;
             bytes[^1] = 0xFF;
             if (Listpack.Validate(bytes, deep: true))
+            {
                 Walk(bytes);
+            }
         }
     }
 
@@ -98,9 +109,15 @@ public sealed class ListpackValidationTests
         var backwards = 0;
         var scratch = new byte[Element.ScratchSize];
         for (var at = Listpack.First(pack); at >= 0; at = Listpack.Next(pack, at), forwards++)
+        {
             Assert.InRange(Listpack.Get(pack, at).AsBytes(scratch).Length, 0, pack.Length);
+        }
+
         for (var at = Listpack.Last(pack); at >= 0; at = Listpack.Previous(pack, at))
+        {
             backwards++;
+        }
+
         Assert.Equal(forwards, backwards);
         Assert.Equal(forwards, Listpack.Count(pack));
     }

@@ -76,7 +76,9 @@ internal sealed class ModelledSets : IDisposable
         {
             Assert.Equal(_models[index].Count, Store[index].Count);
             foreach (var key in _models[index].Keys)
+            {
                 Check(Store[index], _models[index], key);
+            }
         }
     }
 
@@ -88,7 +90,10 @@ internal sealed class ModelledSets : IDisposable
     {
         SortedSet<string> members = new(StringComparer.Ordinal);
         foreach (var member in Store[database].ReadSet(entry))
+        {
             Assert.True(members.Add(Read(member)));
+        }
+
         return members;
     }
 
@@ -98,7 +103,10 @@ internal sealed class ModelledSets : IDisposable
         for (var index = 0; index < _models.Length; index++)
         {
             foreach (var key in _models[index].Keys)
+            {
                 Assert.True(Store[index].Remove(Of(key)));
+            }
+
             _models[index].Clear();
             while (Store[index].Contents.Reclaimer.Count > 0)
             {
@@ -119,7 +127,10 @@ internal sealed class ModelledSets : IDisposable
             Assert.Equal(model.ContainsKey(key), entry.Exists);
             var set = entry.Exists ? database.EditSet(entry) : database.CreateSet(Of(key));
             if (!entry.Exists)
+            {
                 model[key] = new SortedSet<string>(StringComparer.Ordinal);
+            }
+
             Assert.Equal(model[key].Add(member), set.Add(Bytes(member)));
             Assert.Equal(model[key].Count, set.View.Count);
         }
@@ -155,9 +166,15 @@ internal sealed class ModelledSets : IDisposable
         foreach (var key in (string[])[left, right])
         {
             if (!model.TryGetValue(key, out var members))
+            {
                 continue;
+            }
+
             foreach (var member in database.ReadSet(database.Find(Of(key))))
+            {
                 Assert.True(expected.Add(Read(member)) == result.Editor.Add(member));
+            }
+
             Assert.True(expected.IsSupersetOf(members));
         }
 
@@ -179,18 +196,27 @@ internal sealed class ModelledSets : IDisposable
             case 0:
                 Assert.Equal(exists && from != to, database.CopyTo(Of(from), database, Of(to)));
                 if (exists && from != to)
+                {
                     model[to] = new SortedSet<string>(members!, StringComparer.Ordinal);
+                }
+
                 break;
             case 1:
                 var moves = exists && !otherModel.ContainsKey(from);
                 Assert.Equal(moves, database.MoveTo(Of(from), other));
                 if (moves && model.Remove(from))
+                {
                     otherModel[from] = members!;
+                }
+
                 break;
             default:
                 Assert.Equal(exists, database.Rename(Of(from), Of(to)));
                 if (exists && model.Remove(from))
+                {
                     model[to] = members!;
+                }
+
                 break;
         }
     }
@@ -198,7 +224,10 @@ internal sealed class ModelledSets : IDisposable
     private static void RemoveEmptied(Database database, Dictionary<string, SortedSet<string>> model, string key)
     {
         if (model[key].Count > 0)
+        {
             return;
+        }
+
         Assert.True(database.Remove(Of(key)));
         model.Remove(key);
     }
@@ -208,7 +237,10 @@ internal sealed class ModelledSets : IDisposable
         var entry = database.Find(Of(key));
         Assert.Equal(model.TryGetValue(key, out var members), entry.Exists);
         if (members is null)
+        {
             return;
+        }
+
         Assert.True(members.SetEquals(Members(database.Index, entry)), $"The members of {key} differ.");
         var set = database.ReadSet(entry);
         Assert.Equal(members.Count, set.Count);
@@ -236,7 +268,10 @@ internal sealed class ModelledSets : IDisposable
         // Keeps sets of integers free of other members for a while.
         var number = _random.Next(_memberCount);
         if (members is null || (AreIntegers(members) && _random.Next(200) > 0))
+        {
             return (number % 3 == 0 ? number * 5_000_000_000 : number % 3 == 1 ? number * 50_000 : -number).ToString(CultureInfo.InvariantCulture);
+        }
+
         return (number % 50) switch
         {
             0 => new string('m', 65) + number,

@@ -22,7 +22,10 @@ public sealed class SetTests : IDisposable
     {
         using var run = new ModelledSets(seed, memberCount, maxIntsetEntries);
         for (var i = 0; i < operations; i++)
+        {
             run.Step();
+        }
+
         run.CheckAll();
         run.Drain();
     }
@@ -38,11 +41,17 @@ public sealed class SetTests : IDisposable
         for (var i = 0; i < 60; i++)
         {
             for (var steps = 0; steps < 40; steps++)
+            {
                 run.Step();
+            }
+
             using var snapshot = run.Store.TryBeginSnapshot(inParts)!;
             var state = (Run: run, Left: run.Copy());
             while (!snapshot.Continue(1, ref state, Strike, StrikePart))
+            {
                 run.Step();
+            }
+
             Assert.All(state.Left, left => Assert.Empty(left));
         }
     }
@@ -52,7 +61,10 @@ public sealed class SetTests : IDisposable
     {
         var set = Database.CreateSet("a"u8);
         for (var i = 0; i < 512; i++)
+        {
             set.Add(Of($"{i}"));
+        }
+
         Assert.True(set.View.IsIntset);
         set.Add("512"u8);
         Assert.False(set.View.IsIntset);
@@ -77,7 +89,10 @@ public sealed class SetTests : IDisposable
     {
         var set = Database.CreateSet("a"u8);
         for (var i = 0; i < count; i++)
+        {
             set.Add(Of($"{i}".PadLeft(length, 'x')));
+        }
+
         Assert.Equal(isCompact, set.View.IsCompact);
         Assert.Equal(count, set.View.Count);
     }
@@ -89,7 +104,10 @@ public sealed class SetTests : IDisposable
     {
         var set = Database.CreateSet("a"u8);
         for (var i = 0; i < count; i++)
+        {
             set.Add(Of($"m{i}"));
+        }
+
         var random = new Random(1);
         var drawn = new Dictionary<string, int>();
         for (var i = 0; i < count * 500; i++)
@@ -107,7 +125,10 @@ public sealed class SetTests : IDisposable
     {
         var set = Database.CreateSet("a"u8);
         for (var i = 0; i < 10_000; i++)
+        {
             set.Add(Of($"m{i}"));
+        }
+
         var full = Database.UsedMemory;
         Database.Remove("a"u8);
         Assert.Equal(0, Database.Count);
@@ -115,7 +136,9 @@ public sealed class SetTests : IDisposable
         for (var budget = 100_000; budget > 0;)
         {
             if (Database.Contents.Reclaimer.FreeSome(ref budget))
+            {
                 break;
+            }
         }
 
         Assert.Equal(0, Database.UsedMemory);
@@ -127,7 +150,9 @@ public sealed class SetTests : IDisposable
         using (var result = Database.BuildSet())
         {
             for (var i = 0; i < 50; i++)
+            {
                 result.Editor.Add(Of($"m{i}"));
+            }
         }
 
         Assert.Equal(0, Database.UsedMemory);

@@ -17,7 +17,10 @@ public sealed class DistanceTests
             var (left, right) = (set.NextVector(), set.NextVector());
             set.Editor.Add("left"u8, left, ef: 1);
             if (quantization == Quantization.Binary)
+            {
                 (left, right) = (Signs(left), Signs(right));
+            }
+
             var cosine = Dot(left, right) / Math.Sqrt(Dot(left, left) * Dot(right, right));
             Assert.Equal(1 - cosine, set.View.Scan(right, 1).DistanceAt(0), tolerance);
         }
@@ -34,7 +37,10 @@ public sealed class DistanceTests
         using var set = new SampleVectorSet(new VectorSetShape(4, quantization, M: 4));
         float[] odd = [0, float.NaN, float.PositiveInfinity, float.MaxValue, float.Epsilon];
         for (var number = 0; number < 100; number++)
+        {
             set.Editor.Add(SampleVectorSet.Name(number), number % 2 == 0 ? set.NextVector() : [odd[number % 5], 0, 0, -odd[number % 3]], ef: 20);
+        }
+
         set.Editor.Add("plain"u8, [1, 2, 3, 4], ef: 20);
         Assert.Equal(101, set.CheckGraph());
         Assert.Equal("plain"u8, set.View.Search([2, 4, 6, 8], ef: 20)[0].Name);

@@ -22,7 +22,10 @@ public sealed class LargeVectorSetTests
         using var source = new TestNode();
         set.Fill(200);
         foreach (var (name, attributes, record) in Records(set))
+        {
             Assert.True(source.Store[0].TryLoadVector("hello"u8, source.Store[0].Find("hello"u8), name, attributes, record));
+        }
+
         Assert.Equal(Dump(set.Entry), Dump(source.Store[0].Find("hello"u8)));
         source.Line("PEXPIRE hello 100000");
 
@@ -33,7 +36,10 @@ public sealed class LargeVectorSetTests
         using var snapshot = source.Store.TryBeginSnapshot()!;
         var dump = new SlotDump(snapshot, _ => true, source.NowMs, SystemClock.Instance, SystemWorkers.Instance);
         while (!dump.IsComplete)
+        {
             target.Send(connection, dump.WritePiece());
+        }
+
         Assert.Equal("OK", connection.Line("CLUSTER IMPORTSLOTS END m1"));
         target.Learn(Completed);
 
@@ -58,7 +64,10 @@ public sealed class LargeVectorSetTests
             foreach (var record in (byte[][])[last[..position], With(1), With(16), With(29), With(0x80), With(0xFF)])
             {
                 if (!Load(name, record))
+                {
                     continue;
+                }
+
                 set.CheckGraph();
                 set.Editor.Remove(name);
             }

@@ -40,7 +40,9 @@ internal sealed class SampleVectorSet : IDisposable
     public void Fill(int count)
     {
         for (var number = 0; number < count; number++)
+        {
             Editor.Add(Name(number), NextVector(), ef: 48, Encoding.ASCII.GetBytes(number % 2 == 0 ? $"{number % 100}" : ""));
+        }
     }
 
     /// <summary>The share of the ten nearest elements that searches find.</summary>
@@ -54,7 +56,9 @@ internal sealed class SampleVectorSet : IDisposable
             var tenth = View.Scan(vector, 10, filter).DistanceAt(9);
             var matches = View.Search(vector, ef, filter);
             for (var index = 0; index < Math.Min(10, matches.Count); index++)
+            {
                 found += matches.DistanceAt(index) <= tenth ? 1 : 0;
+            }
         }
 
         return found / (10.0 * queries);

@@ -22,7 +22,10 @@ public sealed class VectorGraphTests
         Assert.InRange(set.Recall(ef: 40), 0.96, 1);
 
         for (var number = 0; number < 2000; number++)
+        {
             Assert.True(number % 10 == 0 || set.Editor.Remove(Name(number)));
+        }
+
         Assert.Equal(200, set.CheckGraph());
         Assert.InRange(set.Recall(ef: 20), 0.96, 1);
     }
@@ -32,7 +35,10 @@ public sealed class VectorGraphTests
     {
         using var set = new SampleVectorSet(Shape);
         for (var round = 0; round < 4; round++)
+        {
             set.Fill(800);
+        }
+
         Assert.Equal(800, set.CheckGraph());
         Assert.InRange(set.Recall(ef: 30), 0.96, 1);
     }
@@ -43,10 +49,16 @@ public sealed class VectorGraphTests
         using var set = new SampleVectorSet(Shape);
         var common = set.NextVector();
         for (var number = 0; number < 900; number++)
+        {
             set.Editor.Add(Name(number), number % 3 == 2 ? set.NextVector() : common, ef: 48);
+        }
+
         Assert.Equal(900, set.CheckGraph());
         for (var number = 0; number < 900; number += 2)
+        {
             set.Editor.Remove(Name(number));
+        }
+
         Assert.Equal(450, set.CheckGraph());
     }
 
@@ -85,7 +97,10 @@ public sealed class VectorGraphTests
                 case 1:
                     Assert.Equal(exists, set.Editor.SetAttributes(Name(number), Encoding.ASCII.GetBytes(attributes)));
                     if (exists)
+                    {
                         model[name] = attributes;
+                    }
+
                     break;
                 default:
                     Assert.Equal(!exists, set.Editor.Add(Name(number), set.NextVector(), ef: 1 + set.Random.Next(20), Encoding.ASCII.GetBytes(attributes)));
@@ -94,7 +109,9 @@ public sealed class VectorGraphTests
             }
 
             if (step % 200 == 0)
+            {
                 Assert.Equal(model.Count, set.CheckGraph());
+            }
         }
 
         Assert.Equal(model, Enumerable.Range(0, set.View.Count).Select(rank =>
@@ -121,7 +138,9 @@ public sealed class VectorGraphTests
         Assert.Throws<OutOfMemoryException>(void () =>
         {
             for (; ; added++)
+            {
                 set.Editor.Add(Name(added), set.NextVector(), ef: 4, attributes);
+            }
         });
         Assert.Equal((added, added, added), (set.View.Count, set.View.AttributeCount, set.CheckGraph()));
         Assert.False(set.View.TryFind(Name(added), out _));

@@ -52,7 +52,10 @@ public sealed class VectorSetFileFormTests
     {
         using var set = new SampleVectorSet(new VectorSetShape(isReduced ? 3 : 5, quantization, M: 4, isReduced ? 5 : 0));
         for (var number = 0; number < 7; number++)
+        {
             set.Editor.Add(Name(number), Given([number, 1.5f, -(number * number % 5), 3 - number, 0.25f]), ef: 200, Encoding.ASCII.GetBytes(number % 2 == 1 ? $"{{\"n\":{number}}}" : ""));
+        }
+
         set.Editor.Remove("e2"u8);
 
         Assert.True(DumpPayload.TryLoad(Convert.FromBase64String(isReduced ? Reduced : ((string[])[Floats, Bytes, Bits])[(int)quantization]), set.Database, "redis"u8));
@@ -75,7 +78,10 @@ public sealed class VectorSetFileFormTests
         using var set = new SampleVectorSet(new VectorSetShape(8, Quantization.Q8, M: 4), guarded: true);
         set.Fill(300);
         for (var number = 0; number < 300; number += 3)
+        {
             set.Editor.Remove(Name(number));
+        }
+
         Assert.True(DumpPayload.TryLoad(Dump(set.Entry), set.Database, "restored"u8));
         for (var number = 0; number < 300; number++)
         {

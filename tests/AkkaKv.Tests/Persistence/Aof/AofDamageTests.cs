@@ -48,7 +48,9 @@ public sealed class AofDamageTests : IDisposable
             damaged[bit / 8] ^= (byte)(1 << (bit % 8));
             LoadedState? loaded = null;
             if (Record.Exception(() => loaded = Replay(damaged)) is not AofFormatException)
+            {
                 Assert.Equal(states[^1], loaded);
+            }
         }
     }
 
@@ -80,7 +82,10 @@ public sealed class AofDamageTests : IDisposable
         {
             byte[] torn = [.. file];
             for (var at = (int)states[^2].End; at < torn.Length; at++)
+            {
                 torn[at] = (lost >> (at / SectorLength) & 1) == 0 ? torn[at] : (byte)0;
+            }
+
             Assert.Equal(states[^2], Replay(torn, beginsWithBlock: true));
 
             // A member whose machine has not restarted takes it for damage.
@@ -174,7 +179,10 @@ public sealed class AofDamageTests : IDisposable
         var file = new FailingFile();
         var stream = new AofStream(Machine.Real, file, FsyncPolicy.No, () => { });
         if (withPlaces)
+        {
             stream.AppendPosition(new AofPosition(History, 0, 0));
+        }
+
         List<LoadedState> states = [Replay([])];
         var plain = "";
         foreach (var block in withPlaces ? blocks.Prepend("") : blocks)
@@ -184,7 +192,10 @@ public sealed class AofDamageTests : IDisposable
             stream.Append(Encoding.ASCII.GetBytes(block), 0);
             stream.EndOfCommand();
             if (position is { } noted)
+            {
                 stream.AppendPosition(noted);
+            }
+
             Assert.Null(stream.Writer.Flush(stream.EndOffset, TimeSpan.FromSeconds(20)));
             states.Add(new LoadedState(file.Length, Replay(Encoding.ASCII.GetBytes(plain)).Digest, position));
         }

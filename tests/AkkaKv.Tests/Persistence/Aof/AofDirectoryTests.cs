@@ -52,7 +52,10 @@ public sealed class AofDirectoryTests : IDisposable
     {
         var before = _directory.Manifest;
         if (kind is RewriteKind.Fresh)
+        {
             _faults.Enqueue(Fault.None);
+        }
+
         _faults.Enqueue(fault);
         Assert.Throws<IOException>(() => Write((RewriteKind)kind));
         AssertInFsync(before);
@@ -67,7 +70,10 @@ public sealed class AofDirectoryTests : IDisposable
     public void Where_the_manifest_cannot_be_put_back_either_both_can_be_loaded_and_the_next_base_clears_up(object kind)
     {
         if (kind is RewriteKind.Fresh)
+        {
             _faults.Enqueue(Fault.None);
+        }
+
         _faults.Enqueue(Fault.AfterRename);
         _faults.Enqueue(Fault.BeforeRename);
         Assert.Throws<IOException>(() => Write((RewriteKind)kind));
@@ -118,7 +124,10 @@ public sealed class AofDirectoryTests : IDisposable
     private void Write(RewriteKind kind)
     {
         if (kind == RewriteKind.Fresh)
+        {
             _directory.BeginFresh().Dispose();
+        }
+
         WriteBase(kind);
     }
 
@@ -137,12 +146,20 @@ public sealed class AofDirectoryTests : IDisposable
             // Only the manifest and the increments are renamed by the directory itself.
             var fault = Fault.None;
             if (!target.EndsWith(".rdb", StringComparison.Ordinal))
+            {
                 faults.TryDequeue(out fault);
+            }
+
             if (fault == Fault.BeforeRename)
+            {
                 throw new IOException("Input/output error");
+            }
+
             base.Move(source, target, overwrite);
             if (fault == Fault.AfterRename)
+            {
                 throw new IOException("Input/output error");
+            }
         }
     }
 }

@@ -31,7 +31,9 @@ public sealed class AofFeedTests
         Assert.True(commits.Holds(client, isAfterWrite: true, isAboutData: true));
         feed.EndTurn(replicationOffset: 0, isComplete: true);
         if (isFsynced)
+        {
             machine.Drain("aof-writer");
+        }
 
         feed.Abandon();
 

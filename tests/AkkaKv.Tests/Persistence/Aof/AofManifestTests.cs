@@ -91,11 +91,17 @@ public sealed class AofManifestTests
             {
                 var at = random.Next(bytes.Count);
                 if (random.Next(3) == 0)
+                {
                     bytes.RemoveAt(at);
+                }
                 else if (random.Next(2) == 0)
+                {
                     bytes.Insert(at, (byte)random.Next(256));
+                }
                 else
+                {
                     bytes[at] = (byte)random.Next(256);
+                }
             }
 
             try
@@ -120,13 +126,18 @@ public sealed class AofManifestTests
         var bytes = manifest.ToBytes();
         Assert.Equal(manifest.ToText(), AofManifest.Parse(bytes).ToText());
         for (var length = 0; length < bytes.Length; length++)
+        {
             Assert.Throws<AofFormatException>(() => AofManifest.Parse(bytes.AsSpan(0, length)));
+        }
+
         for (var bit = 0; bit < bytes.Length * 8; bit++)
         {
             byte[] damaged = [.. bytes];
             damaged[bit / 8] ^= (byte)(1 << (bit % 8));
             if (Record.Exception(() => AofManifest.Parse(damaged)) is not AofFormatException)
+            {
                 Assert.Equal(manifest.ToText(), AofManifest.Parse(damaged).ToText());
+            }
         }
     }
 

@@ -254,7 +254,10 @@ public sealed class AofStreamTests
         var stream = Open(FsyncPolicy.EverySecond);
         var command = new byte[100];
         for (var round = 0; round < 20_000; round++)
+        {
             stream.Append(command, 0);
+        }
+
         stream.EndOfCommand();
         stream.EndTurn();
         Until(() => stream.WaitingBytes == 0);

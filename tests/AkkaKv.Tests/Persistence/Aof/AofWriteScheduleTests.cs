@@ -95,7 +95,10 @@ public sealed class AofWriteScheduleTests
         Assert.False(schedule.IsDue(59_999, 0, 0));
         Assert.True(schedule.IsDue(60_000, 0, 0));
         for (var failure = 0; failure < 10; failure++)
+        {
             schedule.Failed(0, incrementCount: 4 + failure);
+        }
+
         Assert.Equal(12, schedule.ConsecutiveFailures);
         Assert.False(schedule.IsDue(3_599_999, 0, 0));
         Assert.True(schedule.IsDue(3_600_000, 0, 0));

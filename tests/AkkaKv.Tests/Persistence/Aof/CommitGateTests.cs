@@ -224,7 +224,9 @@ public sealed class CommitGateTests
         {
             events.Add($"{name} released");
             if (AfterRelease.TryDequeue(out var next))
+            {
                 next();
+            }
         }
     }
 }

@@ -37,7 +37,9 @@ internal sealed class FailingFile : IAofFile
         get
         {
             lock (_gate)
+            {
                 return _bytes.Count;
+            }
         }
     }
 
@@ -47,7 +49,9 @@ internal sealed class FailingFile : IAofFile
         get
         {
             lock (_gate)
+            {
                 return [.. _bytes];
+            }
         }
     }
 
@@ -57,18 +61,28 @@ internal sealed class FailingFile : IAofFile
         get
         {
             lock (_gate)
+            {
                 return [.. _bytes.Take(_fsyncedLength)];
+            }
         }
     }
 
     public void Write(ReadOnlySpan<byte> bytes)
     {
         if (WriteFailure is { } failure)
+        {
             throw new IOException(failure);
+        }
+
         if (Length + bytes.Length > Capacity)
+        {
             throw new IOException("No space left on device");
+        }
+
         lock (_gate)
+        {
             _bytes.AddRange(bytes);
+        }
     }
 
     public void Fsync()
@@ -79,7 +93,10 @@ internal sealed class FailingFile : IAofFile
             if (FsyncFailure is { } failure)
             {
                 for (var at = _fsyncedLength; at < _bytes.Count; at++)
+                {
                     _bytes[at] = 0;
+                }
+
                 FailedFsyncs++;
                 throw new IOException(failure);
             }
@@ -92,9 +109,14 @@ internal sealed class FailingFile : IAofFile
     public void Truncate(long length)
     {
         if (TruncateFailure is { } failure)
+        {
             throw new IOException(failure);
+        }
+
         lock (_gate)
+        {
             _bytes.RemoveRange((int)length, _bytes.Count - (int)length);
+        }
     }
 
     public void Dispose() => IsDisposed = true;

@@ -18,7 +18,10 @@ public sealed class FsyncedOffsetsTests
             replication += written + random.Next(2);
             turns.Add((file, replication));
             if (random.Next(20) == 0)
+            {
                 fsynced = random.NextInt64(fsynced, file + 1);
+            }
+
             offsets.Note(file, replication, fsynced);
             Assert.True(offsets.Reached <= turns.Last(pair => pair.File <= fsynced).Replication);
         }

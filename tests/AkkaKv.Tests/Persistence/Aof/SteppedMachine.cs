@@ -25,7 +25,9 @@ internal sealed class SteppedMachine : IClock, IWorkers
     public void Drain(string name)
     {
         for (var steps = 0; Step(name); steps++)
+        {
             Assert.True(steps < 100, $"{name} does not come to rest");
+        }
     }
 
     public bool HasEnded(string name) => _workers[name].HasEnded;
@@ -56,9 +58,15 @@ internal sealed class SteppedMachine : IClock, IWorkers
         {
             var isDue = _next.WaitMs != Timeout.Infinite && clock.MonotonicMs >= _steppedAtMs + _next.WaitMs;
             if (HasEnded || !(isDue || _isWoken))
+            {
                 return false;
+            }
+
             if (_next.WaitMs != 0)
+            {
                 _isWoken = false;
+            }
+
             (_steppedAtMs, _next) = (clock.MonotonicMs, step());
             return true;
         }

@@ -164,6 +164,8 @@ public class FirstStartTests
     private void Pass(QuorumLeadership master, long durationMs)
     {
         for (var end = _now + durationMs; _now < end;)
+        {
             master.Tick(_now += 100);
+        }
     }
 }

@@ -45,9 +45,15 @@ internal sealed class JournalledNode
     {
         Verdict = Journal.Examine(files);
         if (files.History is { } text && ReplicationId.TryParse(System.Text.Encoding.ASCII.GetBytes(text), out var id))
+        {
             History.Restore(Verdict.KeepsHistory ? id : SystemRandom.Instance.NextReplicationId(), files.Offset);
+        }
+
         if (keepsStream)
+        {
             History.Follow();
+        }
+
         Journal.Loaded();
         return this;
     }

@@ -181,7 +181,10 @@ public sealed class MemberStateJournalTests : IDisposable
     {
         var backup = Member(DurabilityLevel.System).RdbFile;
         if (!hasRecord)
+        {
             File.Delete(FilePath);
+        }
+
         var node = Start().Load(backup);
         Assert.False(node.Verdict.KeepsHistory);
         Assert.False(node.Standing.IsWhole);

@@ -24,7 +24,9 @@ public class OverwriteRulesTests
         link.Step(0, new UpstreamInput.Position(ReplicationId.Parse(new string('a', 40)), 500) { Member = member }, outbox);
         link.Step(0, UpstreamInput.Connected.Instance, outbox);
         foreach (var line in (string[])["+PONG", "+OK", "+OK", answer, $"+FULLRESYNC {new string('b', 40)} {offset}"])
+        {
             link.Receive(0, Encoding.ASCII.GetBytes(line + "\r\n"), outbox);
+        }
 
         Assert.Equal(loads, outbox.OfType<UpstreamEffect.BeginLoad>().Any());
         Assert.Equal(!loads, outbox.OfType<UpstreamEffect.Announce>().Any(line => line.IsWarning));

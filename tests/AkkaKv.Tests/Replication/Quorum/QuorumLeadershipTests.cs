@@ -20,7 +20,10 @@ public class QuorumLeadershipTests
         Assert.Null(leadership.NextMark());
         leadership.RecordPosition(Handshake("b:1", epoch: 0, offset: 0, isWhole: false, heardIn: 1), NeedsAll, 100);
         for (var now = 0; now <= 3_000; now += 100)
+        {
             leadership.Tick(now);
+        }
+
         Assert.Equal(1, leadership.NextMark()!.Epoch);
     }
 

@@ -32,7 +32,10 @@ internal sealed class FakeSocket(RouterEndpoint endpoint) : IRouterSocket
     public void Send(OutputBuffer bytes)
     {
         foreach (var run in bytes)
+        {
             FromRouter.AddRange(run.Span);
+        }
+
         bytes.Clear();
     }
 
@@ -56,7 +59,10 @@ internal sealed class FakeSocket(RouterEndpoint endpoint) : IRouterSocket
     public bool Deliver()
     {
         if (IsClosedByRouter || _isPaused || _isEndReported || !(_hasNews || HasEnded))
+        {
             return false;
+        }
+
         if (_hasNews)
         {
             _hasNews = false;

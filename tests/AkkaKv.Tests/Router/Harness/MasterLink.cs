@@ -37,7 +37,10 @@ internal sealed class MasterLink : ISessionHost
     public bool Work()
     {
         if (_master.IsFrozen)
+        {
             return false;
+        }
+
         var hasWorked = Execute();
         if (!_master.HoldsReplies && !_session.Output.IsEmpty)
         {
@@ -47,7 +50,10 @@ internal sealed class MasterLink : ISessionHost
         }
 
         if (!_isClosing && !_socket.IsClosedByRouter)
+        {
             return hasWorked;
+        }
+
         Drop(afterBytes: 0);
         return true;
     }
@@ -66,7 +72,9 @@ internal sealed class MasterLink : ISessionHost
         Assert.NotEqual(ParseStatus.Error, new RequestParser().Parse([.. _socket.FromRouter], 0, _socket.FromRouter.Count, batch, out var consumed));
         _socket.FromRouter.RemoveRange(0, consumed);
         for (var i = 0; i < batch.Count; i++)
+        {
             _requests.Enqueue(new OwnedArguments(batch[i]));
+        }
 
         var waiting = _requests.Count;
         while (!_isClosing && _session.Blocked is null && _requests.TryDequeue(out var request))

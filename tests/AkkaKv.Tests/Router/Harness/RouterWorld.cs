@@ -158,9 +158,14 @@ internal sealed class RouterWorld : IRouterHost, IClock, IDisposable
     {
         Loop.Begin();
         if (_hasSlots)
+        {
             Loop.SetShards(View);
+        }
         else
+        {
             Loop.SetMaster(new MasterAddress(Master.Address.Host, Master.Address.Port, Master.Epoch));
+        }
+
         Settle();
     }
 
@@ -168,7 +173,9 @@ internal sealed class RouterWorld : IRouterHost, IClock, IDisposable
     public void Settle()
     {
         for (var round = 0; Work(); round++)
+        {
             Assert.True(round < 10_000, "The router does not come to rest");
+        }
     }
 
     /// <summary>Lets time pass for the router, which gets only the timers that it has asked for.</summary>
@@ -180,9 +187,14 @@ internal sealed class RouterWorld : IRouterHost, IClock, IDisposable
             MonotonicMs += tickMs;
             Loop.Begin();
             if (_wantsTicks)
+            {
                 _wantsTicks = Loop.Tick();
+            }
+
             if (_wantsCron && MonotonicMs % cronMs == 0)
+            {
                 _wantsCron = Loop.Cron();
+            }
         }
     }
 
@@ -212,15 +224,24 @@ internal sealed class RouterWorld : IRouterHost, IClock, IDisposable
         Loop.Begin();
         var hasWorked = _connecting.Count > 0;
         for (var count = _connecting.Count; count > 0; count--)
+        {
             Open(_connecting.Dequeue());
+        }
+
         foreach (var socket in _sockets)
+        {
             hasWorked |= socket.Deliver();
+        }
+
         hasWorked |= Loop.NeedsFlush;
         var before = GC.GetAllocatedBytesForCurrentThread();
         Loop.Flush();
         _allocatedByFlushes += GC.GetAllocatedBytesForCurrentThread() - before;
         foreach (var node in _nodes)
+        {
             hasWorked |= node.Work();
+        }
+
         return hasWorked;
     }
 

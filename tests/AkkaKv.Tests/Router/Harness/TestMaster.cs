@@ -75,9 +75,14 @@ internal sealed class TestMaster : IDisposable
     public void OnRequest(string request)
     {
         if (!request.StartsWith("CLIENT ROUTED", StringComparison.Ordinal))
+        {
             Requests.Add(request);
+        }
+
         if (_before.Remove(request, out var action))
+        {
             action();
+        }
     }
 
     /// <summary>Reads, executes and answers; false if there was nothing to do.</summary>
@@ -85,7 +90,10 @@ internal sealed class TestMaster : IDisposable
     {
         var hasWorked = false;
         foreach (var link in _links)
+        {
             hasWorked |= link.Work();
+        }
+
         _links.RemoveAll(link => link.HasEnded);
         return hasWorked;
     }

@@ -19,7 +19,10 @@ public sealed class AofDefinitionTests : IDisposable
     {
         var bytes = new ArrayBufferWriter<byte>();
         foreach (var line in (string[])["_FT._CREATEIFNX kept SCHEMA f TAG", "MULTI", "_FT._CREATEIFNX shapes SCHEMA area GEOSHAPE", "_FT.DICTADD words a", "SET s 1", "EXEC"])
+        {
             RequestWriter.Write(bytes, line.Split(' '));
+        }
+
         File.WriteAllBytes(_path, bytes.WrittenSpan);
         using var file = SystemDisk.Instance.OpenRead(_path);
         using var store = new Store(1, hashSeed: 1);

@@ -172,7 +172,10 @@ public sealed class SavedIndexesTests : IDisposable
         var loader = new StoreLoader(_store);
         var reader = new RdbReader(loader);
         foreach (var piece in file.Chunk(pieceBytes))
+        {
             reader.Feed(piece);
+        }
+
         reader.Complete();
         return loader.Indexes;
     }

@@ -73,11 +73,16 @@ public sealed class SearchDuringChangesTests : ShardedSearchTest
         World.Move("hello", to: 1);
         Replay(World.Master, "DEL hello");
         if (returns)
+        {
             World.Move("hello", to: 0);
+        }
+
         slow.Server.NanosecondsPerLook = 0;
         slow.Advance(1);
         if (returns)
+        {
             Replay(World.Master, "HSET hello n 4");
+        }
 
         Assert.Equal(AllFound, Client.ReadAfter(100));
     }

@@ -157,7 +157,9 @@ public sealed class SearchOverShardsTests : ShardedSearchTest
         World.Configure($"CONFIG SET {limit} 1mb");
         Fill();
         foreach (var (shard, key) in "bca".Index().SelectMany(tag => Enumerable.Range(0, keysOfEach).Select(i => (tag.Index, $"{{{tag.Item}}}{i}"))))
+        {
             World[shard].Node.Do("HSET", key, "text", new string('x', 600_000));
+        }
 
         Assert.Contains(error, TextAfter(0, "FT.SEARCH idx *"));
         Assert.False(Client.IsClosed);

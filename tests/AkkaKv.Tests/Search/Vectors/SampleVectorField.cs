@@ -47,7 +47,10 @@ internal sealed class SampleVectorField : IDisposable
     {
         List<VectorHit> hits = [];
         foreach (var _ in search(hit => { hits.Add(hit); return true; }))
+        {
             betweenSteps?.Invoke();
+        }
+
         return hits;
     }
 
@@ -77,7 +80,10 @@ internal sealed class SampleVectorField : IDisposable
     public void Fill(int count)
     {
         for (var document = 0; document < count; document++)
+        {
             Set(document);
+        }
+
         LinkAll();
     }
 
@@ -86,7 +92,10 @@ internal sealed class SampleVectorField : IDisposable
     {
         var steps = 0;
         while (Index.LinkSome())
+        {
             steps++;
+        }
+
         return steps;
     }
 

@@ -66,14 +66,22 @@ public sealed class VectorIndexTests
             }
 
             for (var turns = field.Random.Next(4); turns > 0; turns--)
+            {
                 field.Index.LinkSome();
+            }
+
             Assert.Equal(field.Documents.Count, field.Index.Count);
             if (step % 500 == 0)
+            {
                 CheckGraph(field);
+            }
         }
 
         foreach (var document in field.Documents.ToArray())
+        {
             field.Remove(document);
+        }
+
         CheckGraph(field);
         Assert.InRange(field.Heap.UsedBytes, 0, 5000);
     }
@@ -89,7 +97,9 @@ public sealed class VectorIndexTests
         Assert.Throws<OutOfMemoryException>(void () =>
         {
             while (true)
+            {
                 field.Set(field.Documents.Count, other);
+            }
         });
         Assert.Throws<OutOfMemoryException>(() => field.Set(0, other));
         Assert.Equal((field.Documents.Count, 0), (field.Index.Count, field.Query(kept).DistanceTo(0)));
@@ -125,7 +135,9 @@ public sealed class VectorIndexTests
             for (var layer = 0; layer <= node->Level; layer++)
             {
                 foreach (var id in node->Links(layer).Ids)
+                {
                     Assert.True(id < graph->Count && graph->Nodes[id]->Level >= layer && graph->Nodes[id]->Links(layer).Ids.Contains(node->Id));
+                }
             }
         }
     }

@@ -16,7 +16,10 @@ public sealed class VectorSearchTests
         field.Fill(2400);
         Assert.InRange(field.Recall(ef: 30), 0.96, 1);
         for (var document = 0; document < 2400; document += 2)
+        {
             field.Remove(document);
+        }
+
         Assert.InRange(field.Recall(ef: 30), 0.96, 1);
         field.LinkAll();
         Assert.True(field.Index.SuitsGraph(Request(10, ef: 30)));
@@ -30,7 +33,10 @@ public sealed class VectorSearchTests
         field.Fill(1500);
         var vectors = Enumerable.Range(0, 60).Select(_ => field.NextVector()).ToArray();
         for (var number = 0; number < vectors.Length; number++)
+        {
             field.Set(2000 + number, vectors[number]);
+        }
+
         do
         {
             for (var number = 0; number < vectors.Length; number++)
@@ -48,7 +54,10 @@ public sealed class VectorSearchTests
     {
         using var field = new SampleVectorField(Hnsw());
         for (var document = 0; document < 1800; document++)
+        {
             field.Set(document, document % 3 == 0 ? new double[8] : null);
+        }
+
         field.LinkAll();
         field.Remove(3);
         field.Set(6);
@@ -105,7 +114,10 @@ public sealed class VectorSearchTests
     {
         using var field = new SampleVectorField(Hnsw(2));
         for (var document = 0; document < 300; document++)
+        {
             field.Set(document, [document % 3, 0]);
+        }
+
         var query = field.Query([1, 0]);
         Assert.Equal([298, 295, 292], Run(accept => query.Nearest(Request(3), null, accept)).Select(hit => hit.Document));
     }
@@ -119,7 +131,10 @@ public sealed class VectorSearchTests
         using var field = new SampleVectorField(Hnsw(metric: metric));
         double[] odd = [0, double.NaN, double.PositiveInfinity, double.NegativeInfinity, float.Epsilon, 0.1];
         for (var document = 0; document < 2400; document++)
+        {
             field.Set(document, document % 2 == 0 ? null : [odd[document / 2 % odd.Length], 0, 0, 0, 0, 0, 0, 0]);
+        }
+
         field.LinkAll();
         Assert.InRange(field.Recall(ef: 40), 0.9, 1);
         foreach (var component in odd)
@@ -179,7 +194,10 @@ public sealed class VectorSearchTests
         Assert.Empty(Run(accept => query.Nearest(Request(10, ef: 140), document => document % 4 == 0, accept), () =>
         {
             foreach (var document in field.Documents.ToArray())
+            {
                 field.Remove(document);
+            }
+
             field.LinkAll();
         }));
     }

@@ -82,7 +82,10 @@ internal sealed class FakeInstance(SentinelWorld world, int port)
             case "SLAVEOF":
                 var newMaster = command[1] == "NO" ? 0 : int.Parse(command[2]);
                 if (newMaster != MasterPort)
+                {
                     FollowsSince = world.Now;
+                }
+
                 MasterPort = newMaster;
                 return (ReplyKind.Status, "QUEUED");
             case "CLIENT" when command[1] == "KILL" && command[3] == "normal":
@@ -100,10 +103,15 @@ internal sealed class FakeInstance(SentinelWorld world, int port)
         {
             lines.Add("role:master");
             if (HasLostLease)
+            {
                 lines.Add("write_lease:lost");
+            }
+
             var index = 0;
             foreach (var replica in world.Instances.Where(other => other.IsAlive && other.MasterPort == Port && other.MasterLinkIsUp))
+            {
                 lines.Add($"slave{index++}:ip=127.0.0.1,port={replica.Port},state=online,offset={replica.Offset},lag=0");
+            }
         }
         else
         {
@@ -113,13 +121,19 @@ internal sealed class FakeInstance(SentinelWorld world, int port)
             lines.Add($"master_link_status:{(MasterLinkIsUp ? "up" : "down")}");
             lines.Add($"slave_repl_offset:{Offset}");
             if (!MasterLinkIsUp)
+            {
                 lines.Add($"master_link_down_since_seconds:{LinkDownSeconds}");
+            }
+
             lines.Add($"slave_data_may_differ:{(MayDiffer ? 1 : 0)}");
             lines.Add($"slave_priority:{Priority}");
         }
         lines.Add($"master_repl_offset:{Offset}");
         if (Quorum is not null)
+        {
             lines.Add($"quorum_standing:{Quorum}");
+        }
+
         return string.Join("\r\n", lines) + "\r\n";
     }
 }

@@ -63,20 +63,27 @@ internal sealed class FakeSentinel(SentinelWorld world, string id, MasterSetting
         _listening.Clear();
         _sentinels.Clear();
         foreach (var other in world.Sentinels)
+        {
             other._sentinels.Lose(this);
+        }
     }
 
     /// <summary>Something was published at an instance to which this sentinel may listen.</summary>
     public void Hear(FakeInstance instance, string payload)
     {
         foreach (var link in _listening.Where(link => _links.GetValueOrDefault(link) == instance))
+        {
             FeedAfter(SentinelWorld.LatencyMs, new RedisHelloArrived(payload));
+        }
     }
 
     public void Feed(SentinelInput input)
     {
         if (Monitor is not { } monitor)
+        {
             return;
+        }
+
         if (world.Now < PausedUntil)
         {
             FeedAfter(PausedUntil - world.Now, input);
@@ -102,7 +109,9 @@ internal sealed class FakeSentinel(SentinelWorld world, string id, MasterSetting
         world.After(delayMs, () =>
         {
             if (incarnation == _incarnation)
+            {
                 Feed(input);
+            }
         });
     }
 
@@ -122,7 +131,10 @@ internal sealed class FakeSentinel(SentinelWorld world, string id, MasterSetting
         foreach (var effect in _outbox.ToList())
         {
             if (incarnation != _incarnation)
+            {
                 break;
+            }
+
             Perform(effect);
         }
         _outbox.Clear();
@@ -190,9 +202,15 @@ internal sealed class FakeSentinel(SentinelWorld world, string id, MasterSetting
     private void Open(OpenLink open)
     {
         if (_sentinels.Open(this, open))
+        {
             return;
+        }
+
         if (world.Instance(open.Address.Port) is not { } instance || !world.CanTalk(Id, instance.Port.ToString()))
+        {
             return;
+        }
+
         if (!instance.IsAlive)
         {
             FeedAfter(SentinelWorld.LatencyMs, new LinkLost(open.Link, LinkFailure.Refused));
@@ -205,16 +223,28 @@ internal sealed class FakeSentinel(SentinelWorld world, string id, MasterSetting
     private void Send(SendCommand send)
     {
         if (_sentinels.Send(this, send) || !_links.TryGetValue(send.Link, out var instance))
+        {
             return;
+        }
+
         if (send.Arguments[0] == "SUBSCRIBE")
+        {
             _listening.Add(send.Link);
+        }
+
         var incarnation = _incarnation;
         world.After(SentinelWorld.LatencyMs, () =>
         {
             if (incarnation != _incarnation || !_links.ContainsKey(send.Link))
+            {
                 return;
+            }
+
             if (!instance.IsAlive || instance.IsFrozen || !world.CanTalk(Id, instance.Port.ToString()))
+            {
                 return;
+            }
+
             var (kind, text) = instance.Execute(Id, send.Link, send.Arguments);
             FeedAfter(SentinelWorld.LatencyMs, new ReplyArrived(send.Link, send.Tag, kind, text));
         });
@@ -247,23 +277,35 @@ internal sealed class FakeSentinel(SentinelWorld world, string id, MasterSetting
         };
         Assert.True(leaderEpoch <= (Disk?.LeaderEpoch ?? 0), $"{Id} told a vote that it had not written down: {message}");
         if (message is SentinelHello { ConfigEpoch: var configEpoch })
+        {
             Assert.True(configEpoch <= (Disk?.ConfigEpoch ?? 0), $"{Id} told a configuration that it had not written down: {message}");
+        }
+
         if (message is SentinelHello { Phase: FailoverPhase.Leading } leading)
+        {
             world.Leads(Id, leading.FailoverEpoch);
+        }
+
         return message;
     }
 
     private void Schedule()
     {
         if (Monitor is not { } monitor || monitor.NextDeadline >= _scheduledFor && _scheduledFor > world.Now)
+        {
             return;
+        }
+
         _scheduledFor = monitor.NextDeadline;
         var incarnation = _incarnation;
         var at = _scheduledFor;
         world.After(at - world.Now, () =>
         {
             if (incarnation != _incarnation || at != _scheduledFor)
+            {
                 return;
+            }
+
             _scheduledFor = long.MaxValue;
             Feed(TimePassed.Instance);
         });

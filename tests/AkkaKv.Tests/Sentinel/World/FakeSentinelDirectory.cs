@@ -61,7 +61,10 @@ internal sealed class FakeSentinelDirectory(SentinelWorld world, string sentinel
         if (SentinelCommands.ExecuteOrRoute(this, arguments, reply) is { } route)
         {
             if (route.IsJoined)
+            {
                 reply.Array(route.ArrayLength);
+            }
+
             foreach (var name in route.MasterNames)
             {
                 Assert.Equal("mymaster", name);

@@ -38,7 +38,10 @@ internal sealed class RedisSentinelProbe
     public RedisSentinelProbe OpenLinkTo(int port)
     {
         foreach (var (link, _) in _ports.Where(known => known.Value == port).ToList())
+        {
             Feed(new LinkOpened(link));
+        }
+
         return this;
     }
 
@@ -85,8 +88,12 @@ internal sealed class RedisSentinelProbe
     private void Answer(SendCommand send)
     {
         if (send.Tag == CommandTag.Ping)
+        {
             Feed(new ReplyArrived(send.Link, CommandTag.Ping, ReplyKind.Status, "PONG"));
+        }
         else if (send.Tag == CommandTag.Info)
+        {
             Feed(new ReplyArrived(send.Link, CommandTag.Info, ReplyKind.Text, "run_id:aaaa\r\nrole:master\r\n"));
+        }
     }
 }

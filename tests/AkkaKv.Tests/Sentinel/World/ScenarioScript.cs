@@ -20,9 +20,13 @@ internal sealed class ScenarioScript
         foreach (var line in file.Split('\n'))
         {
             if (line.StartsWith('#'))
+            {
                 script._text.Append(line).Append('\n');
+            }
             else if (line.StartsWith('>'))
+            {
                 script.Obey(line);
+            }
         }
         return script._text.ToString();
     }
@@ -94,7 +98,10 @@ internal sealed class ScenarioScript
                 throw new InvalidOperationException($"Unknown order: {line}");
         }
         foreach (var entry in _world.Trace.Skip(_shown))
+        {
             _text.Append(entry).Append('\n');
+        }
+
         _shown = _world.Trace.Count;
     }
 
@@ -141,9 +148,14 @@ internal sealed class ScenarioScript
         {
             _text.Append(sentinel.Id).Append(": ");
             if (sentinel.Monitor is { } monitor)
+            {
                 _text.Append($"master {monitor.CurrentAddress} config-epoch {monitor.ConfigEpoch} failover {monitor.FailoverState.Name()}");
+            }
             else
+            {
                 _text.Append("crashed");
+            }
+
             _text.Append('\n');
         }
         foreach (var instance in _world.Instances)

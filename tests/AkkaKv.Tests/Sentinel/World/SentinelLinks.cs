@@ -15,11 +15,20 @@ internal sealed class SentinelLinks(SentinelWorld world, string id)
     public bool Open(FakeSentinel owner, OpenLink open)
     {
         if (world.Sentinels.FirstOrDefault(sentinel => sentinel.Port == open.Address.Port) is not { } other)
+        {
             return false;
+        }
+
         if (!world.CanTalk(id, other.Id))
+        {
             return true;
+        }
+
         if (other.IsRunning)
+        {
             _links[open.Link] = other;
+        }
+
         owner.FeedAfter(SentinelWorld.LatencyMs, other.IsRunning ? new LinkOpened(open.Link) : new LinkLost(open.Link, LinkFailure.Refused));
         return true;
     }
@@ -28,7 +37,10 @@ internal sealed class SentinelLinks(SentinelWorld world, string id)
     public bool Send(FakeSentinel owner, SendCommand send)
     {
         if (!_links.TryGetValue(send.Link, out var other))
+        {
             return false;
+        }
+
         world.After(SentinelWorld.LatencyMs, () => Arrive(owner, other, send));
         return true;
     }
@@ -46,11 +58,18 @@ internal sealed class SentinelLinks(SentinelWorld world, string id)
     private void Arrive(FakeSentinel owner, FakeSentinel other, SendCommand send)
     {
         if (!_links.ContainsKey(send.Link) || !world.CanTalk(id, other.Id))
+        {
             return;
+        }
+
         if (world.Now < other.PausedUntil)
+        {
             world.After(other.PausedUntil - world.Now, () => Arrive(owner, other, send));
+        }
         else
+        {
             owner.FeedAfter(SentinelWorld.LatencyMs, Answer(other, send));
+        }
     }
 
     private SentinelInput Answer(FakeSentinel other, SendCommand send)

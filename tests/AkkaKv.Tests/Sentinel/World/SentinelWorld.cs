@@ -74,21 +74,27 @@ internal sealed class SentinelWorld
         var instance = _instances[port];
         instance.Stop();
         foreach (var sentinel in _sentinels.Values.Where(sentinel => CanTalk(sentinel.Id, port.ToString())))
+        {
             sentinel.LoseLinks(instance, LinkFailure.Reset);
+        }
     }
 
     /// <summary>Publishes a message to the sentinels that subscribe at the instance.</summary>
     public void Publish(FakeInstance instance, string payload)
     {
         foreach (var sentinel in _sentinels.Values.Where(sentinel => CanTalk(sentinel.Id, instance.Port.ToString())))
+        {
             sentinel.Hear(instance, payload);
+        }
     }
 
     /// <summary>The server closes its clients' connections.</summary>
     public void DropLinks(FakeInstance instance, (string Sentinel, int Link) except)
     {
         foreach (var sentinel in _sentinels.Values)
+        {
             sentinel.LoseLinks(instance, LinkFailure.Reset, sentinel.Id == except.Sentinel ? except.Link : 0);
+        }
     }
 
     /// <summary>A data node tells every sentinel its state, with its link to its master up if it has one.</summary>
@@ -112,13 +118,17 @@ internal sealed class SentinelWorld
     public void Deliver(string from, string to, PeerMessage message)
     {
         if (_sentinels.TryGetValue(to, out var receiver) && CanTalk(from, to))
+        {
             receiver.FeedAfter(LatencyMs, new PeerMessageArrived(message));
+        }
     }
 
     public void Broadcast(string from, PeerMessage message)
     {
         foreach (var to in _sentinels.Keys.Where(id => id != from).ToList())
+        {
             Deliver(from, to, message);
+        }
     }
 
     /// <summary>Crashes the sentinel (or whichever, for <c>*</c>) at the moment when it logs a line that starts with the text.</summary>
@@ -129,7 +139,10 @@ internal sealed class SentinelWorld
         Trace.Add($"@{Now} {sentinel} {line}");
         var index = _crashOn.FindIndex(trap => (trap.Sentinel == "*" || trap.Sentinel == sentinel) && line.StartsWith(trap.Text, StringComparison.Ordinal));
         if (index < 0)
+        {
             return;
+        }
+
         _crashOn.RemoveAt(index);
         Trace.Add($"@{Now} {sentinel} (crashes)");
         _sentinels[sentinel].Crash();
@@ -138,6 +151,8 @@ internal sealed class SentinelWorld
     public void Leads(string sentinel, long epoch)
     {
         if (!_leaders.TryAdd(epoch, sentinel))
+        {
             Assert.Equal(_leaders[epoch], sentinel);
+        }
     }
 }
